@@ -6,6 +6,7 @@ import { checkNamedFiles } from './tidy/named-files.js';
 import { checkImports } from './tidy/imports.js';
 import { checkLinks } from './tidy/links.js';
 import { checkMessages } from './tidy/messages.js';
+import { checkNames } from './tidy/names.js';
 import { checkOperations } from './tidy/operations.js';
 import { checkManualSize, checkPages } from './tidy/pages.js';
 import { checkPrinted } from './tidy/printed.js';
@@ -24,6 +25,7 @@ const files = projectFiles();
 const checks = [
   checkImports,
   checkShape,
+  checkNames,
   checkCalls,
   checkAssertions,
   checkMessages,
