@@ -12,7 +12,7 @@ import type { Engine } from './engine/engine.js';
 import type { CreateProxy } from './ingress/proxy.js';
 import type { LogHost } from './kept-logs/kept-logs.js';
 import type { CommandRunner } from './network/commands.js';
-import type { NetworksOptions } from './network/network-controller.js';
+import type { NetworksOptions } from './network/options.js';
 import type { AgentOwner } from './owner.js';
 import type { ContainerProbes } from './ready/checker.js';
 import type { FindShortcomings } from './shortcomings.js';

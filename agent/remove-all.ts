@@ -4,7 +4,8 @@ import { hasCode, getErrorMessage } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import { NODE_LABEL } from '../engine/labels.js';
 import type { Engine } from './engine/engine.js';
-import { NodeNetworkController, type NetworksOptions } from './network/network-controller.js';
+import { NodeNetworkController } from './network/network-controller.js';
+import type { NetworksOptions } from './network/options.js';
 import { stopAndRemoveContainer } from './worker.js';
 
 /**

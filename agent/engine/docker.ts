@@ -1,10 +1,9 @@
 /** Implements the Engine interface with a Docker Engine, or with Podman's socket, which has the same API. */
 import type { ContainerInfo, ContainerInspectInfo, ImageInfo, NetworkInspectInfo } from 'dockerode';
-import type { IncomingMessage } from 'node:http';
 import { getPrimaryName } from '../../engine/own-containers.js';
 import { parseTime, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError, type SwarmError } from '../../lib/errors.js';
-import { EngineClient, type EngineCallOptions } from '../../engine/client.js';
+import { EngineClient } from '../../engine/client.js';
 import { listEmulatedArchitectures } from '../../engine/images/emulation.js';
 import { removeImageName } from '../../engine/images/remove.js';
 import {
@@ -20,10 +19,11 @@ import {
   createImageNotFoundError,
   isAlreadyDone,
   isNotFound,
-  RegistryTimeoutError,
   type EngineCallContext,
 } from './docker-errors.js';
-import { buildEndpointConfig } from './config/networking.js';
+import { readEventStream } from './docker-events.js';
+import { buildAuthHeader, runPull, type PullOptions } from './docker-pull.js';
+import { buildEndpointConfig, buildNetworkCreateRequest } from './config/networking.js';
 import {
   toContainerDetails,
   toDistribution,
@@ -43,7 +43,6 @@ import {
 import type { EngineInfoCache } from './info-cache.js';
 import { DefaultLimits } from './default-limits.js';
 import { OpenFilesCeiling } from './open-files.js';
-import { readJsonLines } from '../../engine/streams/lines.js';
 import { limits } from '../../lib/limits.js';
 import type {
   ContainerDetails,
@@ -91,7 +90,7 @@ export class DockerEngine implements Engine {
   readonly #noKeepAliveClient: EngineClient;
   readonly #version: VersionNegotiator;
   readonly #defaultLimits: DefaultLimits;
-  readonly #pullIdleTimeout: Millis;
+  readonly #pullOptions: PullOptions;
   readonly #clock: Clock;
   readonly #infoCache: EngineInfoCache | undefined;
   #usesContainerd = false;
@@ -119,7 +118,7 @@ export class DockerEngine implements Engine {
     this.#noKeepAliveClient = new EngineClient(options.addr, { guard, version, timeout: read, keepAlive: false });
     const ceiling = options.addr.startsWith('unix:') ? new OpenFilesCeiling() : undefined;
     this.#defaultLimits = new DefaultLimits(this.#writeClient, ceiling);
-    this.#pullIdleTimeout = pull;
+    this.#pullOptions = { client: this.#client, addr: options.addr, clock: options.clock, idleTimeout: pull };
   }
 
   async ping(): Promise<void> {
@@ -164,31 +163,9 @@ export class DockerEngine implements Engine {
   async pullImage(image: string, registryAuth: string, onManifest?: () => void): Promise<void> {
     const context = { action: 'pulling image failed', image };
     try {
-      const request = { query: buildImageQuery(image), headers: buildAuthHeader(registryAuth) };
-      const stream = await this.#beginPull(image, request);
-      for await (const line of readJsonLines(this.#readWithIdleTimeout(stream, this.#pullIdleTimeout))) {
-        const { errorDetail, error } = line as { errorDetail?: { message?: string }; error?: string };
-        const detail = errorDetail?.message ?? error; // Podman sends only `error`; Docker deprecates it
-        if (detail !== undefined) throw createImageNotFoundError(image, detail);
-        onManifest?.(); // engines send nothing before they have the manifest
-      }
+      await runPull(this.#pullOptions, image, registryAuth, onManifest);
     } catch (error) {
       throw this.#convertImageError(error, context);
-    }
-  }
-
-  /** An engine does not start its response before the registry has responded, and has no timeout for that. */
-  async #beginPull(image: string, request: EngineCallOptions): Promise<IncomingMessage> {
-    const timeoutController = new AbortController();
-    const cancel = this.#clock.after(this.#pullIdleTimeout, () => timeoutController.abort());
-    try {
-      return await this.#client.stream('POST', '/images/create', { ...request, signal: timeoutController.signal });
-    } catch (error) {
-      if (!timeoutController.signal.aborted) throw error;
-      const detail = `no answer from its registry for ${this.#pullIdleTimeout / 1000} s`;
-      throw createImageNotFoundError(image, detail, new RegistryTimeoutError('', { cause: error }));
-    } finally {
-      cancel();
     }
   }
 
@@ -316,26 +293,10 @@ export class DockerEngine implements Engine {
     return found.map(toEngineNetwork);
   }
 
-  async createNetwork({ name, labels, options, internal, subnets }: EngineNetworkConfig): Promise<string> {
-    const request = {
-      Name: name,
-      CheckDuplicate: true, // otherwise engines up to 24 accept the same name twice
-      Driver: 'bridge',
-      Internal: internal,
-      EnableIPv6: subnets.some(({ subnet }) => subnet.includes(':')),
-      IPAM: {
-        Driver: 'default',
-        Config: subnets.map(({ subnet, gateway, range }) => ({
-          Subnet: subnet,
-          Gateway: gateway,
-          ...(range !== '' && { IPRange: range }),
-        })),
-      },
-      Labels: labels,
-      Options: options,
-    };
-    const network = await this.#call({ action: `creating network ${name} failed` }, () =>
-      this.#writeClient.post<{ Id: string }>('/networks/create', { body: request }),
+  async createNetwork(config: EngineNetworkConfig): Promise<string> {
+    const body = buildNetworkCreateRequest(config);
+    const network = await this.#call({ action: `creating network ${config.name} failed` }, () =>
+      this.#writeClient.post<{ Id: string }>('/networks/create', { body }),
     );
     return network.Id;
   }
@@ -417,25 +378,8 @@ export class DockerEngine implements Engine {
     const context = { action: 'watching events failed' };
     const query = { since, filters };
     const stream = await this.#call(context, () => this.#client.stream('GET', '/events', { query }));
-    let isCancelled = false;
-    const consumeEvents = async (): Promise<Error> => {
-      try {
-        for await (const line of readJsonLines(stream)) {
-          const event = isCancelled ? undefined : convert(line as RawEngineEvent);
-          if (event) listener(event);
-        }
-        return this.#convertError(new Error('the event stream ended'), context);
-      } catch (error) {
-        return this.#convertError(error, context);
-      }
-    };
-    void consumeEvents().then((reason) => {
-      if (!isCancelled) onEnd(reason);
-    });
-    return () => {
-      isCancelled = true;
-      stream.destroy();
-    };
+    const convertError = (error: unknown): Error => this.#convertError(error, context);
+    return readEventStream(stream, { convert, convertError, listener, onEnd });
   }
 
   async *logs(
@@ -469,24 +413,6 @@ export class DockerEngine implements Engine {
       return false;
     }
   }
-  /** Yields the stream's data. Throws if no data arrives for `timeout`. */
-  async *#readWithIdleTimeout(stream: IncomingMessage, timeout: Millis): AsyncGenerator<Buffer> {
-    const startTimer = (): Cancel =>
-      this.#clock.after(timeout, () => {
-        const detail = `pulling image failed: no progress for ${timeout / 1000} s`;
-        stream.destroy(swarmError('ENGINE_UNREACHABLE', { addr: this.addr, detail }));
-      });
-    let cancel = startTimer();
-    try {
-      for await (const chunk of stream) {
-        cancel();
-        yield chunk as Buffer;
-        cancel = startTimer();
-      }
-    } finally {
-      cancel();
-    }
-  }
   #convertError(error: unknown, context: Omit<EngineCallContext, 'addr'>) {
     const converted = toEngineError(error, { addr: this.addr, ...context });
     if (converted.code !== 'ENGINE_UNREACHABLE') return converted;
@@ -501,22 +427,6 @@ export class DockerEngine implements Engine {
     const detail = converted.message.slice(`${context.action}: `.length);
     return createImageNotFoundError(context.image, detail, error);
   }
-}
-
-/** An engine silently ignores credentials in base64url without padding. */
-function buildAuthHeader(registryAuth: string): Record<string, string> {
-  if (registryAuth === '') return {};
-  return { 'X-Registry-Auth': registryAuth.padEnd(4 * Math.ceil(registryAuth.length / 4), '=') };
-}
-
-/** Without a tag, an engine pulls all tags. A digest takes the place of the tag. */
-function buildImageQuery(image: string): { fromImage: string; tag: string } {
-  const separator = image.includes('@') ? image.indexOf('@') : image.lastIndexOf(':');
-  const tag = separator < 0 ? '' : image.slice(separator + 1);
-  // If a slash follows the colon, the colon belongs to a port.
-  return tag === '' || tag.includes('/')
-    ? { fromImage: image, tag: 'latest' }
-    : { fromImage: image.slice(0, separator), tag };
 }
 
 const toLabelFilter = (labels: Record<string, string>): string[] => Object.entries(labels).map(([k, v]) => `${k}=${v}`);

@@ -10,42 +10,36 @@
  * started, or touches the rules, routes and devices of other programs.
  */
 import { Backoff } from '../../lib/backoff.js';
-import type { Cancel, Clock, Millis } from '../../lib/clock.js';
-import { getErrorMessage, swarmError } from '../../lib/errors.js';
-import type { Log } from '../../lib/log.js';
-import type { Random } from '../../lib/random.js';
+import type { Millis } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
 import { usesTunnel } from '../../model/network/encryption.js';
 import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
-import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { createEmptyNetworkChanges } from '../../proto/network-changes.js';
 import { formatFact, normalizeNetworkFacts } from '../../model/network/facts.js';
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { AttachedContainer, Task } from '../../proto/types.js';
-import type { DatabaseFactory } from '../database.js';
 import type { TaskNetworking } from '../engine/config/networking.js';
-import type { Engine, EngineNetworkDetails, NetworkEvent } from '../engine/engine.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import { FaultTracker } from '../faults.js';
 import { NetworkCapabilityChecker } from './capability-checker.js';
 import { NetworkApplier, warnIfConntrackMissing } from './applier.js';
 import { StandaloneContainerTracker } from './standalone-containers.js';
-import type { CommandRunner } from './commands.js';
 import { DedupedWarning } from './deduped-warning.js';
 import { DeviceReconciler } from './device-reconciler.js';
 import { DeviceManager } from './device-manager.js';
 import { listGateways } from '../../host/network/dns-rules.js';
-import type { NameServer } from './dns/server.js';
-import { watchEngineNetworks } from './engine-events.js';
+import { NetworkEventHandler } from './event-handler.js';
 import { formatAppliedFacts, findMacMismatches } from './facts.js';
 import { HostSubnetWatcher } from './host-subnets.js';
 import { KernelWriter } from './kernel-writer.js';
 import { findPortListeners } from './listeners.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { KernelMonitor } from './kernel-monitor.js';
+import type { NetworksOptions } from './options.js';
 import { computeOwnPortEntries } from './own-ports.js';
-import { PathController, type PathProbeOptions } from './paths/path-controller.js';
+import { PathController } from './paths/path-controller.js';
 import { NetworkRecordFilter } from './record-filter.js';
 import {
   RecordReconciler,
@@ -56,7 +50,6 @@ import {
 import { NetworkRecordStore } from './record-store.js';
 import { markInherited, NetworkRecordIndex } from './records.js';
 import { RepairScheduler } from './repair-scheduler.js';
-import type { SendSyn } from './resets/syn.js';
 import { RetryTimer } from './retry.js';
 import { SWARM_TABLE } from '../../host/network/table.js';
 import { listTaskAttachments, buildTaskNetworking } from './task-networking.js';
@@ -64,49 +57,6 @@ import { WireguardDevice } from './wireguard.js';
 import { TunnelController } from './tunnels/tunnel-controller.js';
 import type { EncryptionStatus } from '../../proto/gen/swarm/v1/EncryptionStatus.js';
 
-export interface NetworksOptions extends PathProbeOptions {
-  nodeId: string;
-  engine: Engine;
-  commands: CommandRunner;
-  /** Undefined for simulated hosts, which have no connections to reset. */
-  sendSyn?: SendSyn | undefined;
-  /** The records are stored in `<stateDir>/networks`. */
-  stateDir: string;
-  databases?: DatabaseFactory | undefined;
-  /** Returns the IP address of this node's end of the overlay (VTEP). */
-  selfAddr: () => string;
-  /**
-   * Returns the TCP port that this node uses itself, if any. On this node, no service gets that port: see the set
-   * `own_ports` in table.ts.
-   */
-  ownPort?: () => number | undefined;
-  /** Further ports of the daemon. No service gets their connections either. */
-  listeners?: readonly OwnListener[];
-  /** Called with all standalone containers in attachable networks, whenever they have changed. */
-  onAttached: (containers: AttachedContainer[]) => void;
-  /**
-   * Called when a container has left a network, because it has exited or somebody has disconnected it. Called with
-   * undefined if events were missed, so that any container may have left.
-   */
-  onLeft: (containerId: string | undefined) => void;
-  /** Called when `wireguardKey` or `problems` have changed, or when programs of the host were installed or removed. */
-  onAbility?: () => void;
-  /** Called when `encryption` has changed. */
-  onEncryption?: () => void;
-  onHostSubnets?: () => void;
-  onFaults?: () => void;
-  /**
-   * Called after a repair, or after a loss of rules that needs no repair. Somebody may have changed more on this host.
-   */
-  onRepaired?: (() => void) | undefined;
-  clock: Clock;
-  random: Random;
-  log: Log;
-  nameServer: Pick<NameServer, 'update' | 'listen' | 'close'>;
-}
-
-/** How long after an event the engine's list of containers reflects it: the engine writes to its disk first. */
-const ENGINE_LIST_DELAY: Millis = 250;
 const RETRY_BACKOFF: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 
 export class NodeNetworkController {
@@ -130,13 +80,12 @@ export class NodeNetworkController {
   readonly #retry: RetryTimer;
   readonly #kernelMonitor: KernelMonitor;
   readonly #repairScheduler: RepairScheduler;
+  readonly #eventHandler: NetworkEventHandler;
   readonly #stop = new AbortController();
   /** Whether a manager has sent a full set of records since this process started. */
   #hasFullSet = false;
   /** Loops that end when `#stop` is aborted. */
   #watching: Promise<void>[] = [];
-  #hasSubscribedBefore = false;
-  #cancelRescan: Cancel = () => undefined;
 
   constructor(options: NetworksOptions) {
     const { nodeId, engine, commands, selfAddr, clock, random, log } = options;
@@ -241,6 +190,17 @@ export class NodeNetworkController {
       rootDir: async () => (await this.#devices.getEngineInfo()).rootDir,
       onAttached: (containers) => this.#onAttached(containers),
     });
+    this.#eventHandler = new NetworkEventHandler({
+      ...{ engine, clock, log },
+      onLeft: options.onLeft,
+      records: this.#records,
+      devices: this.#devices,
+      deviceReconciler: this.#deviceReconciler,
+      applier: this.#applier,
+      standalone: this.#standalone,
+      hairpinUpdates: this.#hairpinUpdates,
+      scanStandalone: () => this.#scanStandalone(),
+    });
   }
 
   /** Reads the records from disk, and begins to apply them. Throws STATE_DAMAGED. */
@@ -260,7 +220,7 @@ export class NodeNetworkController {
     await Promise.all([trial, this.hostSubnets.refresh()]);
     this.#watching = [
       this.hostSubnets.watch(this.#stop.signal),
-      this.#watchEngine(new Backoff({ ...RETRY_BACKOFF, random })),
+      this.#eventHandler.watch(new Backoff({ ...RETRY_BACKOFF, random }), this.#stop.signal),
       this.#capabilities.watch(this.#stop.signal),
       this.#kernelMonitor.watch(this.#stop.signal),
     ];
@@ -427,7 +387,7 @@ export class NodeNetworkController {
     this.paths.stop();
     this.#retry.stop();
     this.#faults.stop();
-    this.#cancelRescan();
+    this.#eventHandler.stop();
     await Promise.all(this.#watching);
     await this.#recordReconciler.stop();
     await this.#deviceReconciler.stop();
@@ -468,48 +428,4 @@ export class NodeNetworkController {
   #scanStandalone(): Promise<void> {
     return this.#standalone.scan(() => this.#applier.engineNetworks);
   }
-
-  #watchEngine(backoff: Backoff): Promise<void> {
-    const { engine, clock, log } = this.#options;
-    const onSubscribed = (): void => {
-      this.#devices.invalidateEngineInfo();
-      if (this.#hasSubscribedBefore) this.#options.onLeft(undefined);
-      this.#hasSubscribedBefore = true;
-      // The engine may have restarted, and put its own rules before ours.
-      if (this.#records.networks.size > 0) void this.check();
-    };
-    const onEvent = (event: NetworkEvent): void => this.#onEvent(event);
-    return watchEngineNetworks({ engine, clock, backoff, log, onSubscribed, onEvent }, this.#stop.signal);
-  }
-  #onEvent({ kind, networkId, containerId }: NetworkEvent): void {
-    if (kind === 'disconnect' && containerId !== '') this.#options.onLeft(containerId);
-    if (kind === 'create' || kind === 'destroy') {
-      if (this.#records.networks.size > 0) void this.#deviceReconciler.reconcile();
-      return;
-    }
-    const { engineNetworks = [] } = this.#applier;
-    const { labels = {} } = engineNetworks.find(({ id }) => id === networkId) ?? {};
-    const network = this.#records.networks.get(labels[NETWORK_LABEL] ?? '');
-    if (containerId !== '' && network && network.range !== '')
-      void this.#standalone.handleNetworkEvent(network, containerId, kind);
-    const mayBeStandalone = [...this.#records.networks.values()].some(({ id, range }) => {
-      // The next regular check finds containers in networks that are not attachable. An extra check for each task there
-      // is not worth the cost.
-      const isAffected = (engineNetwork: EngineNetworkDetails): boolean =>
-        networkId === '' || (engineNetwork.id === networkId && range !== '');
-      return engineNetworks.some((engineNetwork) => hasNetworkId(engineNetwork, id) && isAffected(engineNetwork));
-    });
-    if (!mayBeStandalone) return;
-    void this.#scanStandalone();
-    this.#cancelRescan();
-    this.#cancelRescan = this.#options.clock.after(ENGINE_LIST_DELAY, () => void this.#scanStandalone());
-    void this.#hairpinUpdates
-      .request()
-      .catch((error: unknown) =>
-        this.#options.log.warn({ err: getErrorMessage(error) }, 'cannot configure a port of a bridge'),
-      );
-  }
 }
-
-const hasNetworkId = ({ labels }: EngineNetworkDetails, networkId: string): boolean =>
-  labels[NETWORK_LABEL] === networkId;

@@ -1,7 +1,7 @@
 /** Builds the network settings of a container: which of the engine's networks it joins, and its addresses in them. */
 import type Docker from 'dockerode';
 import { isVersionAtLeast } from '../../../engine/versions.js';
-import type { EngineEndpoint } from '../engine.js';
+import type { EngineEndpoint, EngineNetworkConfig } from '../engine.js';
 
 /** The networking of a task's container, as the agent's networks define it. */
 export interface TaskNetworking {
@@ -68,4 +68,25 @@ function buildIpamConfig(addresses: readonly string[]): { IPv4Address?: string; 
   const ipv4 = addresses.find((address) => !address.includes(':'));
   const ipv6 = addresses.find((address) => address.includes(':'));
   return { ...(ipv4 !== undefined && { IPv4Address: ipv4 }), ...(ipv6 !== undefined && { IPv6Address: ipv6 }) };
+}
+
+/** Returns the body of POST /networks/create. */
+export function buildNetworkCreateRequest({ name, labels, options, internal, subnets }: EngineNetworkConfig): object {
+  return {
+    Name: name,
+    CheckDuplicate: true, // otherwise engines up to 24 accept the same name twice
+    Driver: 'bridge',
+    Internal: internal,
+    EnableIPv6: subnets.some(({ subnet }) => subnet.includes(':')),
+    IPAM: {
+      Driver: 'default',
+      Config: subnets.map(({ subnet, gateway, range }) => ({
+        Subnet: subnet,
+        Gateway: gateway,
+        ...(range !== '' && { IPRange: range }),
+      })),
+    },
+    Labels: labels,
+    Options: options,
+  };
 }

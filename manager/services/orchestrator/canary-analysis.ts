@@ -10,7 +10,7 @@ import type { Service, Task } from '../../../proto/types.js';
 import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import { stopTask } from './slot.js';
-import { pauseOrRollBack } from './update.js';
+import { pauseOrRollBack } from './update-status.js';
 
 /** Samples do not pass through the store, so no event triggers the next decision. */
 const RECHECK_INTERVAL: Millis = 2_000;

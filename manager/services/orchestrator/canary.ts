@@ -31,7 +31,8 @@ import { markForRemoval } from './reconcile-replicated.js';
 import { relocateService } from './relocate.js';
 import { stopTask, fillSlot, getSlotState, reconcileSlot } from './slot.js';
 import { isAwaitingReadiness, findOverdueTask } from './unready.js';
-import { toUpdateFailure, pauseOrRollBack, setUpdateStatus, countTurnsTaken, type UpdateFailure } from './update.js';
+import { countTurnsTaken } from './update-progress.js';
+import { toUpdateFailure, pauseOrRollBack, setUpdateStatus, type UpdateFailure } from './update-status.js';
 import { stopVoluntarily } from './voluntary-stop.js';
 
 /** An update with canaries that is in progress. */

@@ -36,7 +36,8 @@ import { relocateService } from './relocate.js';
 import { carryOverTasks, endScheduledRun, applySchedule, isBetweenRuns } from './job-schedule.js';
 import { stopTask } from './slot.js';
 import { reconcileStopped } from './stopped.js';
-import { setUpdateStartTime, forgetPreviousSpec, countTurnsTaken, reconcileUpdate } from './update.js';
+import { countTurnsTaken } from './update-progress.js';
+import { setUpdateStartTime, forgetPreviousSpec, reconcileUpdate } from './update.js';
 import { clearEndedWaits } from './voluntary-stop.js';
 import { syncZoneWarning, type GetZoneWarning } from './time-zone-check.js';
 

@@ -8,7 +8,7 @@ import { toPreviousVersion } from '../../rules/tasks/track-record.js';
 import { findLastServingTask } from '../../rules/tasks/slot-version.js';
 import { exitedOnItsOwn, isTaskOutdated } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
-import { belongsToUpdate, findSettleTime } from './update.js';
+import { belongsToUpdate, findSettleTime } from './update-progress.js';
 
 /** Whether the service's update is in progress, or is paused and can be resumed. */
 export function isUpdateUnfinished({ update_status: status }: Service): boolean {

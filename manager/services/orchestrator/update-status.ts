@@ -1,0 +1,99 @@
+/** Writes a service's `update_status`, and pauses or rolls back an update that has failed. */
+import { formatRfc3339 } from '../../../lib/clock.js';
+import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
+import type { UpdateMessage } from '../../../model/reasons.js';
+import { isPortOverdue, isRunningButNotReady } from '../../../model/task/readiness.js';
+import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
+import { mayRollBackTo } from '../../rules/directories/older-data.js';
+import { getPreviousVersionOutcome } from '../../rules/specs/good-version.js';
+import { withLatestCredentials, buildRevisionedWrites } from '../../rules/specs/service-history.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
+import { buildStatusAfterFailedPull, buildStatusAfterRollback } from '../../rules/tasks/track-record.js';
+import { isMigration } from '../../rules/tasks/slot-version.js';
+import { getUpdateRules } from '../../rules/tasks/update-rules.js';
+
+/** Why an update cannot continue. `because` completes a sentence that begins like "update paused". */
+export interface UpdateFailure {
+  /** The task that caused the failure. Undefined if no single task did. */
+  culprit?: Task;
+  because: string;
+  reason_code: 'task_failed' | 'port_overdue' | 'answered_worse';
+}
+
+export function toUpdateFailure(culprit: Task): UpdateFailure {
+  const { id, status } = culprit;
+  if (isPortOverdue(culprit))
+    return { culprit, reason_code: 'port_overdue', because: `since task ${id} is not ready: ${status.err}` };
+  const because = isRunningButNotReady(culprit)
+    ? `since task ${id} is ${status.err}`
+    : `due to failure or early termination of task ${id}`;
+  return { culprit, reason_code: 'task_failed', because };
+}
+
+export function pauseOrRollBack(
+  plan: ReconcilePlan,
+  service: Service,
+  { culprit, because, reason_code }: UpdateFailure,
+): void {
+  const { previous_spec: previous } = service;
+  const mayRollBack = getUpdateRules(service).failureAction === 'rollback' && !isMigration(service, plan.view);
+  if (service.update_status?.state === 'rollback_started') {
+    // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
+    // `rollback`.
+    const message = `${mayRollBack ? 'rollback' : 'update'} paused ${because}`;
+    setUpdateStatus(plan, service, { state: 'rollback_paused', message, reason_code });
+  } else if (mayRollBack && getPreviousVersionOutcome(plan, service) === 'failed') {
+    const message = `update paused ${because}; the version before has failed too`;
+    setUpdateStatus(plan, service, { state: 'paused', message, reason_code: 'previous_failed_too' });
+  } else if (mayRollBack && previous && !mayRollBackTo(plan.view, service, previous)) {
+    const message = `update paused ${because}; the version before would get older data`;
+    setUpdateStatus(plan, service, { state: 'paused', message, reason_code });
+  } else if (mayRollBack && previous) {
+    const isUntried = culprit?.status.state === 'rejected' && !culprit.status.final;
+    const auto_update_status = isUntried
+      ? buildStatusAfterFailedPull(service, culprit.status.err, plan.now)
+      : buildStatusAfterRollback(service, previous);
+    const restored: Service = {
+      ...service,
+      spec: withLatestCredentials(plan.view, service, previous),
+      previous_spec: null,
+      versions_before_scaling: [],
+      auto_update_status,
+      update_status: null,
+    };
+    const next = withUpdateStatus(restored, {
+      state: 'rollback_started',
+      started_at: formatRfc3339(plan.now),
+      message: `update rolled back ${because}`,
+      reason_code,
+    });
+    // The rollback is attributed to the user of the failed update, so it has the same restrictions (confinement).
+    const attribution = service.confinement && {
+      confinement: allowAddedRoutes(service.confinement, service.spec, next.spec),
+    };
+    plan.changes.push(
+      ...buildRevisionedWrites(plan, service, next, { ...attribution, cause: 'rolled_back', hasFailed: !isUntried }),
+    );
+  } else setUpdateStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code });
+}
+
+/** A message can only be changed together with its reason code. */
+type StatusChange = Partial<Omit<UpdateStatus, keyof UpdateMessage>> & (UpdateMessage | { message?: never });
+
+export function setUpdateStatus(plan: ReconcilePlan, service: Service, change: StatusChange): void {
+  plan.updateService(withUpdateStatus(service, change));
+}
+
+function withUpdateStatus(service: Service, change: StatusChange): Service {
+  const old = service.update_status ?? {
+    state: 'none',
+    started_at: '',
+    completed_at: '',
+    message: '',
+    undated: false,
+    reason_code: '',
+    awaited_services: [],
+    canary: null,
+  };
+  return { ...service, update_status: { ...old, ...change } };
+}
