@@ -1,12 +1,12 @@
 /** Tells users what they can do about a paused update. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, Task } from '../../proto/types.js';
-import { adviseOnOverlap } from '../disruption/overlap.js';
 import { adviseOnPullFailure } from '../image/pull-failure.js';
 import { STACK_LABEL } from '../labels.js';
-import { getUpdateReason } from '../reasons.js';
+import { getTaskReason, getUpdateReason, type TaskReason } from '../reasons.js';
 import { isOneOffJob } from '../service/mode.js';
 import { isUpdateDeferred } from '../service/update-state.js';
+import { isDesiredToRun } from '../task/state.js';
 
 /**
  * Returns the command that rolls back a failed version, and what it does. Returns undefined if no rollback can be
@@ -82,3 +82,28 @@ export function formatPausedUpdates(services: readonly Service[]): string[] {
     return steps === undefined ? [] : [`${service.spec.name}: ${service.update_status?.message}. ${steps}.`];
   });
 }
+
+/**
+ * Suggests the order stop-first if a task of the paused start-first update has failed while the old task of its slot
+ * kept running: a lock that the old task holds can cause the failure.
+ */
+export function adviseOnOverlap({ spec, update_status: status }: Service, tasks: Iterable<Task>): string | undefined {
+  if (status?.state !== 'paused' || spec.update_config?.order !== 'start_first') return undefined;
+  const allTasks = [...tasks];
+  const oldTasks = allTasks.filter((task) => task.created_at < status.started_at && isDesiredToRun(task));
+  const hasOverlapped = allTasks.some(
+    (task) =>
+      task.created_at >= status.started_at &&
+      !task.canary &&
+      hasHungOrExited(task) &&
+      oldTasks.some(({ slot, status: { state } }) => slot === task.slot && state === 'running'),
+  );
+  if (!hasOverlapped) return undefined;
+  const setting = STACK_LABEL in spec.labels ? 'deploy.update_config.order: stop-first' : '--update-order stop-first';
+  return `The old task ran meanwhile. If two must not run at once, set ${setting}`;
+}
+
+const HANG_REASONS: readonly (TaskReason | undefined)[] = ['never_ready', 'port_overdue', 'unhealthy'];
+
+const hasHungOrExited = ({ status }: Task): boolean =>
+  HANG_REASONS.includes(getTaskReason(status)) || (status.state === 'failed' && getTaskReason(status) === undefined);

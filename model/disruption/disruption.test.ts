@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeCluster, makeService, makeServiceSpec, makeTask } from '../../proto/objects.js';
 import { assessDisruption, type DisruptionContext, type DisruptiveAction } from './disruption.js';
-import { adviseOnOverlap } from './overlap.js';
+import { adviseOnOverlap } from '../convergence/paused.js';
 
 function assess(action: DisruptiveAction, input: ServiceSpecInput, facts: Partial<DisruptionContext> = {}): string {
   const { kind, reason } = assessDisruption(makeServiceSpec({ name: 'web', ...input }), action, {

@@ -10,7 +10,7 @@ import type { TaskSpecInput } from '../../../proto/gen/swarm/v1/TaskSpec.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
 import { evaluateConvergence } from '../../../model/convergence/converge.js';
-import { describeServiceWait } from '../../../model/convergence/awaited.js';
+import { describeServiceWait } from '../../../model/convergence/checker.js';
 import { resolveTask } from '../../rules/objects/resolve.js';
 import { World } from '../../testing/orchestrator.js';
 import { decideAll, images, runningOf, setImage, state } from '../../testing/update.js';
