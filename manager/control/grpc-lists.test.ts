@@ -17,7 +17,7 @@ import { createLocalClient, unary } from '../../proto/rpc/local-client.js';
 import { readList } from '../../proto/rpc/read-list.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Task } from '../../proto/types.js';
-import { createStreamingListHandler, createUnaryListHandler } from './grpc-lists.js';
+import { createStreamingListHandler, createUnaryListHandler } from './grpc.js';
 
 const task = (id: number, bytes = 20_000): Task =>
   makeTask({ id: String(id), spec: { container_spec: { env: ['x'.repeat(bytes)] } } });

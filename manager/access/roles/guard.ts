@@ -2,18 +2,19 @@
  * Authorizes the API calls of users whose role is below `admin` (the rules are in model/access/table.ts): checks the
  * role and the request, restricts the call's writes, and redacts the response.
  */
+import { filterLazyList } from '../../../lib/listing.js';
 import { hideTargetAddresses } from '../../../model/access/hidden-targets.js';
 import { splitFilters } from '../../../model/access/label-filter.js';
 import { checkRole } from '../../../model/access/roles.js';
+import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import { CLUSTER_CALL_ROLES } from '../../../model/access/table.js';
-import type { ClusterMethod, StreamSink } from '../../../model/cluster-api.js';
+import type { ClusterApi, ClusterMethod, StreamSink } from '../../../model/cluster-api.js';
 import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { LIST_FILTERS, type LabelPredicate } from './list-filters.js';
+import { RESPONSE_REDACTORS } from './redactors.js';
 import { createRestrictedStore, REQUEST_CHECKS } from './restricted-store.js';
 import { StackAuthorizer } from './stack-authorizer.js';
-import { RESPONSE_REDACTORS } from './redactors.js';
 
 interface GuardedCall {
   name: ClusterMethod;
@@ -28,6 +29,36 @@ interface Options {
   /** Resolves when this manager's store has everything that is committed. */
   barrier: () => Promise<void>;
 }
+
+type LabelPredicate = (labels: Record<string, string>) => boolean;
+
+type NonAdminCall = MethodsWithMinRole<'view' | 'deploy'>;
+type ListCall = {
+  [Name in NonAdminCall]: 'filters' extends keyof Parameters<ClusterApi[Name]>[0] ? Name : never;
+}[NonAdminCall];
+type ListResponse<Name extends ListCall> = Awaited<ReturnType<ClusterApi[Name]>>;
+
+/**
+ * Applies label filters to list responses for roles below `admin`. The filters run on the redacted labels, so that they
+ * cannot reveal hidden values (model/access/label-filter.ts). The compiler requires a row for each call with filters.
+ * The labels of nodes are not hidden.
+ */
+const LIST_FILTERS: {
+  readonly [Name in Exclude<ListCall, 'listNodes'>]: (
+    list: ListResponse<Name>,
+    matches: LabelPredicate,
+  ) => ListResponse<Name>;
+} = {
+  listServices: ({ services }, matches) => ({
+    services: filterLazyList(services, (item) => matches(item.service.spec.labels)),
+  }),
+  listTasks: ({ tasks }, matches) => ({ tasks: filterLazyList(tasks, (item) => matches(item.service_labels)) }),
+  listSecrets: ({ secrets }, matches) => ({ secrets: filterLazyList(secrets, (item) => matches(item.spec.labels)) }),
+  listConfigs: ({ configs }, matches) => ({ configs: filterLazyList(configs, (item) => matches(item.spec.labels)) }),
+  listNetworks: ({ networks }, matches) => ({
+    networks: filterLazyList(networks, (item) => matches(item.spec.labels)),
+  }),
+};
 
 type ByMethod<Row> = Partial<Record<ClusterMethod, Row>>;
 const requestChecks = REQUEST_CHECKS as ByMethod<

@@ -4,9 +4,10 @@
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
-import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { isLoopback } from '../../../model/network/reach.js';
+import { swarmError, SwarmError } from '../../../lib/errors.js';
+import { isLoopback, isValidHostAddress } from '../../../model/network/reach.js';
 import { NO_MESSAGE } from '../../../model/reasons.js';
+import type { FieldViolation } from '../../../proto/check.js';
 import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
 import type { Sample } from '../../../proto/gen/swarm/v1/Sample.js';
 import type { SessionArrival } from '../../../proto/gen/swarm/v1/SessionArrival.js';
@@ -14,12 +15,14 @@ import type { SessionDeparture } from '../../../proto/gen/swarm/v1/SessionDepart
 import type { StatusReport } from '../../../proto/gen/swarm/v1/StatusReport.js';
 import { makeNodeDescription } from '../../../proto/objects.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
+import type { Node } from '../../../proto/types.js';
 import { isTransient, type LoopOptions } from '../../loops/keyed-loop.js';
 import { createNotLeaderError } from '../../loops/not-leader.js';
+import { validateAttachedContainer } from '../../rules/networks/attached-containers.js';
+import type { StoreView } from '../../store/types.js';
 import { toInvalidFieldError } from '../sessions/agent-check.js';
-import { findImplausibleClaim } from './claims.js';
 import type { NodeStatusTracker } from './node-status.js';
-import { sendToSession, sendSessionEnd, type RegisteredSession, type SessionRegistry } from './session-registry.js';
+import { sendSessionEnd, sendToSession, type RegisteredSession, type SessionRegistry } from './session-registry.js';
 import type { StatusWriter } from './status-writer.js';
 
 /**
@@ -182,4 +185,49 @@ export class SessionHandler {
       else end();
     });
   }
+}
+
+/** The node that sent a message, and the state to check the message against. */
+interface MessageSender {
+  node: Node;
+  /**
+   * Whether the node is on this leader's host. That may be the cluster's only host, so a loopback address may be enough to
+   * reach the node.
+   */
+  isOnLeaderHost: () => boolean;
+  view: StoreView;
+}
+
+/**
+ * Checks what a node reports about itself against the store. The form of the values is already validated
+ * (sessions/agent-check.ts). Returns the first field that cannot be true, or undefined.
+ */
+function findImplausibleClaim(message: AgentMessage, sender: MessageSender): FieldViolation | undefined {
+  const { data_path_addr: dataPath = '', wireguard_key: key = '' } = message.description ?? {};
+  if (dataPath !== '' && !(isValidHostAddress(dataPath) && (!isLoopback(dataPath) || sender.isOnLeaderHost())))
+    return { field: 'data_path_addr', value: dataPath, expected: 'an address at which other nodes reach this one' };
+  if (key !== '' && key !== sender.node.description?.wireguard_key && isKeyOfOtherNode(key, dataPath, sender))
+    return { field: 'wireguard_key', value: key, expected: 'a key of its own' };
+  for (const container of message.attached?.containers ?? []) {
+    const fault = validateAttachedContainer(container, sender.node, sender.view);
+    if (fault) return { ...fault, field: `attached.containers.${fault.field}` };
+  }
+  return undefined;
+}
+
+/**
+ * Whether the WireGuard key belongs to another node. A node that announces it would receive that node's packets. It
+ * could not read them, but they would be lost. A host that joins again may still have the key of its earlier node.
+ */
+function isKeyOfOtherNode(key: string, addr: string, { node, view }: MessageSender): boolean {
+  for (const { id, status, description } of view.nodes.values()) {
+    const hasSameKey = description?.wireguard_key === key && id !== node.id;
+    if (
+      hasSameKey &&
+      status.state !== 'down' &&
+      (description.data_path_addr || status.addr) !== (addr || node.status.addr)
+    )
+      return true;
+  }
+  return false;
 }

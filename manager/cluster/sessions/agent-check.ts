@@ -1,7 +1,7 @@
 /**
  * Validates every field that agents send, since other nodes act on these values. The types guarantee that each field of
  * each message has a rule. Long human-readable texts are truncated instead of rejected, since any program may write a
- * long error. The leader also compares the values with the store (dispatcher/claims.ts). Pure.
+ * long error. The leader also compares the values with the store (dispatcher/session-handler.ts). Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';

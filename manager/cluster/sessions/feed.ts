@@ -2,23 +2,36 @@
  * Turns the store's commits into messages for the agent sessions that the leader has admitted: assignments, network
  * records, the list of managers, and the rules for keeping logs.
  */
+import { must } from '../../../lib/assert.js';
 import type { Clock, Millis } from '../../../lib/clock.js';
+import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { isReaderNode } from '../../../model/node/readers.js';
+import { getNodeReason } from '../../../model/reasons.js';
 import type { LogRules } from '../../../proto/gen/swarm/v1/LogRules.js';
+import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
 import { getTrustedRootsPem } from '../../access/ca/cluster.js';
+import { getEffectiveRole } from '../../rules/objects/role.js';
 import type { Commit, StoreEvent, StoreView } from '../../store/types.js';
-import { listAssignmentChanges, isAssigned } from './assignments.js';
+import { isAssigned, listAssignmentChanges } from './assignments.js';
 import { DeliveryScheduler } from './delivery-scheduler.js';
 import { listAffectedNodes } from './dependencies.js';
-import { affectsManagerList, buildManagerListMessage, buildWelcomeMessage } from './greetings.js';
 import type { NetworkDistributor } from './networks/session-networks.js';
 import type { SessionOutbox } from './session.js';
-import { computeHeartbeatPeriod } from './timing.js';
+import { computeConnectTimeout, computeHeartbeatPeriod, computeReconnectWindow } from './timing.js';
 
 /** Without backoff, rounds of network records during a large deploy would take most of a manager's time. */
 const NETWORK_BACKOFF_FACTOR_MAX = 8;
+
+/**
+ * When the root is rotated, renewals are spread over this time per node. A certificate takes 7 ms of processor time,
+ * and the node's new session some more.
+ */
+const RENEWAL_MS_PER_NODE: Millis = 20;
+/** Capabilities that managers of earlier versions lack. */
+const CAPABILITIES = { answers_heartbeats: true, confirms_withdrawals: true, takes_samples: true };
 
 export interface AssignmentFeedOptions {
   view: StoreView;
@@ -206,3 +219,33 @@ function changesLogRules(event: StoreEvent): boolean {
     !isSameMessage(old.log_purges, object.log_purges)
   );
 }
+
+const buildWelcomeMessage = (sessionId: string, view: StoreView): ManagerMessageInput => ({
+  welcome: {
+    session_id: sessionId,
+    heartbeat_period: millisToNanos(computeHeartbeatPeriod(view)),
+    connect_patience: computeConnectTimeout(view),
+    return_within: computeReconnectWindow(view),
+    ...CAPABILITIES,
+  },
+});
+
+function buildManagerListMessage(nodeId: string, addrs: string[], view: StoreView): ManagerMessageInput {
+  const node = must(view.nodes.get(nodeId), nodeId);
+  const cluster = view.cluster();
+  const roots = Buffer.from(cluster ? getTrustedRootsPem(cluster) : '');
+  const roots_within = view.nodes.size * RENEWAL_MS_PER_NODE;
+  const nodeFields = { role: getEffectiveRole(node), notice: getNodeNotice(node), may_read: isReaderNode(node) };
+  return { managers: { addrs, ...nodeFields, roots, roots_within } };
+}
+
+/** Whether a change of a node affects the message that `buildManagerListMessage` builds for it. */
+const affectsManagerList = (before: Node, after: Node): boolean =>
+  getEffectiveRole(before) !== getEffectiveRole(after) ||
+  getNodeNotice(before) !== getNodeNotice(after) ||
+  isReaderNode(before) !== isReaderNode(after);
+
+/**
+ * Returns the status message that the node's administrator should see although the node works. The node shows it too.
+ */
+const getNodeNotice = ({ status }: Node): string => (getNodeReason(status) === 'copied' ? status.message : '');

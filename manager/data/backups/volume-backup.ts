@@ -5,29 +5,31 @@
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
-import { MARKS_LEVEL } from '../../../model/features/table.js';
-import type { RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
+import { swarmError } from '../../../lib/errors.js';
+import { ANONYMOUS_VOLUMES_LEVEL, MARKS_LEVEL } from '../../../model/features/table.js';
+import type { BackupSource, RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
+import { describeStrayData, formatStrayDataAdvice, listStrayData } from '../../../model/volume/shadows.js';
 import { isEmptyBackup, isSuspectBackup, isSuspectInSet } from '../../../model/volume/suspect.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupStatus, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
 import { withBaseBackup, withDatabaseAccepted } from '../../rules/volumes/archive-status.js';
-import { formatNodeName } from '../../rules/volumes/find.js';
-import { createProgressListener, type SingleVolumeRun } from '../volumes/run.js';
-import type { BackupPlan } from './backup-plan.js';
+import { formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import type { SingleVolumeRun } from '../volumes/run.js';
+import { createProgressListener } from '../volumes/run.js';
 import type { BarrierCallOptions } from './backup-barrier.js';
-import { checkDataLocation } from './data-location.js';
+import type { BackupPlan } from './backup-plan.js';
 import { getMethodDriver } from './methods.js';
 import {
   checkRepository,
+  getRetention,
   isCheckDue,
   isNewRepository,
-  getRetention,
+  withBackupStatus,
   withGoodBackup,
   withRepository,
-  withBackupStatus,
   withSuspectBackup,
 } from './repository.js';
 
@@ -151,4 +153,37 @@ export class VolumeBackup {
 function mayExpireOthers({ volume, operation }: SingleVolumeRun): boolean {
   const { archive } = volume.backup_status;
   return !archive || (archive.has_base && (archive.replaced_at === '' || operation.accept));
+}
+
+/**
+ * Checks before a backup that the tasks really keep their data in the volume, and not in an anonymous volume. Throws
+ * BACKUP_IMPOSSIBLE if the data is elsewhere. Without this check, backups of each new task's empty database would make
+ * the good backups expire.
+ */
+async function checkDataLocation(
+  { view, volume }: SingleVolumeRun,
+  { kind }: BackupSource,
+  callNode: CallNode,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, node_id: nodeId } = volume;
+  const node = view.nodes.get(nodeId);
+  const tasks = listTasksOnTrueCopy(view, volume).filter((task) => !task.run && task.job_iteration === null);
+  if (!node || getNodeLevel(node) < ANONYMOUS_VOLUMES_LEVEL || tasks.length === 0) return;
+  const services = [...new Set(tasks.map(({ service_name }) => service_name))];
+  const strayVolumes = listStrayData(
+    name,
+    tasks,
+    (await callNode(nodeId, 'anonymous-volumes', { services }, { signal })).volumes,
+  );
+  if (strayVolumes.length === 0) return;
+  const isEmpty = async (): Promise<boolean> =>
+    (await callNode(nodeId, 'volume-survey', { names: [name] }, { signal })).found.some(([, { empty }]) => empty);
+  // If the volume is mounted at an unrelated path, it stays empty. Only a dump would still look like a good backup.
+  const misplaced =
+    strayVolumes.find(({ isShadow }) => isShadow) ??
+    (kind === 'dump' && (await isEmpty()) ? strayVolumes[0] : undefined);
+  if (!misplaced) return;
+  const reason = `${describeStrayData(misplaced, name)}. ${formatStrayDataAdvice(misplaced, name, formatNodeName(view, nodeId))}`;
+  throw swarmError('BACKUP_IMPOSSIBLE', { name, why: reason });
 }

@@ -16,7 +16,7 @@ import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
 import { LogBroker } from './merged-logs.js';
 import type { LogClientClass } from './readers.js';
-import type { LogSelector } from './selector.js';
+import type { LogSelector } from './merged-logs.js';
 import type { TaskLogReader } from './task-lines.js';
 
 const web = { serviceId: 'web' };

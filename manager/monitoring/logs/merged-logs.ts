@@ -6,22 +6,28 @@
  * Never: stores lines, or reads faster than its reader.
  */
 import { sleep, type Millis } from '../../../lib/clock.js';
-import { hasCode, getErrorMessage } from '../../../lib/errors.js';
+import { getErrorMessage, hasCode } from '../../../lib/errors.js';
 import type { StreamSink } from '../../../model/cluster-api.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { formatTaskName } from '../../../model/task/name.js';
 import { isAtLeast } from '../../../model/task/state.js';
 import type { LogOptions } from '../../../proto/gen/swarm/v1/LogOptions.js';
 import type { SearchLogsRequest } from '../../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { ServiceLogsResponseInput } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
-import type { Task } from '../../../proto/types.js';
+import type { StackSelector } from '../../../proto/gen/swarm/v1/StackSelector.js';
+import type { Service, Task } from '../../../proto/types.js';
+import type { Commit, StoreView } from '../../store/types.js';
 import { LogReaderRegistry, type LogClientClass, type LogReader } from './readers.js';
 import { parseSearchRequest } from './search/request.js';
 import { LogSearchRun, type LogSearchDependencies } from './search/search-run.js';
-import { affectsSelection, listSelectedServices, listSelectedTasks, type LogSelector } from './selector.js';
 import { mayHaveLines, readExistingLines, type LogReadDependencies } from './task-lines.js';
 
 const RETRY_DELAY: Millis = 1_000;
+
+/** Selects the tasks whose log lines a client wants. */
+export type LogSelector = ServicesSelector | { taskId: string };
+type ServicesSelector = { serviceId: string } | { stack: StackSelector };
 
 export class LogBroker {
   readonly #source: LogSearchDependencies;
@@ -200,4 +206,31 @@ class MergedLogStream {
         });
     }
   }
+}
+
+function listSelectedTasks(view: StoreView, selector: LogSelector): Task[] {
+  if ('taskId' in selector) return [view.tasks.get(selector.taskId) ?? []].flat();
+  const ids = 'serviceId' in selector ? [selector.serviceId] : listSelectedServices(view, selector).map(({ id }) => id);
+  return ids.flatMap((id) => [...view.tasks.byService(id)]);
+}
+
+function listSelectedServices(view: StoreView, selector: ServicesSelector): Service[] {
+  if ('serviceId' in selector) return [view.services.get(selector.serviceId) ?? []].flat();
+  return [...view.services.values()].filter((service) => isServiceSelected(selector, service));
+}
+
+/** Whether the commit may have changed the selected services or tasks. */
+function affectsSelection({ events, reset }: Commit, selector: LogSelector, view: StoreView): boolean {
+  if (reset) return true;
+  return events.some(({ kind, object }) => {
+    if ('taskId' in selector) return object.id === selector.taskId;
+    const service = kind === 'task' ? view.services.get(object.service_id) : kind === 'service' ? object : undefined;
+    return service !== undefined && isServiceSelected(selector, service);
+  });
+}
+
+function isServiceSelected(selector: ServicesSelector, { id, spec }: Service): boolean {
+  if ('serviceId' in selector) return id === selector.serviceId;
+  const { name, service_names: names } = selector.stack;
+  return spec.labels[STACK_LABEL] === name && (names.length === 0 || names.includes(spec.name));
 }

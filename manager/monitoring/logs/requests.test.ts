@@ -5,9 +5,8 @@ import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeService, makeTask } from '../../../proto/objects.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import type { LogBroker } from './merged-logs.js';
+import type { LogBroker, LogSelector } from './merged-logs.js';
 import { serveLogs } from './requests.js';
-import type { LogSelector } from './selector.js';
 
 const task = (id: string, more: TaskInput): StoreChange => {
   const object = makeTask({ id, service_id: 'web', service_name: 'web', slot: 1, desired_state: 'running', ...more });

@@ -6,7 +6,8 @@
  * Writes: nothing.
  * Never: accepts counts from a node without a proxy; holds the errors of earlier canaries against the current ones.
  */
-import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { parseTime } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import { runsProxy } from '../../../model/route/settings.js';
@@ -14,22 +15,22 @@ import { EVALUATION_WINDOW } from '../../../model/service/canary-verdict.js';
 import { isAwaitingPromotion } from '../../../model/service/canary.js';
 import {
   addByVersion,
+  combineVersions,
   NO_TALLIES,
   scaleTally,
   sumByVersion,
   toRequestTally,
   type RequestPeriod,
+  type RequestTimeSpan,
   type RouteResponseStats,
   type TalliesByVersion,
-  type RequestTimeSpan,
   type TimedPeriod,
 } from '../../../model/usage/requests.js';
-import { SAMPLE_INTERVAL, SAMPLE_RETENTION, SAMPLE_RESEND_TIME } from '../../../model/usage/use.js';
+import { SAMPLE_INTERVAL, SAMPLE_RESEND_TIME, SAMPLE_RETENTION } from '../../../model/usage/use.js';
 import type { RequestSample } from '../../../proto/gen/swarm/v1/RequestSample.js';
 import type { Service } from '../../../proto/types.js';
 import type { CanaryRequestStats } from '../../rules/tasks/plan.js';
 import type { StoreView } from '../../store/types.js';
-import { RequestPeriods } from './periods.js';
 
 /** Enough for the health rules, and for the minutes that a new leader reports. */
 const WINDOW: Millis = 6 * 60_000;
@@ -161,3 +162,44 @@ function addSpread(
   for (let back = 0; back < Math.min(count, SAMPLE_RETENTION / SAMPLE_INTERVAL); back++)
     periods.add(slot - back, part, span);
 }
+
+/**
+ * The request counts of one service, summed over the nodes for each sampling period. Stable tasks and canaries are
+ * counted separately. Samples may arrive in any order.
+ */
+class RequestPeriods {
+  /** By the period's number, counted from the Unix epoch. */
+  readonly #sums = new Map<number, TalliesByVersion & RequestTimeSpan>();
+
+  get isEmpty(): boolean {
+    return this.#sums.size === 0;
+  }
+
+  add(slot: number, sides: TalliesByVersion, span: RequestTimeSpan): void {
+    const sum = this.#sums.get(slot);
+    // A node without requests does not widen the span.
+    if (!sum || combineVersions(sum).requests === 0) this.#sums.set(slot, { ...sides, ...span });
+    else if (combineVersions(sides).requests > 0)
+      this.#sums.set(slot, { ...addByVersion(sum, sides), ...unionSpans(sum, span) });
+  }
+
+  /** Oldest first. */
+  listBetween(from: Millis, until: Millis): TimedPeriod[] {
+    const periods: TimedPeriod[] = [];
+    for (const [slot, sum] of this.#sums) {
+      const at = slot * SAMPLE_INTERVAL;
+      if (at >= from && at < until) periods.push({ at, ...sum });
+    }
+    return periods.sort((a, b) => a.at - b.at);
+  }
+
+  /** Forgets what is further from `now` than `span`, also in the future: the clock may have been set back. */
+  prune(now: Millis, span: Millis): void {
+    for (const slot of this.#sums.keys()) if (Math.abs(slot * SAMPLE_INTERVAL - now) > span) this.#sums.delete(slot);
+  }
+}
+
+const unionSpans = (a: RequestTimeSpan, b: RequestTimeSpan): RequestTimeSpan => ({
+  from: Math.min(a.from, b.from),
+  until: Math.max(a.until, b.until),
+});

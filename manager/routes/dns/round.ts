@@ -1,13 +1,14 @@
 /** One round of synchronizing a DNS zone: reads the zone from its provider, plans each name, and sends the changes. */
 import type { Clock, Millis } from '../../../lib/clock.js';
-import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
-import { runInSlices, mapInSteps } from '../../../lib/slices.js';
+import { mapInSteps, runInSlices } from '../../../lib/slices.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
 import type { DnsName } from '../../../proto/gen/swarm/v1/DnsName.js';
-import { applyNamePlans } from './apply.js';
 import { ZoneContents } from './contents.js';
-import { listNamesToPlan, planName, type NamePlan, type ZonePlanInput } from './plan.js';
-import type { DnsProvider } from './provider.js';
+import type { NamePlan, ZonePlanInput } from './plan.js';
+import { listNamesToPlan, planName } from './plan.js';
+import type { DnsProvider, RecordChange } from './provider.js';
+import { DnsFailure } from './provider.js';
 
 export interface DnsRoundResult {
   names: DnsName[];
@@ -60,3 +61,49 @@ export async function runRound(
   const remaining = isUntried ? 'untried' : unapplied.size > 0 ? 'refused' : undefined;
   return { names, listed: new Set(unchangedRecords.map(({ value }) => value)), remaining, cachedUntil };
 }
+
+/** For each name whose change was not made: why it was refused, or undefined if it was not tried. */
+type UnappliedNames = Map<string, string | undefined>;
+
+/**
+ * Sends the changes of many names to a DNS provider in batches. A refused batch is split in halves, so that one refused
+ * name blocks no other. Throws any DnsFailure except a refusal.
+ */
+async function applyNamePlans(
+  plans: readonly NamePlan[],
+  send: (change: RecordChange) => Promise<void>,
+): Promise<UnappliedNames> {
+  const batches = splitIntoBatches(plans.filter((plan) => countRecords(plan) > 0));
+  const unapplied: UnappliedNames = new Map();
+  for (let refusals = 0; refusals < limits.dns_refusals_max;) {
+    const batch = batches.shift();
+    if (!batch) break;
+    try {
+      await send({ remove: batch.flatMap(({ remove }) => remove), add: batch.flatMap(({ add }) => add) });
+    } catch (error) {
+      if (!(error instanceof DnsFailure) || error.kind !== 'refused') throw error;
+      refusals++;
+      const [first] = batch;
+      if (first && batch.length === 1) unapplied.set(first.name, error.message);
+      else batches.unshift(batch.slice(0, batch.length >> 1), batch.slice(batch.length >> 1));
+    }
+  }
+  for (const { name } of batches.flat()) unapplied.set(name, undefined);
+  return unapplied;
+}
+
+function splitIntoBatches(plans: readonly NamePlan[]): NamePlan[][] {
+  const batches: NamePlan[][] = [];
+  let room = 0;
+  for (const plan of plans) {
+    if (countRecords(plan) > room) {
+      batches.push([]);
+      room = limits.dns_batch_records_max;
+    }
+    batches.at(-1)?.push(plan);
+    room -= countRecords(plan);
+  }
+  return batches;
+}
+
+const countRecords = ({ remove, add }: RecordChange): number => remove.length + add.length;

@@ -10,7 +10,7 @@ import { resolveVariableValues, withVariableValues } from '../../../../agent/dep
 import { SimClock } from '../../../../lib/clock.js';
 import { must } from '../../../../lib/assert.js';
 import { SeededRandom } from '../../../../lib/random.js';
-import { needsEntryPoint } from '../../../../manager/data/standby/postgres/entry-point.js';
+import { needsEntryPoint } from '../../../../manager/data/standby/postgres/server.js';
 import { listVariables } from '../../../../manager/services/requests/variables.js';
 import type { StoreView } from '../../../../manager/store/types.js';
 import { localCall } from '../../../../manager/testing/timeline.js';

@@ -4,11 +4,13 @@
  * is, until no node sends it new connections.
  */
 import { must } from '../../../../lib/assert.js';
-import { millisToNanos, type Clock, type Millis } from '../../../../lib/clock.js';
+import type { Clock, Millis } from '../../../../lib/clock.js';
+import { millisToNanos } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import type { Log } from '../../../../lib/log.js';
-import { isRunningForPeers } from '../../../../model/task/readiness.js';
 import { getServiceDrainTimeout } from '../../../../model/route/drain.js';
+import { isTraefikRoutingToTasks } from '../../../../model/service/traefik.js';
+import { isRunningForPeers } from '../../../../model/task/readiness.js';
 import { isAtLeast } from '../../../../model/task/state.js';
 import type { AgentHello } from '../../../../proto/gen/swarm/v1/AgentHello.js';
 import type { InForceAnswer } from '../../../../proto/gen/swarm/v1/InForceAnswer.js';
@@ -20,11 +22,10 @@ import type { Commit, StoreEvent, StoreView } from '../../../store/types.js';
 import type { AppliedIndexNotifier } from '../index-waiters.js';
 import type { SessionOutbox } from '../session.js';
 import { NetworkConfirmer } from './confirmations.js';
-import { computeLingerTime } from './lingering.js';
 import { NodeNetworkCursor } from './node-networks.js';
-import { SharedPackingDictionary, SessionPacker } from './packing.js';
+import { SessionPacker, SharedPackingDictionary } from './packing.js';
 import { NetworkProjection, type ProjectionChanges } from './projection.js';
-import { isReadyAndDesired, type RecordGroup } from './records.js';
+import { isReadyAndDesired, isServing, type RecordGroup } from './records.js';
 import { isRouted } from './route-records.js';
 import { computeWithdrawalTimeout, WithdrawalTracker, type EndpointWithdrawal } from './withdrawals.js';
 
@@ -59,8 +60,8 @@ export class NetworkDistributor {
    */
   readonly #leaving = new Set<{ session: SessionOutbox; group: RecordGroup }>();
   /**
-   * By task id: until when a stopping task keeps serving (lingering.ts). Every manager tracks this, since the task's
-   * node may move to any manager.
+   * By task id: until when a stopping task keeps serving (`computeLingerTime`). Every manager tracks this, since the
+   * task's node may move to any manager.
    */
   readonly #lingerDeadlines = new Map<string, Millis>();
   #projection: NetworkProjection | undefined;
@@ -251,3 +252,19 @@ const needsWithdrawal = ({ networks, status, desired_state }: Task): boolean =>
   networks.length > 0 && isRunningForPeers({ status }) && isAtLeast(desired_state, 'shutdown');
 
 const listNetworkIds = ({ networks }: Task): string[] => networks.map(({ network_id }) => network_id);
+
+/**
+ * Returns how long a stopping task still receives requests. Zero if no other task could take them, or if its version is
+ * being rolled back: waiting would then do harm.
+ *
+ * Traefik polls the list of tasks every 15 seconds, and sends requests to their addresses until the next poll: no name,
+ * virtual address or event tells it that a task will stop. So tasks behind Traefik linger: they keep serving for that
+ * time after they have left the list.
+ */
+function computeLingerTime(task: Task, view: StoreView): Millis {
+  const service = view.services.get(task.service_id);
+  if (!service || !isTraefikRoutingToTasks(service.spec.labels) || service.update_status?.state === 'rollback_started')
+    return 0;
+  for (const other of view.tasks.byService(service.id)) if (isServing(other, view)) return limits.endpoint_linger_ms;
+  return 0;
+}

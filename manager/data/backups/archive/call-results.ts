@@ -4,14 +4,17 @@
  * unbroken history of WAL. state.ts describes the calls. Pure.
  */
 import { parseTime } from '../../../../lib/clock.js';
-import { truncateToBytes } from '../../../../lib/truncate.js';
+import { groupBy } from '../../../../lib/group-by.js';
 import { limits } from '../../../../lib/limits.js';
+import { truncateToBytes } from '../../../../lib/truncate.js';
+import { listPartsSinceBase } from '../../../../model/volume/archive.js';
+import type { ArchivePart } from '../../../../model/volume/calls/archive.js';
+import type { BaseBackup } from '../../../../model/volume/calls/backup.js';
 import { markAllStored, withoutLeftNode } from '../../../rules/volumes/archive-status.js';
 import { findServingTask } from '../backup-plan.js';
 import { startNewChain } from './chain.js';
 import { getReceiverName } from './receiver.js';
-import { listObsoleteParts } from './retention.js';
-import type { ArchiveCallResult, ArchiveCall, ArchiveState, ArchiveStep } from './state.js';
+import type { ArchiveCall, ArchiveCallResult, ArchiveState, ArchiveStep } from './state.js';
 
 export function handleCallResult(state: ArchiveState, outcome: ArchiveCallResult): ArchiveStep {
   const { status } = state;
@@ -110,4 +113,23 @@ function handleListResult(
     status: { restorable_from: bases.find((base) => base.chain === chain)?.ended ?? '' },
     ...(obsolete.length > 0 && { progress: { needless: obsolete } }),
   };
+}
+
+/**
+ * Returns the parts of the archive that are no longer needed. The WAL of a chain (one unbroken history) is kept from
+ * its oldest base backup on. `chain` is the current chain, which is kept even without a base backup, since its first
+ * one may still be running.
+ */
+export function listObsoleteParts(
+  parts: readonly ArchivePart[],
+  bases: readonly BaseBackup[],
+  chain: string,
+): ArchivePart[] {
+  const chainStarts = [...groupBy(bases, (base) => base.chain)].map(([chain, chainBases]) => ({
+    chain,
+    first: chainBases.map(({ first }) => first).sort()[0] ?? '',
+  }));
+  if (!bases.some((base) => base.chain === chain)) chainStarts.push({ chain, first: '' });
+  const needed = new Set(chainStarts.flatMap((start) => listPartsSinceBase(start, parts)));
+  return parts.filter((part) => !needed.has(part));
 }

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { listReplayableParts } from '../../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../../model/volume/calls/archive.js';
 import type { BaseBackup } from '../../../../model/volume/calls/backup.js';
-import { listObsoleteParts } from './retention.js';
+import { listObsoleteParts } from './call-results.js';
 
 /** "a:1-3" has the segments 1 to 3 of the chain a, and "a:1-3@7" all commits up to the time 7. */
 const parts = (...texts: string[]): ArchivePart[] =>

@@ -3,8 +3,11 @@
  * "rule" is the primary's `synchronous_standby_names`, which makes commits wait for one clone. The functions throw
  * STANDBY_FAILED.
  */
+import { posix } from 'node:path';
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
+import { isWithinFolder } from '../../../../model/volume/shadows.js';
+import { listSettingsPaths } from '../../../../model/volume/standby-requirements.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
 import { isWalPosition, parseWalOffset } from '../../../../model/volume/wal.js';
 import type { ContainerSpec } from '../../../../proto/types.js';
@@ -15,15 +18,14 @@ import {
   QUERY_SCRIPT,
   toShellCommand,
 } from '../../backups/postgres/scripts.js';
-import type { StandbyCallResult, PrimaryReport, SyncRule } from '../pair.js';
-import { needsEntryPoint } from './entry-point.js';
+import type { PrimaryReport, StandbyCallResult, SyncRule } from '../pair.js';
 import { continuesHistory, formatHistory, parseHistory, type WalHistory } from './history.js';
 import {
   EXAMINE_OFFLINE_SCRIPT,
-  STANDBY_SCRIPT,
-  QUERY_WITH_WATCHDOG_SCRIPT,
   PROMOTE_SCRIPT,
+  QUERY_WITH_WATCHDOG_SCRIPT,
   RELEASE_OFFLINE_SCRIPT,
+  STANDBY_SCRIPT,
 } from './scripts.js';
 import * as sql from './statements.js';
 
@@ -183,4 +185,17 @@ export function buildStandbyProgram(
   const args = primary.args.length > 0 ? primary.args : ['postgres'];
   const env = primary.env.filter((variable) => !variable.startsWith('POSTGRES_'));
   return needsEntryPoint(primary) ? { command: [], args: [...follow, ...args], env } : { command: follow, args, env };
+}
+
+/**
+ * Whether a standby must start through the entry point of its image. True if the command names a configuration file
+ * that no mount supplies, so that the entry point must be writing it, as Immich's does. Other standbys skip the entry
+ * point, which may need the primary's secrets, or may ignore its arguments.
+ */
+export function needsEntryPoint({ args, mounts, project_mounts, configs }: ContainerSpec): boolean {
+  const supplied = [
+    ...[...mounts.filter(({ type }) => type !== 'tmpfs'), ...project_mounts].map(({ target }) => target),
+    ...configs.map(({ file }) => file?.name ?? ''),
+  ].flatMap((target) => (target === '' ? [] : posix.resolve('/', target)));
+  return listSettingsPaths(args).some((path) => !supplied.some((target) => isWithinFolder(path, target)));
 }

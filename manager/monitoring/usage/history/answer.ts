@@ -3,23 +3,24 @@
  * an hour in steps of a minute; the coarse tier has blocks of a day in steps of half an hour. A `UsagePlace` is a
  * block's time range, with how many minutes of each step it covers.
  */
-import { nextTurn, formatRfc3339, type Millis } from '../../../../lib/clock.js';
+import { formatRfc3339, nextTurn, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
-import {
-  isRequestMeasure,
-  type StoredMeasure,
-  type Usage,
-  type UsageLine,
-  type UsageSeries,
+import type {
+  RequestMeasure,
+  ResourceMeasure,
+  StoredMeasure,
+  Usage,
+  UsageLine,
+  UsageSeries,
 } from '../../../../model/usage/history.js';
+import { isRequestMeasure } from '../../../../model/usage/history.js';
 import type { UsagePlace } from '../../../../proto/gen/swarm/v1/UsagePlace.js';
 import type { StoreView } from '../../../store/types.js';
 import type { UsageArchive } from './archive.js';
 import { COARSE_TIER, FINE_TIER, YieldBudget, type UsagePointBlock } from './block.js';
-import { buildRequestLine, buildResourceLine } from './lines.js';
-import { PointAggregator, sumPoints } from './point.js';
-import { listRequestKeys, selectSeries, chooseTimeGrid, type UsageQuery, type TimeGrid } from './query.js';
-import { REQUEST_PEAKS } from './request-point.js';
+import { getMeasureColumns, PointAggregator, sumPoints } from './point.js';
+import { chooseTimeGrid, listRequestKeys, selectSeries, type TimeGrid, type UsageQuery } from './query.js';
+import { REQUEST_MEANS, REQUEST_PEAKS, TIME_UNIT } from './request-point.js';
 
 /** The points of the series with these keys, added up. In the column `maxColumn`, the maximum is taken instead. */
 interface SeriesSum {
@@ -110,4 +111,54 @@ function addBlock(
   if (!points) return;
   for (let i = 0, at = block.start; i < block.steps && at < until; i++, at += block.step)
     if (at >= from) buckets.add(Math.floor((at - from) / step), points, i);
+}
+
+/**
+ * Turns the aggregated points of a series into a chart line. Like `buildRequestLine`, returns undefined for a measure
+ * without any value.
+ */
+const buildResourceLine = (buckets: PointAggregator, measure: ResourceMeasure): UsageLine | undefined =>
+  buildLine(buckets, measure, getMeasureColumns(measure));
+
+const buildRequestLine = (buckets: PointAggregator, measure: RequestMeasure): UsageLine | undefined =>
+  measure === 'latency'
+    ? buildLatencyLine(buckets)
+    : buildLine(buckets, measure, { mean: REQUEST_MEANS[measure], peak: REQUEST_PEAKS[measure], limit: undefined });
+
+function buildLine(
+  buckets: PointAggregator,
+  measure: string,
+  columns: ReturnType<typeof getMeasureColumns>,
+): UsageLine | undefined {
+  const [means, peaks] = [buckets.listValues(columns.mean), buckets.listValues(columns.peak)];
+  const limits = columns.limit === undefined ? [] : buckets.listValues(columns.limit);
+  const line = { measure, means, peaks, limits: limits.every(Number.isNaN) ? [] : limits };
+  return withOverallStats(line, (i) => buckets.getMinutes(i, columns.mean));
+}
+
+function buildLatencyLine(buckets: PointAggregator): UsageLine | undefined {
+  const [timedRate, latencySumRate] = [
+    buckets.listValues(REQUEST_MEANS.timed),
+    buckets.listValues(REQUEST_MEANS.waited),
+  ];
+  const means = timedRate.map((count, i) => (count > 0 ? ((latencySumRate[i] ?? NaN) * TIME_UNIT) / count : NaN));
+  // Rounding may put a mean above its peak.
+  const peaks = buckets.listValues(REQUEST_PEAKS.latency).map((peak, i) => Math.max(peak * TIME_UNIT, means[i] ?? NaN));
+  const line = { measure: 'latency', means, peaks, limits: [] };
+  return withOverallStats(line, (i) => (timedRate[i] ?? 0) * buckets.getMinutes(i, REQUEST_MEANS.timed));
+}
+
+/** Adds the mean and the peak of the whole time. */
+function withOverallStats(
+  line: Omit<UsageLine, 'mean' | 'peak'>,
+  getWeight: (point: number) => number,
+): UsageLine | undefined {
+  let [sum, weight, peak] = [0, 0, 0];
+  line.means.forEach((mean, i) => {
+    if (Number.isNaN(mean)) return;
+    sum += mean * getWeight(i);
+    weight += getWeight(i);
+    peak = Math.max(peak, line.peaks[i] ?? 0);
+  });
+  return weight === 0 ? undefined : { ...line, mean: sum / weight, peak };
 }

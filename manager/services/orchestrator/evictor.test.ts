@@ -7,9 +7,8 @@ import type { ResourcesInput } from '../../../proto/gen/swarm/v1/Resources.js';
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeNode, makeTask } from '../../../proto/objects.js';
 import { World } from '../../testing/orchestrator.js';
-import { Evictor } from './evictor.js';
+import { Evictor, findTasksToEvict } from './evictor.js';
 import { Orchestrator, DEBOUNCE_MS } from './orchestrator.js';
-import { findTasksToEvict } from './eviction.js';
 
 const node = (resources: ResourcesInput, input: NodeInput = {}) =>
   makeNode({ id: 'n1', status: { state: 'ready' }, description: { resources }, ...input });
