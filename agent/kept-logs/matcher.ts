@@ -4,15 +4,15 @@
  */
 import { once } from 'node:events';
 import { Worker, type MessagePort } from 'node:worker_threads';
+import { ESCAPE_BYTE, stripColours } from '../../lib/ansi.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { parseLiteralPattern } from '../../lib/literal-pattern.js';
 import { Mutex } from '../../lib/mutex.js';
 import { runWithTimeout } from '../../lib/timeout.js';
-import { parseLiteralPattern } from '../../lib/literal-pattern.js';
 import { compilePattern, type LogPatternSource } from '../../model/logs/pattern.js';
 import { LogBlock } from './block.js';
-import { toVisibleText, type VisibleText } from './visible-text.js';
 import { findRequiredWords } from './required-words.js';
 
 export interface BlockMatcher {
@@ -117,4 +117,23 @@ export async function serveMatchRequests(port: MessagePort, text: LogPatternSour
     const block = new LogBlock(bytes);
     port.postMessage(findCandidates(block).filter((line) => matches(block.getData(line))));
   });
+}
+
+/** The text of a block without colours. The lines have the same indexes as in the block. */
+type VisibleText = Pick<LogBlock, 'text' | 'getOffset'>;
+
+/**
+ * Strips colour escape sequences from a block of log lines. Searches match the text as the user sees it. A block
+ * without colours is not copied. Latin-1 keeps all other bytes as they are, whatever their encoding.
+ */
+function toVisibleText(block: LogBlock): VisibleText {
+  if (!block.text.includes(ESCAPE_BYTE)) return block;
+  const raw = block.text.toString('latin1');
+  const starts = [0];
+  let text = '';
+  for (let line = 0; line < block.count; line++) {
+    text += stripColours(raw.slice(block.getOffset(line), block.getOffset(line + 1)));
+    starts.push(text.length);
+  }
+  return { text: Buffer.from(text, 'latin1'), getOffset: (line) => starts[line] ?? text.length };
 }

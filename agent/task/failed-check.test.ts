@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { describeFailedCheck } from './failed-check.js';
+import { describeFailedCheck } from './step.js';
 
 test('a failed health check is reported with its exit code and last line', () => {
   const failed = (exitCode: number, output: string) => describeFailedCheck({ exitCode, output });

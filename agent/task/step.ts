@@ -7,14 +7,14 @@
  * about to). To "withdraw" a task is to report that it must get no new connections, before it is stopped.
  */
 import { assertNever } from '../../lib/assert.js';
+import { truncateToBytes } from '../../lib/truncate.js';
+import type { TaskReason } from '../../model/reasons.js';
 import { START_PERIOD_ADVICE } from '../../model/task/never-healthy.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { TaskState } from '../../proto/types.js';
-import type { ContainerDetails } from '../engine/engine.js';
-import type { TaskReason } from '../../model/reasons.js';
+import type { ContainerDetails, FailedCheck } from '../engine/engine.js';
 import type { PortWaitStatus } from '../ready/port-watch.js';
 import type { ReadinessStatus } from '../ready/readiness.js';
-import { describeFailedCheck } from './failed-check.js';
 
 /** `unknown`: the container may have changed since the last inspection. */
 export type ObservedContainer = ContainerDetails | 'absent' | 'unknown';
@@ -98,6 +98,7 @@ const DESTROYED = 'dockerexec: container destroyed';
 const CONTAINER_ENDED = { err: 'its container has ended', reason_code: 'container_ended' } as const;
 const STOPPED = 'its engine or its host was stopped';
 const RESTARTED = 'its container was started again from outside';
+
 const describeDisconnect = (address: string): string =>
   `its container was disconnected from a network: ${address} is gone`;
 
@@ -257,4 +258,18 @@ export function decideRemovalStep(
   if (container === 'unknown') return { do: 'inspect' };
   if (container === 'absent') return { do: hasFiles ? 'release' : 'done' };
   return container.state === 'running' ? { do: 'stop', cause: '' } : { do: 'remove' };
+}
+
+const SHOWN_BYTES_MAX = 200;
+
+/**
+ * Describes a failed health check. Quotes the last line of its output, which usually has the reason. Earlier lines are,
+ * for example, the progress of `curl` or a stack trace.
+ */
+export function describeFailedCheck({ exitCode, output }: FailedCheck): string {
+  const lines = output.trim().split(/[\r\n]+/);
+  const lastLine = truncateToBytes(lines.at(-1) ?? '', SHOWN_BYTES_MAX);
+  // If the engine could not complete the check, it reports -1 and the reason.
+  const summary = exitCode < 0 ? 'its health check failed' : `its health check ended with ${exitCode}`;
+  return lastLine === '' ? summary : `${summary}: ${lastLine}`;
 }
