@@ -2,15 +2,16 @@
  * The local control socket, which the `swarm` CLI talks to. It always serves the LocalNode service. The Control service
  * is served by this host's manager; without a manager, its calls fail with advice.
  */
+import type { Socket } from 'node:net';
 import type {
   ServerDuplexStream,
   ServerWritableStream,
   ServiceDefinition,
   UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import type { Socket } from 'node:net';
 import { shareWithDockerGroup } from '../../api/unix-socket.js';
-import { getErrorMessage, swarmError, type SwarmError } from '../../lib/errors.js';
+import type { SwarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { Manager } from '../../manager/manager.js';
 import { findRoleRefusal } from '../../model/access/roles.js';
 import { NODE_CALL_ROLES } from '../../model/access/table.js';
@@ -20,7 +21,6 @@ import type { Caller, GrantHolder, Role } from '../../proto/rpc/caller.js';
 import { endWithError, unary } from '../../proto/rpc/handlers.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { HostMembership } from '../membership/membership.js';
-import { trackOpenStreams, type ClosableHandlers } from './control-switch.js';
 import { createLocalNodeHandlers, type LocalNodeApi } from './local-service.js';
 import type { SwarmdOptions } from './options.js';
 
@@ -104,4 +104,36 @@ function createRejectingHandlers(
         });
   }
   return handlers;
+}
+
+type StreamingCall = ServerWritableStream<object, object> | ServerDuplexStream<object, object>;
+
+interface ClosableHandlers {
+  readonly handlers: UntypedServiceImplementation;
+  /** Ends all open streams with this error. */
+  endStreams(reason: SwarmError): void;
+}
+
+/**
+ * Wraps the handlers of the manager's control API, so that their open streams can be ended with an error when the
+ * manager closes. Otherwise a watching command would wait forever for changes that this host no longer receives.
+ */
+function trackOpenStreams(definition: ServiceDefinition, handlers: UntypedServiceImplementation): ClosableHandlers {
+  const openCalls = new Set<StreamingCall>();
+  const wrapped: UntypedServiceImplementation = { ...handlers };
+  for (const [name, method] of Object.entries(definition)) {
+    if (!method.responseStream) continue;
+    const handle = handlers[name] as (call: StreamingCall) => void;
+    wrapped[name] = (call: StreamingCall) => {
+      openCalls.add(call);
+      call.once('close', () => openCalls.delete(call));
+      handle(call);
+    };
+  }
+  return {
+    handlers: wrapped,
+    endStreams: (reason) => {
+      for (const call of openCalls) endWithError(call, reason);
+    },
+  };
 }

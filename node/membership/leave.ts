@@ -5,8 +5,8 @@ import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.j
 import { findHostData } from '../../agent/volumes/host-data.js';
 import { EngineClient } from '../../engine/client.js';
 import { NODE_LABEL } from '../../engine/labels.js';
-import { isTaskContainer, classifyOwnContainer } from '../../engine/own-containers.js';
-import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
+import { classifyOwnContainer, isTaskContainer } from '../../engine/own-containers.js';
+import { getErrorMessage, swarmError, SwarmError } from '../../lib/errors.js';
 import { listLeaveWarnings } from '../../model/warnings/leave.js';
 import type { LeaveRequest } from '../../proto/gen/swarm/v1/LeaveRequest.js';
 import type { LeaveResponseInput } from '../../proto/gen/swarm/v1/LeaveResponse.js';
@@ -15,7 +15,6 @@ import type { SwarmMember } from '../member.js';
 import type { MemberDependencies } from '../member/dependencies.js';
 import { clearNodeState, loadNodeState } from '../state/directory.js';
 import type { HostMembership } from './membership.js';
-import { describeQuorumAfterLeave } from './quorum-outlook.js';
 
 /** How long a leaving manager waits until the others have removed it. Handing over the leadership takes much less. */
 const STEP_DOWN_MS = 15_000;
@@ -159,4 +158,32 @@ function describeLeftovers({ networks = '', containers = [], countedOn }: Leftov
       `These networks are still on this host: ${networks}. They disappear when it joins a swarm again, or with "docker network rm".`,
     );
   return notices.join(' ');
+}
+
+/** Describes what happens to the managers' majority if one of `managers` leaves without being demoted first. */
+export function describeQuorumAfterLeave({
+  managers,
+  quorum: hasQuorum,
+}: {
+  managers: number;
+  quorum: boolean;
+}): string {
+  const remaining = managers - 1;
+  const quorum = Math.floor(managers / 2) + 1;
+  if (!hasQuorum) {
+    return (
+      `Fewer than ${quorum} of ${managers} managers agree now: until they do, they cannot remove this one, ` +
+      'and changes that only this one has would be lost.'
+    );
+  }
+  const summary = `It leaves ${remaining} of ${managers} managers`;
+  if (remaining < quorum) {
+    return (
+      `${summary}, of which ${quorum} must agree: without a quorum the swarm cannot change, ` +
+      'and only "swarm init --force-new-cluster" repairs it.'
+    );
+  }
+  const margin = remaining - quorum;
+  const tolerance = margin === 0 ? 'no other may fail' : `${margin} more may fail`;
+  return `${summary}, of which ${quorum} must keep answering: ${tolerance} until it is removed.`;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { describeQuorumAfterLeave } from './quorum-outlook.js';
+import { describeQuorumAfterLeave } from './leave.js';
 
 test('outlook: describes the majority without one manager that was not demoted', () => {
   const cases: [number, RegExp][] = [
