@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../lib/clock.js';
-import { TickDelayMeter } from './tick-delay.js';
+import { TickDelayMeter } from './ticker.js';
 
 test('raft tick delay: the longest recent delay counts, beyond what elections allow for', async () => {
   const clock = new SimClock();
