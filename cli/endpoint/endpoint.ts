@@ -2,23 +2,19 @@
  * The daemon that a command talks to: on this host, through ssh, or over TLS. With several addresses, the endpoint
  * picks one manager, and fails over to another. Failover only affects new connections: no request is retried here.
  */
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { getDockerSocketPath } from '../../engine/address.js';
 import { must } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
-import { getErrorMessage, SwarmError, swarmError, type ErrorCode } from '../../lib/errors.js';
-import type { DaemonDialer, ConnectionAction } from '../../proto/rpc/local-connection.js';
+import { getErrorMessage, swarmError, SwarmError, type ErrorCode } from '../../lib/errors.js';
+import type { ConnectionAction, DaemonDialer } from '../../proto/rpc/local-connection.js';
 import type { EnvVariables } from '../author.js';
-import { DEFAULT_TIMEOUTS, type CallTimeouts } from '../connect.js';
+import { createUnreachableError, DEFAULT_TIMEOUTS, type CallTimeouts } from '../connect.js';
 import type { DaemonAddress } from './address.js';
-import { createLocalRoute } from './local-route.js';
-import {
-  createSingleRouteSelector,
-  type DaemonApi,
-  type RouteSelection,
-  type RouteSelector,
-  type Machine,
-  type DaemonRoute,
-} from './route.js';
+import type { DaemonApi, DaemonRoute, Machine, RouteSelection, RouteSelector } from './route.js';
+import { createSingleRouteSelector } from './route.js';
 import type { ConnectionTarget } from './target.js';
 
 export interface EndpointEnvironment {
@@ -193,3 +189,16 @@ export class Endpoint {
     }
   }
 }
+
+/** Creates the route to the sockets of the daemon on this host. `path` is the daemon's control socket. */
+const createLocalRoute = (addr: string, path: string): DaemonRoute => ({
+  addr,
+  machine: { socket: addr },
+  open: async (api) => {
+    const socket = connect({ path: api === 'control' ? path : getDockerSocketPath(path) });
+    await once(socket, 'connect');
+    return socket;
+  },
+  explain: (cause) => createUnreachableError(addr, cause),
+  close: () => undefined,
+});

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test, { afterEach, beforeEach } from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
-import { describePendingRoleStep } from '../../progress/wait-role.js';
+import { describePendingRoleStep } from './role.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 let fake: FakeSwarm;

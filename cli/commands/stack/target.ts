@@ -2,23 +2,27 @@
  * Prints the "Target:" line that begins a plan, a deploy and a rollback, and names the stack, the cluster and the
  * files. The line goes to stderr, since scripts read stdout.
  */
-import { shellQuote } from '../../../lib/shell-quote.js';
-import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
+import { join, relative, resolve } from 'node:path';
 import { fetchStackHistory } from '../../../client/history.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import {
+  describeSourceFiles,
+  describeVariableSources,
+  listChangedSourceWarnings,
+  STORED_VARIABLES_SOURCE,
+} from '../../../model/revision/sources.js';
+import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
 import type { LoadedStack } from '../../../stackfiles/load.js';
+import { getVariable } from '../../../stackfiles/origin.js';
+import type { Project } from '../../../stackfiles/project.js';
 import type { App, Io } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { DEFAULT_HOST } from '../../connect.js';
 import { LOCAL_CONTEXT } from '../../endpoint/contexts.js';
 import { joinLines } from '../../render/escape.js';
 import type { StackFilePaths } from './find-files.js';
-import {
-  listChangedSourceWarnings,
-  describeSourceFiles,
-  describeVariableSources,
-} from '../../../model/revision/sources.js';
-import { fetchStackServices } from './load.js';
-import { listDeploySources } from './sources.js';
+import { listAncestorFolders } from './find-files.js';
+import { fetchStackServices, fileExists } from './load.js';
 
 interface LoadedStackFiles extends Pick<LoadedStack, 'project' | 'builds'> {
   stack: string;
@@ -90,4 +94,41 @@ function listOverrideWarnings({ files: [file = ''], override }: StackFilePaths):
     `${override} goes to a remote cluster, although no -c names it. Such a file often has the ports and settings of development. ` +
       `To leave it out, add "-c ${shellQuote(file)}". To keep it, name both files`,
   ];
+}
+
+const SHELL_SOURCE = 'shell';
+
+/** Lists the stack files and the sources of variables that a deploy has read. */
+function listDeploySources(io: Io, { services, source }: Project, { files, envFile }: StackFilePaths): DeploySources {
+  const exists = (path: string): boolean => fileExists(io, path);
+  // Names are relative to the git repository, so that prod/compose.yaml differs from staging/compose.yaml.
+  const ancestors = listAncestorFolders(source.folder).map((up) => resolve(source.folder, up));
+  const root = ancestors.find((folder) => exists(join(folder, '.git'))) ?? source.folder;
+  const toDisplayName = (path: string): string => {
+    if (/^(-|\/dev\/stdin|\/(dev|proc\/[^/]+)\/fd\/\d+)$/.test(path)) return 'a pipe';
+    const absolute = resolve(io.cwd, path);
+    const name = relative(root, absolute);
+    // The relative path to a distant file, such as /etc/shop.env, would depend on where the checkout is.
+    return name.startsWith('../../') ? absolute : name;
+  };
+  const serviceEnvFiles = Object.values(services)
+    .flatMap(({ env_file = [] }) => env_file)
+    .flatMap((file) => (typeof file === 'string' ? file : (file.path ?? [])));
+  const { stored } = source;
+  const envFiles = [
+    ...(envFile ?? [join(source.folder, '.env')].filter(exists)),
+    ...serviceEnvFiles.filter(exists).sort(),
+  ].filter((path) => !stored.isImported(resolve(io.cwd, path)));
+  const usesShell = [...source.usedVariables].some(
+    (name) => !stored.get(name) && getVariable(io.env, name) !== undefined,
+  );
+  return {
+    files: files.map(toDisplayName),
+    absent: [...new Set(source.uses.gaps.flatMap((gap) => (gap.kind === 'file' ? [] : gap.source)))],
+    variables: [
+      ...(stored.isEmpty ? [] : [STORED_VARIABLES_SOURCE]),
+      ...new Set(envFiles.map(toDisplayName)),
+      ...(usesShell ? [SHELL_SOURCE] : []),
+    ],
+  };
 }

@@ -1,13 +1,14 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
-import type { Cluster } from '../../../proto/types.js';
+import { computeRotationProgress } from '../../../model/node/root-rotation.js';
+import type { Cluster, Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { collectValues } from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
 import { parseDuration } from '../../flags/units.js';
-import { poll, type PollResult } from '../../progress/poll.js';
-import { describeRotationProgress } from '../../progress/rotation.js';
+import type { PollResult } from '../../progress/poll.js';
+import { poll } from '../../progress/poll.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 import { CERT_EXPIRY } from './options.js';
@@ -96,4 +97,31 @@ async function waitForRotation(app: App, flags: WaitFlags): Promise<ExitCode> {
 async function checkRotation(app: App): Promise<PollResult<string>> {
   const { nodes } = await app.cluster.listNodes({});
   return describeRotationProgress(await app.cluster.getCluster({}), nodes);
+}
+
+/** Limits the list of pending nodes, which has hundreds of entries at first in a large cluster. */
+const LISTED_NODES_MAX = 10;
+
+/** Describes the progress of a root CA rotation. It is `done` when every node that is up trusts only the new root. */
+function describeRotationProgress(cluster: Cluster, nodes: readonly Node[]): PollResult<string> {
+  const { digest, uncertified, trustingOtherRoots: trustful } = computeRotationProgress(cluster, nodes);
+  const isRotating = cluster.root_ca.rotation !== null;
+  const pending = isRotating ? uncertified : trustful;
+  const formatCount = (missing: readonly Node[]): string => `${nodes.length - missing.length}/${nodes.length} nodes`;
+  const lines = [
+    `desired root digest: ${digest}`,
+    `  rotated TLS certificates:  ${formatCount(uncertified)}`,
+    `  rotated CA certificates:   ${formatCount(isRotating ? nodes : trustful)}`,
+    ...pending.slice(0, LISTED_NODES_MAX).map((node) => `  waiting for ${getDisplayName(node)}${explainDelay(node)}`),
+    ...(pending.length > LISTED_NODES_MAX ? [`  waiting for ${pending.length - LISTED_NODES_MAX} more nodes`] : []),
+  ];
+  return { done: !isRotating && pending.length === 0, lines };
+}
+
+const getDisplayName = ({ id, spec, description }: Node): string => description?.hostname || spec.name || id;
+
+function explainDelay({ id, status, description }: Node): string {
+  if (status.state !== 'ready')
+    return `, which is ${status.state}: start it, or run "swarm node rm --force ${id}" if it is lost`;
+  return description?.tls_info ? '' : ', whose swarmd is too old: update it';
 }
