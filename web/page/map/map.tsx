@@ -1,37 +1,38 @@
 /** The Map view: all nodes, each with its tasks. */
-import './map.css';
 import { Rocket, SearchX } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { buildUrlWithParams, getQueryParam, setQueryParams, urls } from '../router.js';
+import type { TaskDisplayPhase } from '../../protocol/picture.js';
 import { nodes, services, tasks } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
-import { useNodeUsage } from '../nodes/use-node-usage.js';
 import { listNodeSearchTexts } from '../nodes/node-text.js';
-import { Button, SegmentedControl, LinkButton } from '../ui/button.js';
+import { useNodeUsage } from '../nodes/use-node-usage.js';
+import { buildUrlWithParams, getQueryParam, setQueryParams, urls } from '../router.js';
+import { Button, LinkButton, SegmentedControl } from '../ui/button.js';
+import { TaskCell } from '../ui/cells.js';
+import { formatCount } from '../ui/format.js';
 import { Card, View } from '../ui/layout.js';
 import { TASK_PHASE_STATUSES } from '../ui/object-status.js';
 import { EmptyState } from '../ui/states.js';
-import { ToneIcon } from '../ui/status.js';
+import { Meter, ToneIcon } from '../ui/status.js';
 import { FilterInput, matchesFilter } from '../ui/table.js';
-import { formatCount } from '../ui/format.js';
 import {
   arrangeMap,
+  chooseScale,
   groupCards,
   listGroupings,
-  chooseScale,
+  type MapFilter,
   type MapLayout,
   type MapScale,
-  type MapFilter,
 } from './arrange.js';
 import { NodeCard } from './card.js';
 import { CellTooltip } from './cell-grid.js';
-import { MapLegend } from './legend.js';
-import { setHoverTarget } from './highlight.js';
 import { hasHighlightButtons, HighlightButtons, HighlightSearch } from './highlight-controls.js';
-import { sortTasks, orderedServices } from './service-order.js';
-import { TaskDetailsHost } from './task-details.js';
+import { setHoverTarget } from './highlight.js';
+import './map.css';
+import { orderedServices, sortTasks } from './service-order.js';
+import { TaskDetailsHost, VERSION_LABELS } from './task-details.js';
 import { TaskTable } from './task-table.js';
-import { UnplacedTasks, UNPLACED_TASKS_ID } from './unplaced-tasks.js';
+import { UNPLACED_TASKS_ID, UnplacedTasks } from './unplaced-tasks.js';
 
 const CARDS_PER_FRAME = 18;
 const DISPLAY_MODES = [
@@ -195,4 +196,27 @@ const FirstSteps = () => (
       )}
     </EmptyState>
   </Card>
+);
+
+const MapLegend = () => (
+  <ul class="map-legend" aria-label="Legend">
+    {(Object.keys(TASK_PHASE_STATUSES) as TaskDisplayPhase[]).map((phase) => (
+      <li key={phase}>
+        <TaskCell phase={phase} />
+        {TASK_PHASE_STATUSES[phase].word}
+      </li>
+    ))}
+    {(['old', 'canary'] as const).map((version) => (
+      <li key={version}>
+        <TaskCell phase="running" version={version} />
+        {VERSION_LABELS[version]}
+      </li>
+    ))}
+    <li class="push">
+      <Meter label="A bar" share={0.6} />
+      Used
+      <Meter label="A mark on the bar" share={0} mark={0.5} />
+      Reserved
+    </li>
+  </ul>
 );

@@ -7,17 +7,17 @@ import type { Cancel, Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
 import type { WatchEvent } from '../../../proto/gen/swarm/v1/WatchEvent.js';
 import type {
-  NodeSummary,
-  SummaryOutage,
   ClusterSummaryUpdate,
+  NodeSummary,
   ServiceSummary,
+  SummaryOutage,
+  TableChange,
   TaskSummary,
 } from '../../protocol/picture.js';
 import type { WebUiBackend } from '../backend.js';
 import type { ClusterMirror } from '../mirror.js';
 import { repeatOnChange, type RefreshInterval } from '../repeat.js';
 import { isInSummary, toNodeSummary, toServiceSummary, toTaskSummary } from './summaries.js';
-import { SummaryTable } from './table.js';
 
 /** Changes are batched for this long. */
 const BATCH_DELAY_MS: Millis = 100;
@@ -156,5 +156,44 @@ export class ClusterSummaryPublisher {
 
   #publish(update: ClusterSummaryUpdate): void {
     if (Object.keys(update).length > 0) for (const listener of this.#listeners) listener(update);
+  }
+}
+
+/**
+ * Holds the summaries of one kind of object as the browser tabs last got them, and tracks which of them may be outdated
+ * (dirty).
+ */
+class SummaryTable<Row extends { id: string }> {
+  readonly #rows = new Map<string, Row>();
+  readonly #dirtyIds = new Set<string>();
+
+  markDirty(id: string): void {
+    this.#dirtyIds.add(id);
+  }
+  /** Marks these objects, and all existing rows, as dirty. */
+  markAllDirty(objects: Iterable<{ id: string }>): void {
+    for (const { id } of [...objects, ...this.#rows.values()]) this.markDirty(id);
+  }
+
+  /** Recomputes the dirty rows. Returns the changes, or undefined if there are none. */
+  refresh(computeRow: (id: string) => Row | undefined): TableChange<Row> | undefined {
+    const change: TableChange<Row> = { put: [], remove: [] };
+    for (const id of this.#dirtyIds) {
+      const row = computeRow(id);
+      if (isDeepStrictEqual(row, this.#rows.get(id))) continue;
+      if (row) {
+        this.#rows.set(id, row);
+        change.put.push(row);
+      } else {
+        this.#rows.delete(id);
+        change.remove.push(id);
+      }
+    }
+    this.#dirtyIds.clear();
+    return change.put.length + change.remove.length > 0 ? change : undefined;
+  }
+
+  getSnapshot(): TableChange<Row> {
+    return { put: [...this.#rows.values()], remove: [] };
   }
 }
