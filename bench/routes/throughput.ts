@@ -85,7 +85,13 @@ export class Throughput {
 
   /** Each POST gets a new connection to its task, which the other proxy spares itself. */
   measurePosts(rounds: number): Promise<void> {
-    return this.#compare(rounds, ['POSTs a second', ['-s', POSTING, ...OURS]], ['by hand', ['-s', POSTING, ...THEIRS]]);
+    // We open a connection to the task for each POST on purpose, so the limit only guards against regression.
+    return this.#compare(
+      rounds,
+      ['POSTs a second', ['-s', POSTING, ...OURS]],
+      ['by hand', ['-s', POSTING, ...THEIRS]],
+      'limit 30%',
+    );
   }
 
   /** Compares a route that has all four rules, and one that retries, with a plain one. All lead to the same task. */
@@ -96,7 +102,12 @@ export class Throughput {
     await this.#compare(rounds, ['with retry', ['-H', `Host: ${RETRYING}`, ...OURS]], ['without', OURS]);
   }
 
-  async #compare(rounds: number, [name, target]: Side, [otherName, otherTarget]: Side): Promise<void> {
+  async #compare(
+    rounds: number,
+    [name, target]: Side,
+    [otherName, otherTarget]: Side,
+    goal = 'aim 90%',
+  ): Promise<void> {
     const [own, other]: [number[], number[]] = [[], []];
     for (let round = 0; round < rounds; round++) {
       own.push(await this.#rate(target, SECONDS));
@@ -104,7 +115,7 @@ export class Throughput {
     }
     const range = (rates: number[]): string => `${median(rates)} (${Math.min(...rates)} to ${Math.max(...rates)})`;
     const percent = Math.round((100 * median(own)) / median(other));
-    console.log(`  ${name}: ${range(own)}, ${otherName} ${range(other)}: ${percent}% (aim 90%)`);
+    console.log(`  ${name}: ${range(own)}, ${otherName} ${range(other)}: ${percent}% (${goal})`);
   }
 
   #awaitServing(target: Target): Promise<void> {
