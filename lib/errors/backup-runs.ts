@@ -1,63 +1,72 @@
-import { row } from './row.js';
+import { defineError } from './row.js';
 
 /** Errors with which the managers reject or abort a backup or a restore of a volume or a stack. */
 export const backupRunErrors = {
-  BACKUP_IMPOSSIBLE: row('cannot back up the volume {name}: {why}', 'FAILED_PRECONDITION'),
-  RESTORE_IMPOSSIBLE: row('cannot restore the volume {name}: {why}', 'FAILED_PRECONDITION'),
-  STACK_BACKUP_IMPOSSIBLE: row('cannot back up the stack {stack}: {why}', 'FAILED_PRECONDITION'),
-  STACK_RESTORE_IMPOSSIBLE: row('cannot restore the stack {stack}: {why}', 'FAILED_PRECONDITION'),
-  BACKUPS_IN_USE: row('cannot delete the backups of the stack {stack}: {why}', 'FAILED_PRECONDITION'),
-  DELETION_UNCONFIRMED: row('nothing was deleted. Confirm with --yes', 'FAILED_PRECONDITION'),
-  STACK_OPERATION_FAILED: row('{why}', 'FAILED_PRECONDITION'),
-  OPERATION_FAILED: row('{why}', 'FAILED_PRECONDITION'),
-  OPERATION_CANCELLED: row('{why}', 'ABORTED'),
-  BACKUP_STORED_SUSPECT: row('{why}', 'FAILED_PRECONDITION'),
-  RESTORE_UNCONFIRMED: row(
+  BACKUP_IMPOSSIBLE: defineError('cannot back up the volume {name}: {why}', 'FAILED_PRECONDITION'),
+  RESTORE_IMPOSSIBLE: defineError('cannot restore the volume {name}: {why}', 'FAILED_PRECONDITION'),
+  STACK_BACKUP_IMPOSSIBLE: defineError('cannot back up the stack {stack}: {why}', 'FAILED_PRECONDITION'),
+  STACK_RESTORE_IMPOSSIBLE: defineError('cannot restore the stack {stack}: {why}', 'FAILED_PRECONDITION'),
+  BACKUPS_IN_USE: defineError('cannot delete the backups of the stack {stack}: {why}', 'FAILED_PRECONDITION'),
+  DELETION_UNCONFIRMED: defineError('nothing was deleted. Confirm with --yes', 'FAILED_PRECONDITION'),
+  STACK_OPERATION_FAILED: defineError('{why}', 'FAILED_PRECONDITION'),
+  OPERATION_FAILED: defineError('{why}', 'FAILED_PRECONDITION'),
+  OPERATION_CANCELLED: defineError('{why}', 'ABORTED'),
+  BACKUP_STORED_SUSPECT: defineError('{why}', 'FAILED_PRECONDITION'),
+  RESTORE_UNCONFIRMED: defineError(
     'nothing was restored. To replace the data without a prompt, use --replace or --yes',
     'FAILED_PRECONDITION',
   ),
-  STACK_BUSY: row(
+  STACK_BUSY: defineError(
     'a {kind} of the stack {stack} is under way. Wait for it, or stop it with "swarm stack cancel {stack}"',
     'FAILED_PRECONDITION',
   ),
-  STACK_IDLE: row('no backup or restore of the stack {stack} is under way', 'FAILED_PRECONDITION'),
-  SET_AMBIGUOUS: row(
+  STACK_IDLE: defineError('no backup or restore of the stack {stack} is under way', 'FAILED_PRECONDITION'),
+  SET_AMBIGUOUS: defineError(
     'several clusters have backup sets of the stack {stack}. Choose one: {choices}',
     'FAILED_PRECONDITION',
   ),
-  SET_SEALED: row(
+  SET_SEALED: defineError(
     'cannot open the backup set {id}: {why}. Give the target the key that the stack was backed up with: "swarm volume target update --recovery-key-file FILE {target}"',
     'FAILED_PRECONDITION',
   ),
-  RESTORE_NO_MOMENT: row('cannot restore the volume {name} to {at}: its backups cover the time {spans}', 'NOT_FOUND'),
-  RESTORE_INCOMPLETE: row(
+  RESTORE_NO_MOMENT: defineError(
+    'cannot restore the volume {name} to {at}: its backups cover the time {spans}',
+    'NOT_FOUND',
+  ),
+  RESTORE_INCOMPLETE: defineError(
     'the backups of {name} are missing all commits after {moment}: {shortfall}. {advice}',
     'FAILED_PRECONDITION',
   ),
-  RESTORE_REPLACES: row(
+  RESTORE_REPLACES: defineError(
     'the volume {name} has data on {node}. A restore stops its tasks, and moves that data to another volume',
     'FAILED_PRECONDITION',
   ),
-  RESTORE_LONE_MEMBER: row(
+  RESTORE_LONE_MEMBER: defineError(
     "the volume {name} holds one member of {store}, and old data would be inconsistent with the other members. Recover a lost member from its peers, with the store's own procedure. To go back to a backup, {whole}. To restore only this member anyway, add --alone",
     'FAILED_PRECONDITION',
   ),
-  RESTORE_UNCLEAR: row('{why}. The restore was in its last step: {left}', 'UNAVAILABLE'),
-  BACKUP_NONE: row('the target {target} has no {what}', 'NOT_FOUND'),
-  BACKUP_SUSPECT: row('the last backup of {name} is suspect: it has only {size}. {choices}', 'FAILED_PRECONDITION'),
-  BACKUP_NOT_ACCEPTED: row(
+  RESTORE_UNCLEAR: defineError('{why}. The restore was in its last step: {left}', 'UNAVAILABLE'),
+  BACKUP_NONE: defineError('the target {target} has no {what}', 'NOT_FOUND'),
+  BACKUP_SUSPECT: defineError(
+    'the last backup of {name} is suspect: it has only {size}. {choices}',
+    'FAILED_PRECONDITION',
+  ),
+  BACKUP_NOT_ACCEPTED: defineError(
     'a manager runs an older version of swarm-ts, and has begun the backup of {name} without --accept. Upgrade all managers',
     'FAILED_PRECONDITION',
   ),
-  ARCHIVE_FAILED: row('{why}', 'FAILED_PRECONDITION'),
-  STANDBY_FAILED: row('{why}', 'FAILED_PRECONDITION'),
-  BACKUP_OVERTIME: row('the {work} did not finish within {limit}', 'DEADLINE_EXCEEDED'),
-  TARGET_NO_NODE: row('cannot access the backup target: no ready manager runs this version of swarm-ts', 'UNAVAILABLE'),
-  TARGET_RESERVED: row(
+  ARCHIVE_FAILED: defineError('{why}', 'FAILED_PRECONDITION'),
+  STANDBY_FAILED: defineError('{why}', 'FAILED_PRECONDITION'),
+  BACKUP_OVERTIME: defineError('the {work} did not finish within {limit}', 'DEADLINE_EXCEEDED'),
+  TARGET_NO_NODE: defineError(
+    'cannot access the backup target: no ready manager runs this version of swarm-ts',
+    'UNAVAILABLE',
+  ),
+  TARGET_RESERVED: defineError(
     '{why}, so the worker {node} does not get its password. Use a manager, or give the managers and the volumes targets with different passwords',
     'FAILED_PRECONDITION',
   ),
-  TARGET_SHARED: row(
+  TARGET_SHARED: defineError(
     "the managers' backups in {name} would use a password that workers already know, or need for volumes. Give the managers a target of their own, with a new password",
     'FAILED_PRECONDITION',
   ),

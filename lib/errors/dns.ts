@@ -1,11 +1,11 @@
-import { row } from './row.js';
+import { defineError } from './row.js';
 
 /** Errors of `swarm dns`. No message contains a credential. */
 export const dnsErrors = {
-  DNS_ZONE_EXISTS: row(
+  DNS_ZONE_EXISTS: defineError(
     'the swarm already has the zone {zone}. Change its credential or settings with "swarm dns update {zone}"',
     'ALREADY_EXISTS',
   ),
-  DNS_PROVIDER_FAILED: row('cannot {work} the zone {zone}: {why}. Nothing was stored', 'FAILED_PRECONDITION'),
-  DNS_NOT_TAKEN: row('cannot take over {name}: {why}', 'FAILED_PRECONDITION'),
+  DNS_PROVIDER_FAILED: defineError('cannot {work} the zone {zone}: {why}. Nothing was stored', 'FAILED_PRECONDITION'),
+  DNS_NOT_TAKEN: defineError('cannot take over {name}: {why}', 'FAILED_PRECONDITION'),
 };

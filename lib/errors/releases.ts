@@ -1,75 +1,75 @@
-import { row } from './row.js';
+import { defineError } from './row.js';
 
 /** Errors of revisions, deploys and canaries. */
 export const releaseErrors = {
-  DEPLOY_OVERTAKEN: row(
+  DEPLOY_OVERTAKEN: defineError(
     'another deploy of stack {stack} came first: revision {number}{by}. This deploy changed no service. See that revision with "swarm stack history {stack}", and run the command again to deploy over it',
     'ABORTED',
   ),
-  DEPLOY_FAILED: row('{what} has failed: {why}', 'FAILED_PRECONDITION'),
-  DEPLOY_SUPERSEDED: row('{what} was {how}', 'ABORTED'),
-  VOLUME_HAS_SERVER: row('{conflict}', 'FAILED_PRECONDITION'),
-  DIRECTORY_IN_USE: row(
+  DEPLOY_FAILED: defineError('{what} has failed: {why}', 'FAILED_PRECONDITION'),
+  DEPLOY_SUPERSEDED: defineError('{what} was {how}', 'ABORTED'),
+  VOLUME_HAS_SERVER: defineError('{conflict}', 'FAILED_PRECONDITION'),
+  DIRECTORY_IN_USE: defineError(
     '{directory} is in use by the container {container}, which is not a task of this node. Two servers would corrupt the files. To start this task, stop that container',
     'FAILED_PRECONDITION',
-    true,
+    { retryable: true },
   ),
-  OLDER_DATA: row(
+  OLDER_DATA: defineError(
     '{changes}. To continue with the older data, without the later writes, run swarm with --accept-older-data',
     'FAILED_PRECONDITION',
   ),
-  VARIABLE_UNSET: row(
+  VARIABLE_UNSET: defineError(
     'stack {stack} would lose values that it currently uses, so nothing was changed. Set the variables, or keep them in the cluster with "swarm stack env import {stack}". To empty a variable, set it to "". The values:{losses}',
     'FAILED_PRECONDITION',
   ),
-  VARIABLE_DIFFERS: row(
+  VARIABLE_DIFFERS: defineError(
     'stack {stack} already has a different value for {names}, on which its data may depend. Nothing was stored. {remedy}',
     'FAILED_PRECONDITION',
   ),
-  VARIABLES_TOO_LARGE: row(
+  VARIABLES_TOO_LARGE: defineError(
     'stored variables expand to more than {limit} characters in one setting',
     'INVALID_ARGUMENT',
   ),
-  VARIABLE_CONFLICT: row(
+  VARIABLE_CONFLICT: defineError(
     'the shell environment conflicts with stored variables of stack {stack}. {remedy}. The variables:{values}',
     'FAILED_PRECONDITION',
   ),
-  VARIABLE_SEALED: row(
+  VARIABLE_SEALED: defineError(
     '{reason}, so the swarm cannot tell that {service} has its database in volume {volume}, and would not archive its WAL. Nothing was changed. {remedy}. Or choose a method in an x-backup of the volume',
     'FAILED_PRECONDITION',
   ),
-  VARIABLE_IN_USE: row(
+  VARIABLE_IN_USE: defineError(
     'service {service} needs the stored variable {name}. Deploy a stack file without it first, or give it another value',
     'FAILED_PRECONDITION',
   ),
-  STACK_TOO_LARGE: row(
+  STACK_TOO_LARGE: defineError(
     'stack {stack} is too large for a revision: its services take {bytes} bytes, and the limit is {limit}. Split it into several stacks',
     'RESOURCE_EXHAUSTED',
   ),
-  DEPLOY_NEEDS_REVISION: row(
+  DEPLOY_NEEDS_REVISION: defineError(
     'cannot use {what}, since this deploy cannot be stored as a revision: {why}',
     'FAILED_PRECONDITION',
   ),
-  RUN_CLOSED: row('running a command for service {name} is not allowed: {why}', 'PERMISSION_DENIED'),
-  RUN_WITHOUT_DATA: row(
+  RUN_CLOSED: defineError('running a command for service {name} is not allowed: {why}', 'PERMISSION_DENIED'),
+  RUN_WITHOUT_DATA: defineError(
     'cannot run a command with the data of service {name}: {why}. Use "--volumes none" to run it without',
     'FAILED_PRECONDITION',
   ),
-  RUN_WITHOUT_NETWORK: row(
+  RUN_WITHOUT_NETWORK: defineError(
     'cannot run a command in the network of service {name}: it shares the network of {owner}, which has no running task there. See "swarm service ps {owner}"',
     'FAILED_PRECONDITION',
   ),
-  RUN_FAILED: row('the command {what}: {why}', 'ABORTED'),
-  RUN_TOO_NEW: row(
+  RUN_FAILED: defineError('the command {what}: {why}', 'ABORTED'),
+  RUN_TOO_NEW: defineError(
     '"swarm run" needs swarm-ts 0.10 or later on the managers. Use "swarm upgrade", or "swarm exec" in a running task',
     'UNIMPLEMENTED',
   ),
-  NO_CANARIES: row('{what} has no canaries that wait for a promotion', 'FAILED_PRECONDITION'),
-  CANARIES_NOT_UP: row(
+  NO_CANARIES: defineError('{what} has no canaries that wait for a promotion', 'FAILED_PRECONDITION'),
+  CANARIES_NOT_UP: defineError(
     'not all canaries of service {name} are serving. Use "swarm service ps {name}" to see why, and promote them when they are',
     'FAILED_PRECONDITION',
   ),
-  OTHER_CANARIES: row(
+  OTHER_CANARIES: defineError(
     'the canaries of service {name} do not run {meant}. Use "swarm service history {name}" to see what they run',
     'FAILED_PRECONDITION',
   ),

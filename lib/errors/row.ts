@@ -48,10 +48,11 @@ const HTTP_STATUS: Readonly<Record<GrpcStatusName, number>> = {
   INTERNAL: 500,
 };
 
-/** Defines an error. */
-export const row = <const M extends string>(
+export const defineError = <const M extends string>(
   message: M,
   grpcStatus: GrpcStatusName,
-  retryable = false,
-  httpStatus = HTTP_STATUS[grpcStatus],
+  {
+    retryable = false,
+    httpStatus = HTTP_STATUS[grpcStatus],
+  }: Partial<Pick<ErrorDefinition, 'retryable' | 'httpStatus'>> = {},
 ) => ({ message, grpcStatus, retryable, httpStatus });

@@ -3,7 +3,7 @@ import { isGenerated, isTypeScript } from './project.js';
 
 /** Tables whose rows other files use by name: their files, and the pattern of a row. */
 const TABLES = [
-  { files: /^lib\/errors\//, row: /^ {2}(\w+): row\(/ },
+  { files: /^lib\/errors\//, row: /^ {2}(\w+): defineError\(/ },
   { files: /^lib\/limits(\/|\.ts$)/, row: /^ {2}(\w+): / },
 ];
 
