@@ -86,7 +86,7 @@ test('network talk: answers a check with what is in force, or with the reason wh
   assert.deepEqual(said, [
     { network_report: { check_id: 'c1', sequence: 7, facts: LINES, notes: ['a narrow path'] } },
     { network_report: { check_id: 'c2', sequence: 8, facts: [], err: 'nft is gone' } },
-    { network_report: { check_id: 'c3', sequence: 9, findListeners: [{ port: 'tcp/80', program: 'nginx' }] } },
+    { network_report: { check_id: 'c3', sequence: 9, listeners: [{ port: 'tcp/80', program: 'nginx' }] } },
   ]);
 });
 

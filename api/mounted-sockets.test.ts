@@ -45,7 +45,7 @@ function simulate(t: { after: (fn: () => void) => void }, containers: Record<str
       return Promise.resolve(stream);
     },
     find: (url: string) => Promise.resolve(answer(url)),
-    ask: (method: string, url: string) => {
+    fetch: (method: string, url: string) => {
       started.push(`${method} ${url}`);
       return Promise.resolve({ status: 204, bytes: Buffer.alloc(0) });
     },

@@ -25,7 +25,7 @@ async function refusal(
     },
     view: store.view,
     dialer: { identity: { current: { nodeId: 'a' } } },
-    admission: { ask: () => Promise.reject(answer) },
+    joinClient: { requestJoin: () => Promise.reject(answer) },
     log: silentLog,
   } as unknown as Surroundings;
   return readBarrierWithDiagnosis(surroundings).catch((error: unknown) => error);

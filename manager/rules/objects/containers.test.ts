@@ -59,7 +59,7 @@ test('containers: a container is found by its id, the beginning of its id, its n
     assert.equal(findContainer(view, ref), undefined, ref);
   assert.deepEqual(findContainer(view, 't2'), {
     ...{ id: digits('def'), task: 'web.1', taskId: 't2' },
-    ...{ nodeId: 'n1', node: 'h1', closed: undefined },
+    ...{ nodeId: 'n1', node: 'h1', refusalReason: undefined },
   });
 });
 

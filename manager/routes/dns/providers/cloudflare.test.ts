@@ -33,9 +33,9 @@ test('cloudflare: a rate limit in the middle of the pages gives no half list, an
   for (let n = 0; n < 250; n++) api.put(`h${n}.${ZONE}`, 'A', '192.0.2.1');
   api.allowance = 2;
   const provider = await providerAt(access);
-  await assert.rejects(provider.list(signal), { kind: 'unavailable', pause: 42_000 });
+  await assert.rejects(provider.list(signal), { kind: 'unavailable', retryAfter: 42_000 });
   api.accident = [429, '<html>'];
-  await assert.rejects(provider.list(signal), { kind: 'unavailable', pause: 300_000 });
+  await assert.rejects(provider.list(signal), { kind: 'unavailable', retryAfter: 300_000 });
 });
 
 test('cloudflare: each error has its kind and its cause, and a refused batch changes nothing', async (t) => {

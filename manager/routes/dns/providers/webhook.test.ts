@@ -25,5 +25,5 @@ test('webhook: takes records as zone files write them, and takes no other answer
   answer = [200, { records: [{ ...records[0], name: 'www' }] }];
   await assert.rejects(provider.list(signal), /must list whole names/);
   answer = [503, { error: 'x'.repeat(9_000) }, { 'retry-after': '99999' }];
-  await assert.rejects(provider.list(signal), { kind: 'unavailable', pause: 300_000, message: /^.{1,200}$/ });
+  await assert.rejects(provider.list(signal), { kind: 'unavailable', retryAfter: 300_000, message: /^.{1,200}$/ });
 });
