@@ -57,7 +57,7 @@ test('disk room: after a write found no space, there must be some before the man
     () => room.assertSpace(),
     (error) => hasCode(error, 'DISK_FULL'),
   );
-  assert.match(room.notice, /^its manager is not running: the disk is full: free up 100 MB for \/state, .*$/);
+  assert.match(room.notice, /^its manager is not running: the disk is full: free up 100 MB for \/state\. .*$/);
   changesSince();
   disk.free = 5e9;
   await clock.advance(10_000);

@@ -36,7 +36,7 @@ class Managers {
   api = (): ClusterApi => {
     if (!this.isThere) throw swarmError('NOT_A_MANAGER', {});
     return {
-      holders: { ofCertificate: async () => undefined },
+      holders: { findByCertificate: async () => undefined },
       getCluster: async () =>
         makeCluster({ api_ca: this.root ? { certificate: Buffer.from(this.root.certificatePem) } : null }),
       issueApiCertificate: async ({ name, csr, hosts }: { name: string; csr: Buffer; hosts: string[] }) => {

@@ -16,7 +16,7 @@ test("only a standby's volume is given to its user, and never to root", { skip }
   const ownerAfter = async (service_name: string, User: string): Promise<number[]> => {
     const engine = {
       client: { find: () => Promise.resolve({ Config: { User } }) },
-      named: () => Promise.resolve({ Mountpoint }),
+      findVolume: () => Promise.resolve({ Mountpoint }),
     };
     const task = makeTask({ service_name, service_labels: { [STANDBY_LABEL]: 'db' } });
     await createCloneChowner(engine as unknown as VolumeEngine)(task, 'c1', { uid: 10_000, gid: 20_000 });
