@@ -9,7 +9,7 @@ import type { SwarmError } from '../lib/errors.js';
 import type { Random } from '../lib/random.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type * as Clients from './cluster-client.js';
-import type { Finding } from '../host/check.js';
+import type { HostCheckFinding } from '../host/check-types.js';
 import type { CallTimeouts } from './connect.js';
 import { Endpoint } from './endpoint/endpoint.js';
 import {
@@ -85,7 +85,7 @@ export interface Io {
   /** Command that starts a temporary manager, against which `swarm migrate save` tests its file (model/trial.ts). */
   trialManager: readonly [string, ...string[]];
   /** Checks whether this host has what a node needs. */
-  checkHost(engine: string, stateDir: string): Promise<Finding[]>;
+  checkHost(engine: string, stateDir: string): Promise<HostCheckFinding[]>;
   /** The URL from which Node.js is downloaded for hosts. Unset: nothing is downloaded by default. */
   nodejsOrigin?: string;
   /** Folder for systemd unit files. Only set if the host runs systemd. */

@@ -8,7 +8,7 @@ import { Backoff } from '../lib/backoff.js';
 import { sleep, SystemClock, type Millis } from '../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../lib/errors.js';
 import type { RpcRequest, RpcResponse, UnaryMethod } from '../proto/rpc/client.js';
-import { isClientClosed, classifyUnansweredCall, unary as send } from '../proto/rpc/local-client.js';
+import { isClientClosed, classifyUnansweredCall, unary } from '../proto/rpc/local-client.js';
 import { policy, type CallEffect } from '../proto/rpc/policy.js';
 import { getClientContext, toReadError } from './clients.js';
 import {
@@ -89,7 +89,7 @@ async function sendOnce<C extends Client, M extends UnaryMethod<C>>(
   };
   let cancel = systemClock.after(timeouts.noticeMs, printNotice);
   try {
-    return await send(client, method, request, { timeoutMs: timeoutMs ?? timeouts.responseMs });
+    return await unary(client, method, request, { timeoutMs: timeoutMs ?? timeouts.responseMs });
   } finally {
     cancel();
   }

@@ -123,12 +123,12 @@ const io: Io = {
   version: BUILD,
   ...(existsSync('/run/systemd/system') ? { unitFolder: '/etc/systemd/system' } : {}), // sd_booted(3)
   checkHost: async (engine, stateDir) => {
-    const [{ checkHost }, { checkNetworks }, { createHostView: hostView }] = await Promise.all([
+    const [{ checkHost }, { checkNetworks }, { createHostView }] = await Promise.all([
       import('../host/check.js'),
       import('../host/check-networks.js'),
       import('../host/view.js'),
     ]);
-    const view = hostView(runHelper, engine);
+    const view = createHostView(runHelper, engine);
     return (await Promise.all([checkHost(view, stateDir), checkNetworks(view)])).flat();
   },
   swarmd: [process.execPath, ...DAEMON_FLAGS, join(import.meta.dirname, '../node/main.js')],

@@ -14,7 +14,7 @@ import { RECOMMENDED_NODEJS, isSupportedNodejs, OLDEST_NODEJS } from './nodejs-v
 import { isOurRuntime } from './runtime-file.js';
 import { checkSelinux } from './selinux.js';
 
-export type { HostCheckFinding as Finding, HostView, NodejsInfo as NodeFacts };
+export type { HostView };
 
 export const isProblem = ({ level }: HostCheckFinding): boolean => level === 'poor' || level === 'bad';
 

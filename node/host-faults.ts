@@ -4,7 +4,8 @@
  */
 import { createRetryingFault, type FaultKind } from '../agent/faults.js';
 import type { HostShortcoming } from '../agent/shortcomings.js';
-import { ENGINE_RULES_SUBJECT, formatFinding, isProblem, type Finding } from '../host/check.js';
+import { ENGINE_RULES_SUBJECT, formatFinding, isProblem } from '../host/check.js';
+import type { HostCheckFinding } from '../host/check-types.js';
 import { RUN_CHECK_ADVICE, type KnownNodeFault } from '../model/node/faults.js';
 
 /** Findings on these subjects raise no alert, unless something is damaged. */
@@ -18,10 +19,10 @@ const NON_FAULT_SUBJECTS = new Set([
   ...['wireguard', 'mtu'],
 ]);
 
-export const toShortcomings = (findings: readonly Finding[]): HostShortcoming[] =>
+export const toShortcomings = (findings: readonly HostCheckFinding[]): HostShortcoming[] =>
   findings.filter(isProblem).map((finding) => ({ line: formatFinding(finding), fault: toFault(finding) }));
 
-function toFault({ subject, found, fix, isDamaged }: Finding): KnownNodeFault | undefined {
+function toFault({ subject, found, fix, isDamaged }: HostCheckFinding): KnownNodeFault | undefined {
   if (NON_FAULT_SUBJECTS.has(subject) && !isDamaged) return undefined;
   const advice = fix === undefined ? RUN_CHECK_ADVICE : `Run "${fix}" on that host`;
   return subject === ENGINE_RULES_SUBJECT

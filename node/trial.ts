@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { SystemClock } from '../lib/clock.js';
 import { getErrorMessage } from '../lib/errors.js';
 import { generateId } from '../lib/id.js';
-import { silentLog as log } from '../lib/log.js';
+import { silentLog } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
 import { startTrialManager } from '../manager/trial.js';
 import { Control } from '../proto/load.js';
@@ -45,11 +45,18 @@ async function serve(): Promise<void> {
   const ended = once(process.stdin, 'close');
   const [line] = (await once(input, 'line')) as [string];
   const { addressing, hosts } = JSON.parse(line) as TrialSetup;
-  const manager = await startTrialManager({ addressing, nodes: hosts.map(toNode), clock, random, log, onFatal: fail });
+  const manager = await startTrialManager({
+    addressing,
+    nodes: hosts.map(toNode),
+    clock,
+    random,
+    log: silentLog,
+    onFatal: fail,
+  });
   const folder = mkdtempSync(join(tmpdir(), 'swarm-trial-')); // mode 0700: private to this user
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
   const socket = join(folder, 'swarm.sock');
-  const server = new RpcServer({ clock, log });
+  const server = new RpcServer({ clock, log: silentLog });
   server.addService(Control.service, manager.control);
   await server.listenUnix(socket);
   process.stdout.write(`${socket}\n`);

@@ -11,8 +11,8 @@ import type { RaftHandlers } from '../proto/gen/swarm/v1/Raft.js';
 import type { RaftBatch } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftHello } from '../proto/gen/swarm/v1/RaftHello.js';
 import type { RaftStreamEndInput } from '../proto/gen/swarm/v1/RaftStreamEnd.js';
-import { getAuthorizedCall } from '../proto/rpc/authorize.js';
-import { callerOf, toCallStatus } from '../proto/rpc/handlers.js';
+import { getAuthorizedCall, getCaller } from '../proto/rpc/authorize.js';
+import { toCallStatus } from '../proto/rpc/handlers.js';
 import type { Caller } from '../proto/rpc/caller.js';
 import { findMessageProblem } from './message-check.js';
 import type { PeerMessage } from './messages.js';
@@ -86,7 +86,7 @@ export class InboundStreams {
   #handleBatch(call: InboundCall, { hello, messages }: RaftBatch): void {
     const { id, onHello, onMessage } = this.#options;
     if (hello) {
-      this.#verifyHello(hello, callerOf(call));
+      this.#verifyHello(hello, getCaller(call));
       this.#senders.set(call, { from: hello.from, life: hello.life });
       this.#closeStreams(hello.from, (incarnation) => incarnation !== hello.life);
       call.sendMetadata(new Metadata());

@@ -27,8 +27,8 @@ export class BackupService {
 
   get calls(): Handlers {
     const loadHandlers = async (): Promise<Handlers> => {
-      const { createBackupHandlers: backupCalls } = await import('./calls.js');
-      return (this.#handlers ??= backupCalls(this.#deps));
+      const { createBackupHandlers } = await import('./calls.js');
+      return (this.#handlers ??= createBackupHandlers(this.#deps));
     };
     return {
       'target-check': async (...call) => (await loadHandlers())['target-check'](...call),

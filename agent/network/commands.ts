@@ -18,8 +18,6 @@ import { hasSystemd } from '../../lib/systemd.js';
 import { ShellLauncher, type ProgramResult } from './launcher.js';
 import { RunnableProgramCache } from './program-cache.js';
 
-export type { ProgramResult as Outcome };
-
 export interface CommandRunner {
   /** How this host installs packages, for advice in error messages. Undefined if unknown. */
   readonly packaging?: DistributionPackaging | undefined;

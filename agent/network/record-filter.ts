@@ -9,8 +9,8 @@ import { formatFact } from '../../model/network/facts.js';
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import {
   validateNetworkRecord,
-  type NetworkRecordKind as Kind,
-  type NetworkRecordKinds as Kinds,
+  type NetworkRecordKind,
+  type NetworkRecordKinds,
 } from '../../proto/network-record-check.js';
 import type { NetworkRecordId } from './records.js';
 
@@ -58,12 +58,12 @@ export class NetworkRecordFilter {
     return [...this.#errors].map(([recordId, fault]) => formatFact.unused(formatForDisplay(recordId), fault));
   }
 
-  #partition<K extends Kind>(
+  #partition<K extends NetworkRecordKind>(
     kind: K,
-    updates: readonly Kinds[K][],
+    updates: readonly NetworkRecordKinds[K][],
     removes: readonly string[],
-    getKey: (record: Kinds[K]) => string,
-  ): { used: Kinds[K][]; removed: string[] } {
+    getKey: (record: NetworkRecordKinds[K]) => string,
+  ): { used: NetworkRecordKinds[K][]; removed: string[] } {
     const removed = [...removes];
     for (const key of removes) this.#errors.delete(`${kind}/${key}`);
     const used = updates.filter((record) => {

@@ -1,5 +1,5 @@
 /** The filters of tc in memory, for tests. Reads the lines of agent/network/mtu-errors.ts. */
-import type { Outcome } from '../network/commands.js';
+import type { ProgramResult } from '../network/launcher.js';
 
 export class FakeFilters {
   /** For each device, those to which its filters redirect. */
@@ -10,7 +10,7 @@ export class FakeFilters {
     this.#devices = devices;
   }
 
-  run(input: string): Outcome {
+  run(input: string): ProgramResult {
     let [stdout, stderr] = ['', ''];
     for (const line of input.trim().split('\n')) {
       const [, verb, , device = '', ...rest] = line.split(' ');

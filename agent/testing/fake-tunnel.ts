@@ -1,6 +1,6 @@
 /** The tool wg in memory, for tests. It supports what we use. */
 import { createPrivateKey, createPublicKey } from 'node:crypto';
-import type { Outcome } from '../network/commands.js';
+import type { ProgramResult } from '../network/launcher.js';
 
 const DER = Buffer.from('302e020100300506032b656e04220420', 'hex'); // prefix of a private key for X25519 (RFC 8410)
 
@@ -21,7 +21,7 @@ export class FakeTunnel {
   }
 
   /** Runs `wg show DEVICE dump` or `wg set DEVICE …`. `words`: the arguments after the device. */
-  run(verb: string, words: readonly string[], input: string): Outcome {
+  run(verb: string, words: readonly string[], input: string): ProgramResult {
     if (verb === 'show') return { code: 0, stdout: this.#dump(), stderr: '' };
     let key = '';
     for (let i = 0; i < words.length; i++) {

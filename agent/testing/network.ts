@@ -17,7 +17,8 @@ import type { NetworkEndpointInput } from '../../proto/gen/swarm/v1/NetworkEndpo
 import type { NodeNetworkInput } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import { FakeEngine } from './fake-engine.js';
 import type { AttachedContainer } from '../../proto/types.js';
-import type { CommandRunner, Outcome } from '../network/commands.js';
+import type { CommandRunner } from '../network/commands.js';
+import type { ProgramResult } from '../network/launcher.js';
 import { NameTable } from '../network/dns/names.js';
 import { NodeNetworkController } from '../network/network-controller.js';
 import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
@@ -223,7 +224,7 @@ export class FakeHost implements CommandRunner {
     return this.runs.splice(0).flatMap(({ argv, input }) => (argv.startsWith(program) ? [input || argv] : []));
   }
 
-  async run(argv: readonly string[], input = ''): Promise<Outcome> {
+  async run(argv: readonly string[], input = ''): Promise<ProgramResult> {
     if (argv[0] === 'sh' && argv[4] === 'wg') return this.run(argv.slice(4), input); // see setKeyCommand
     this.runs.push({ argv: argv.join(' '), input });
     this.#bridges();
@@ -236,9 +237,9 @@ export class FakeHost implements CommandRunner {
     return this.#answer(argv, input);
   }
 
-  #answer(argv: readonly string[], input: string): Outcome {
-    const said = (stdout: string): Outcome => ({ code: 0, stdout, stderr: '' });
-    const outcome = (stderr: string): Outcome => ({ code: stderr === '' ? 0 : 1, stdout: '', stderr });
+  #answer(argv: readonly string[], input: string): ProgramResult {
+    const said = (stdout: string): ProgramResult => ({ code: 0, stdout, stderr: '' });
+    const outcome = (stderr: string): ProgramResult => ({ code: stderr === '' ? 0 : 1, stdout: '', stderr });
     const line = argv.join(' ');
     if (line === 'ip -json -details address show')
       return said(JSON.stringify([...this.devices.values()].map(linkJson)));
@@ -297,7 +298,7 @@ export class FakeHost implements CommandRunner {
     return said('');
   }
 
-  #wg([verb = '', device = '', ...words]: readonly string[], input: string): Outcome {
+  #wg([verb = '', device = '', ...words]: readonly string[], input: string): ProgramResult {
     if (!this.hasWireguard) return { code: 127, stdout: '', stderr: '' };
     if (verb === '--version') return { code: 0, stdout: 'wireguard-tools v1.0', stderr: '' };
     if (!this.devices.has(device)) return { code: 1, stdout: '', stderr: 'Unable to access interface: No such device' };
@@ -395,7 +396,7 @@ export class FakeHost implements CommandRunner {
       ...[...this.ports].map((key) => ({ ...parts(key), flags: [], state: 'static' })),
     ];
   }
-  #iptables(program: string, [verb = '', chain = '', ...rule]: readonly string[]): Outcome {
+  #iptables(program: string, [verb = '', chain = '', ...rule]: readonly string[]): ProgramResult {
     const inputRules = program === 'iptables' ? this.inputRules : this.input6Rules;
     const text = rule.join(' ');
     if (verb === '-S') {

@@ -5,7 +5,7 @@
 import { setMaxListeners } from 'node:events';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { finished as ended } from 'node:stream/promises';
+import { finished } from 'node:stream/promises';
 import { EngineClient, EngineFailure } from '../../engine/client.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { ListedContainer } from '../../engine/own-containers.js';
@@ -147,7 +147,7 @@ export class VolumeEngine {
     try {
       const options = { query: { path }, upload, headers, ...this.#noTimeout };
       const response = await client.stream('PUT', `/containers/${container}/archive`, options);
-      await ended(response.resume());
+      await finished(response.resume());
     } catch (error) {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error; // from the guard
       const detail = error instanceof EngineFailure ? error.message : 'the archive is damaged or incomplete';

@@ -4,7 +4,7 @@
  * the engine does, through a placeholder container that mounts the volume.
  */
 import type { Readable, Writable } from 'node:stream';
-import { finished as ended } from 'node:stream/promises';
+import { finished } from 'node:stream/promises';
 import { isTaskContainer } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -86,7 +86,7 @@ export class VolumeArchiveService {
       const folder = await findVolumeFolder(this.#engine.client, volume, container);
       const archive = folder
         ? packFolder(folder, { mayChange: live, check })
-        : await this.#engine.pack(container).then((stream) => endArchiveAfter(stream, ended(stream).then(check)));
+        : await this.#engine.pack(container).then((stream) => endArchiveAfter(stream, finished(stream).then(check)));
       response.writeHead(200, { 'Content-Type': 'application/x-tar' });
       // A client that disconnects is not a failure of this node.
       await Promise.allSettled([pipeBuffered(archive, response, this.#clock)]);

@@ -4,7 +4,7 @@
  * which are nearly always the layers that the cluster lacks.
  */
 import type { Readable } from 'node:stream';
-import { text as textOf } from 'node:stream/consumers';
+import { text as readText } from 'node:stream/consumers';
 import { readImageArchive } from '../../engine/images/archive.js';
 import {
   computeDigestFromParts,
@@ -108,7 +108,7 @@ export class ExportedImage {
     });
     if (!image?.config.kept || otherImages.length > 0)
       throw swarmError('ARCHIVE_UNREADABLE', { why: 'it does not have the configuration of exactly one image' });
-    const text = await textOf(image.config.kept.read());
+    const text = await readText(image.config.kept.read());
     const { rootfs } = JSON.parse(text) as { rootfs?: { diff_ids?: string[] | null } };
     const layers = rootfs?.diff_ids ?? [];
     if (layers.length !== image.layers.length)

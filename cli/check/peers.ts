@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import type { NodeNetworks } from '../../proto/gen/swarm/v1/NodeNetworks.js';
 import { formatHumanDuration } from '../../lib/human.js';
-import type { Finding } from '../../host/check.js';
+import type { HostCheckFinding } from '../../host/check-types.js';
 
 const TIMEOUT_MS = 3_000;
 /** How long to wait for a host to refuse a datagram. A host that accepts the datagram sends nothing. */
@@ -40,16 +40,16 @@ export interface PeerNode {
 
 export type PeerNetworkState = Pick<NodeNetworks, 'facts' | 'missing' | 'err'>;
 
-export async function checkPeers(prober: NetworkProber, peers: readonly PeerNode[]): Promise<Finding[]> {
+export async function checkPeers(prober: NetworkProber, peers: readonly PeerNode[]): Promise<HostCheckFinding[]> {
   return (await Promise.all(peers.map((peer) => checkPeer(prober, peer)))).flat();
 }
 
 /** Returns one finding for all checks that ran, and one finding for each check that could not run. */
-async function checkPeer(prober: NetworkProber, peer: PeerNode): Promise<Finding[]> {
+async function checkPeer(prober: NetworkProber, peer: PeerNode): Promise<HostCheckFinding[]> {
   const { name, manager, data, encrypted, lacksOpenNetworks = false, networks: fetchNetworks } = peer;
   const results: string[] = [];
   const unchecked = manager || data || encrypted ? [] : ['the managers do not know its address yet'];
-  let level: Finding['level'] = 'good';
+  let level: HostCheckFinding['level'] = 'good';
   const addResult = (text: string, isGood: boolean): void => {
     results.push(text);
     if (!isGood) level = 'poor';

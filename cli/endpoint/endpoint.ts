@@ -176,11 +176,11 @@ export class Endpoint {
       case 'local':
         return createLocalRoute(address.text, address.path);
       case 'ssh': {
-        const [{ createSshRoute: sshRoute }, { SshHost }] = await Promise.all([
+        const [{ createSshRoute }, { SshHost }] = await Promise.all([
           import('./ssh-route.js'),
           import('../remote/ssh.js'),
         ]);
-        return sshRoute(new SshHost(address, this.#io.env, { mayAsk: this.#io.isUnattended !== true }));
+        return createSshRoute(new SshHost(address, this.#io.env, { mayAsk: this.#io.isUnattended !== true }));
       }
       case 'tls': {
         const { TlsRoute } = await import('./tls-route.js');

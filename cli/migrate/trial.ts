@@ -8,7 +8,7 @@ import { Command } from 'commander';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { TrialSetup } from '../../model/trial.js';
 import { App, type Io } from '../app.js';
-import { addCommand as addLoad } from '../commands/migrate/load.js';
+import { addCommand as addLoadCommand } from '../commands/migrate/load.js';
 import { exitCodes } from '../exit-codes.js';
 import { encodeSwarm, type DockerPayload, type DockerSwarm } from './docker-swarm.js';
 
@@ -31,7 +31,7 @@ export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Pr
       err: (text) => void (report += Buffer.from(text).toString()),
     });
     const load = new Command().exitOverride();
-    addLoad(load, app);
+    addLoadCommand(load, app);
     try {
       await load.parseAsync(['--detach', '-'], { from: 'user' });
       return { passed: app.exitCode === exitCodes.done, report };

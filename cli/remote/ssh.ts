@@ -10,7 +10,6 @@ import type { SshAddress } from './ssh-address.js';
 import { cleanSshOutput, SshLogin } from './ssh-login.js';
 import { RELAY_SCRIPT, connectRelay } from './ssh-socket.js';
 
-export type { RemoteScript as Script } from './script.js';
 export { parseSshAddress, type SshAddress } from './ssh-address.js';
 
 export interface ScriptOptions {

@@ -1,10 +1,10 @@
-import type { Finding } from '../../host/check.js';
+import type { HostCheckFinding } from '../../host/check-types.js';
 import { renderTable } from './table.js';
 
 const LEVEL_LABELS = { good: 'ok', unknown: 'not checked', poor: 'WARNING', bad: 'FAILURE' } as const;
 
 /** Returns a line for each finding: what was checked, the result, and the command that fixes it. */
-export function renderFindings(findings: readonly Finding[]): string {
+export function renderFindings(findings: readonly HostCheckFinding[]): string {
   const rows = findings.map(({ subject, level, found, fix }) => [
     subject,
     LEVEL_LABELS[level],

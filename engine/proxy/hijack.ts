@@ -1,5 +1,5 @@
 /** Proxies hijacked connections, which switch from HTTP to a raw stream: attach, exec, BuildKit. */
-import { request as connect } from 'node:http';
+import { request as httpRequest } from 'node:http';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
@@ -37,7 +37,7 @@ export async function hijack(
   let call: ClientRequest | undefined;
   client.on('close', () => call?.destroy());
   const { response, stream } = await sendWithRetry(() => {
-    call = connect({ ...connectOptions, method: request.method, path, headers });
+    call = httpRequest({ ...connectOptions, method: request.method, path, headers });
     if (client.destroyed) call.destroy();
     return call.end(body);
   }, true); // safe to retry, since an engine starts a program only once

@@ -1,5 +1,5 @@
 /** Passes requests of Docker API clients to a container engine, byte for byte. */
-import { request as connect, type ClientRequest, type IncomingMessage, type ServerResponse } from 'node:http';
+import { request as httpRequest, type ClientRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { finished, type Duplex, type Readable } from 'node:stream';
 import type { Clock } from '../../lib/clock.js';
 import {
@@ -82,7 +82,7 @@ export class EngineProxy {
         // A request that is destroyed before it is sent fails as if its connection were stale, and would be retried
         // forever.
         if (response.destroyed) throw new Error('the client has disconnected');
-        call = connect({
+        call = httpRequest({
           ...this.#connector.target,
           agent: this.#connector.agent,
           method: request.method,

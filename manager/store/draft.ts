@@ -8,9 +8,10 @@ import { listStableVolumeNames } from '../../model/volume/names.js';
 import type { Node, Secret, Service, Task, Volume } from '../../proto/types.js';
 import { listClaimedPortKeys } from './ports.js';
 import { listIdsInBothSpecs } from './references.js';
-import type { StoreChange, StoreView, Table } from './types.js';
+import type { StoreChange, StoreView } from './types.js';
+import type { ReadonlyTable } from './object-table.js';
 
-class DraftTable<T extends { id: string }, Stored extends Table<T>> implements Table<T> {
+class DraftTable<T extends { id: string }, Stored extends ReadonlyTable<T>> implements ReadonlyTable<T> {
   protected readonly stored: Stored;
   /** By the ids of stored objects. Undefined: removed. */
   readonly #changed = new Map<string, T | undefined>();

@@ -15,7 +15,7 @@ import { isNewRun } from '../../model/service/mode.js';
 import type { Node, Service, ServiceRevision, Task } from '../../proto/types.js';
 import type { StateMachine } from '../../raft/state-machine.js';
 import { toFrozenCopy } from './frozen.js';
-import { createEmptyTables } from './kinds.js';
+import { createEmptyTables, type StoreKind } from './kinds.js';
 import type { ObjectTable } from './object-table.js';
 import { supportsOrigins } from './origin.js';
 import { findTransactionConflict } from './refusal.js';
@@ -31,7 +31,6 @@ import {
 import type {
   ApplyResult,
   Commit,
-  Kind,
   ObjectOf,
   Proposer,
   Store,
@@ -175,7 +174,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
 }
 
 /** Stores one change that was not refused, and returns its event. */
-function writeToTable<K extends Kind>(
+function writeToTable<K extends StoreKind>(
   table: ObjectTable<ObjectOf[K]>,
   { action, kind, object }: { action: StoreChange['action']; kind: K; object: ObjectOf[K] },
   index: number,

@@ -5,7 +5,7 @@
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { usesMesh } from '../../model/network/needs.js';
 import type { Network, Service } from '../../proto/types.js';
-import { findByName, isNamedKind, getTable, type NamedKind } from './kinds.js';
+import { findByName, isNamedKind, getTable, type NamedKind, type StoreKind } from './kinds.js';
 import { listClaimedPortKeys, startsUsingMesh, findPortConflict } from './ports.js';
 import {
   findDanglingReference,
@@ -17,7 +17,7 @@ import {
 } from './references.js';
 import { findReservedRoute, findRouteConflict, type RouteLookup } from './routes.js';
 import type { LoggedChange } from './transaction.js';
-import type { Kind, ObjectOf, StoreView } from './types.js';
+import type { ObjectOf, StoreView } from './types.js';
 import { getSourceServiceId } from '../../model/task/run.js';
 
 /** Returns why the changes may not be applied to what is stored, or undefined. */
@@ -42,7 +42,7 @@ class Overlay implements ReferenceLookup, RouteLookup {
    * The ids that the transaction has changed so far, by kind. Joining kind and id into one string would, for 100,000
    * ids, cost more than everything else here.
    */
-  readonly #changedIds = new Map<Kind, Set<string>>();
+  readonly #changedIds = new Map<StoreKind, Set<string>>();
   /** The changed objects of kinds with unique names, by kind and id. Undefined: removed. */
   readonly #changedNamedObjects = new Map<string, NamedChange['object'] | undefined>();
   /** The names that the transaction's objects have, each prefixed with its kind. */
@@ -79,7 +79,7 @@ class Overlay implements ReferenceLookup, RouteLookup {
     this.#changedNamedObjects.set(`${kind} ${object.id}`, action === 'remove' ? undefined : change.object);
     if (action !== 'remove') this.#takenNames.add(`${kind} ${change.object.spec.name}`);
   }
-  #isChanged(kind: Kind, id: string): boolean {
+  #isChanged(kind: StoreKind, id: string): boolean {
     return this.#changedIds.get(kind)?.has(id) ?? false;
   }
   has(kind: NamedKind, id: string): boolean {

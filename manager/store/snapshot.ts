@@ -10,12 +10,12 @@ import { getCodec } from '../../proto/messages.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
 import { toFrozenCopy } from './frozen.js';
-import { createEmptyTables, OBJECT_KINDS, getTable, type StoreTables } from './kinds.js';
-import type { Kind, ObjectOf, StoreView } from './types.js';
+import { createEmptyTables, OBJECT_KINDS, getTable, type StoreTables, type StoreKind } from './kinds.js';
+import type { ObjectOf, StoreView } from './types.js';
 
 const snapshotCodec = getCodec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
 
-const getSnapshotField = (kind: Kind) => `${kind}s` as const satisfies keyof StoreSnapshot;
+const getSnapshotField = (kind: StoreKind) => `${kind}s` as const satisfies keyof StoreSnapshot;
 
 /** Captures the current state, which costs a reference to each object. The pieces are encoded when they are read. */
 export function createSnapshot(view: StoreView): Iterable<Uint8Array> {
@@ -52,7 +52,7 @@ export async function decodeSnapshot(snapshot: Pieces): Promise<StoreTables> {
     tables.index ||= stored.index;
     for (const kind of OBJECT_KINDS) {
       // Only complete objects were ever stored, see proto/objects.ts.
-      for (const object of stored[getSnapshotField(kind)] as ObjectOf[Kind][])
+      for (const object of stored[getSnapshotField(kind)] as ObjectOf[StoreKind][])
         tables
           .getWritableTable(kind)
           .put(toFrozenCopy(kind === 'task' ? withSharedSpec(object as Task, tables) : object));

@@ -4,8 +4,7 @@ import type { TimelineNote, TimelineEntry } from '../../model/timeline/types.js'
 import type { Origin } from '../../proto/gen/swarm/v1/Origin.js';
 import type { StoreKind, ObjectOf, StoreView } from './kinds.js';
 
-export type { ReadonlyTable as Table } from './object-table.js';
-export type { StoreKind as Kind, ObjectOf, StoreView };
+export type { ObjectOf, StoreView };
 
 /**
  * One requested write. For `update` and `remove`, `object.version` is the version from which the change was decided. If

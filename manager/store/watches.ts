@@ -1,7 +1,8 @@
-import type { EventOf, Kind, StoreEvent } from './types.js';
+import type { EventOf, StoreEvent } from './types.js';
+import type { StoreKind } from './kinds.js';
 
 /** Handlers for store events, by the kind of object to watch. */
-export type Watches = { readonly [K in Kind]?: (event: EventOf<K>) => void };
+export type Watches = { readonly [K in StoreKind]?: (event: EventOf<K>) => void };
 
 export function dispatchStoreEvent(watches: Watches, event: StoreEvent): void {
   (watches[event.kind] as ((event: StoreEvent) => void) | undefined)?.(event);

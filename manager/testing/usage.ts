@@ -7,7 +7,7 @@ import type { HistoryPeer } from '../../lib/history/catch-up.js';
 import { SealedDb } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import type { Usage } from '../../model/usage/history.js';
+import type { GetUsageResponse } from '../../proto/gen/swarm/v1/GetUsageResponse.js';
 import type { GetUsageRequest } from '../../proto/gen/swarm/v1/GetUsageRequest.js';
 import { testCipher } from '../../raft/testing/cipher.js';
 import type { UsagePeerCalls } from '../monitoring/usage/history/copies.js';
@@ -70,7 +70,12 @@ export class UsageWorld {
   }
 
   /** Asks for the time between two moments, at the later one. */
-  ask(history: UsageHistory, since: Millis, until: Millis, request: Partial<GetUsageRequest> = {}): Promise<Usage> {
+  ask(
+    history: UsageHistory,
+    since: Millis,
+    until: Millis,
+    request: Partial<GetUsageRequest> = {},
+  ): Promise<GetUsageResponse> {
     this.clock.adjust(until - this.clock.now());
     return history.getUsage({ since: formatRfc3339(since), ...request }, localCall());
   }

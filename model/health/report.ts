@@ -6,7 +6,7 @@ import { formatRfc3339 } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { mapInSteps, type PausableWork } from '../../lib/slices.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
-import type { Trouble as Reported } from '../../proto/gen/swarm/v1/Trouble.js';
+import type { Trouble as TroubleMessage } from '../../proto/gen/swarm/v1/Trouble.js';
 import type { AlertChannel, Silence } from '../../proto/types.js';
 import { MONITORING_LEVEL } from '../features/table.js';
 import { STACK_LABEL } from '../labels.js';
@@ -39,7 +39,8 @@ export function* buildHealthReport(context: HealthContext, outage?: string): Pau
   const services = [...scan.services.values()].map(({ service }) => service);
   const specs = services.map(({ spec }) => spec);
   const traffic = yield* mapInSteps(services, (service) => summarizeTraffic(service, context));
-  const rank = ({ is_muted, severity }: Reported): number => (is_muted ? 2 : 0) + (severity === 'critical' ? 0 : 1);
+  const rank = ({ is_muted, severity }: TroubleMessage): number =>
+    (is_muted ? 2 : 0) + (severity === 'critical' ? 0 : 1);
   return {
     time: formatRfc3339(now),
     troubles: [
@@ -74,7 +75,7 @@ function toReportEntry(
   { incident, problems }: ProblemGroup,
   silences: readonly Silence[],
   context: HealthContext,
-): Reported | undefined {
+): TroubleMessage | undefined {
   const summary = summarizeProblems(problems, context);
   if (!summary) return undefined;
   const { lead, others, title, severity, before = '', advice, wayBack } = summary;
@@ -111,7 +112,7 @@ function findOwningStack({ kind, id }: HealthSubject, { view }: HealthContext): 
   return stack === undefined ? {} : { stack };
 }
 
-function toChannelEntry({ spec: { name }, status }: AlertChannel): Reported | undefined {
+function toChannelEntry({ spec: { name }, status }: AlertChannel): TroubleMessage | undefined {
   if (status.failure === '') return undefined;
   const advice = `Check its receiver, and use "swarm alert test ${shellQuote(name)}" to try again`;
   const trouble = buildStandaloneProblem(

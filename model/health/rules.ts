@@ -52,7 +52,7 @@ import {
 } from './releases.js';
 import { MOST_FAIL_RATE, createErrorRateRule, SOME_FAIL_RATE } from './requests.js';
 import { findSharedPassword } from './shared-password.js';
-import { createCertificateRule as site } from './site-certificates.js';
+import { createCertificateRule } from './site-certificates.js';
 import { assessServiceHealth, type ServiceHealth } from './slots.js';
 import {
   findUnprotectedDatabase,
@@ -152,9 +152,27 @@ const SERVICE_RULES = [
     waits: 4,
     find: createErrorRateRule(SOME_FAIL_RATE),
   },
-  { code: 'site_certificate_expired', topic: 'https', severity: 'critical', waits: 1, find: site('expired') },
-  { code: 'site_certificate_overdue', topic: 'https', severity: 'warning', waits: 20, find: site('overdue') },
-  { code: 'site_certificate_missing', topic: 'https', severity: 'warning', waits: 20, find: site('pending') },
+  {
+    code: 'site_certificate_expired',
+    topic: 'https',
+    severity: 'critical',
+    waits: 1,
+    find: createCertificateRule('expired'),
+  },
+  {
+    code: 'site_certificate_overdue',
+    topic: 'https',
+    severity: 'warning',
+    waits: 20,
+    find: createCertificateRule('overdue'),
+  },
+  {
+    code: 'site_certificate_missing',
+    topic: 'https',
+    severity: 'warning',
+    waits: 20,
+    find: createCertificateRule('pending'),
+  },
 ] as const satisfies readonly HealthRule<ServiceHealth>[];
 
 const STACK_RULES = [

@@ -2,7 +2,7 @@
  * The networks that a service and its tasks need. Pure. Shared by validation, the allocator, the orchestrator and the
  * scheduler.
  */
-import { isEncrypted as hasEncryption } from './encryption.js';
+import { isEncrypted } from './encryption.js';
 import { leadsToTasks } from '../route/ports.js';
 import { isAtLeast, isTerminal } from '../task/state.js';
 import type {
@@ -68,4 +68,4 @@ export function holdsAddresses({ networks, status, desired_state: desired }: Tas
 export const isNetworkUsable = (network: Network): boolean => network.state !== null && network.state.err === '';
 
 export const isNetworkEncrypted = ({ spec }: Pick<Network, 'spec'>): boolean =>
-  hasEncryption({ options: spec.driver_config?.options ?? {} });
+  isEncrypted({ options: spec.driver_config?.options ?? {} });

@@ -2,10 +2,10 @@
  * Predicates for jobs: services whose tasks run to completion. Each change of a job's specification starts a new run.
  * The number of the current run is `job_status.job_iteration`, and the run's tasks carry that number.
  */
-import { isJob as isJobSpec, getServiceMode } from './mode.js';
+import { isJob, getServiceMode } from './mode.js';
 import type { Service, Task } from '../../proto/types.js';
 
-export const isJobService = ({ spec }: Service): boolean => isJobSpec(spec);
+export const isJobService = ({ spec }: Service): boolean => isJob(spec);
 
 /** Whether the service or job runs one task on each node. */
 export const isGlobal = ({ spec }: Service): boolean =>

@@ -1,7 +1,6 @@
 /** The series and measures in the history of resource usage. proto/usage.proto describes its requests and responses. */
 import { MEASURES } from './use.js';
 
-export type { GetUsageResponse as Usage } from '../../proto/gen/swarm/v1/GetUsageResponse.js';
 export type { UsageLine } from '../../proto/gen/swarm/v1/UsageLine.js';
 export type { UsageSeries } from '../../proto/gen/swarm/v1/UsageSeries.js';
 

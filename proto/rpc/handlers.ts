@@ -8,8 +8,6 @@ import type { Caller } from './caller.js';
 import { adaptErrorToLevel, readFeatureLevel } from './feature-level.js';
 import { asSwarmError, toStatus } from './to-status.js';
 
-export { getCaller as callerOf } from './authorize.js';
-
 export interface RpcCallContext {
   caller: Caller;
   /** Aborted when the caller gave up, its deadline passed, or its connection ended. */

@@ -4,7 +4,7 @@
  */
 import type { Client } from '@grpc/grpc-js';
 import { constants, type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
-import { connect as openSocket } from 'node:net';
+import { connect } from 'node:net';
 import { Duplex } from 'node:stream';
 import { SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
 import { isErrorCode, getErrorMessage, SwarmError } from '../../lib/errors.js';
@@ -203,9 +203,7 @@ export const isClientClosed = (client: Client): boolean => connections.get(clien
  */
 export function createLocalClient<C extends Client>(service: string, endpoint: string | DaemonDialer, author = ''): C {
   const dialer =
-    typeof endpoint === 'string'
-      ? { addr: () => endpoint, dial: () => Promise.resolve(openSocket(endpoint)) }
-      : endpoint;
+    typeof endpoint === 'string' ? { addr: () => endpoint, dial: () => Promise.resolve(connect(endpoint)) } : endpoint;
   const connection = new DaemonConnection(dialer, author);
   const methods = Object.entries(getServiceMethods(service)).map(
     ([name, { requestStream, requestType, responseType }]) => {

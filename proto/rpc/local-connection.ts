@@ -1,5 +1,5 @@
 /** The HTTP/2 connection to a daemon that the CLI's gRPC client uses (local-client.ts). */
-import { connect as openSession, constants, type ClientHttp2Session } from 'node:http2';
+import { connect, constants, type ClientHttp2Session } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import { SystemClock, type Millis } from '../../lib/clock.js';
 import type { ErrorCode } from '../../lib/errors.js';
@@ -90,7 +90,7 @@ export class DaemonConnection {
       socket.destroy();
       throw new Error('the connection was closed');
     }
-    const session = openSession('http://localhost', { createConnection: () => socket });
+    const session = connect('http://localhost', { createConnection: () => socket });
     this.#sessions.add(session);
     session.once('close', () => this.#sessions.delete(session));
     session.once('goaway', (code) => {

@@ -10,8 +10,6 @@ import type { SettingDifference } from '../../model/words/differences.js';
 import type { CallSignature } from './messages.js';
 import type { TableChange } from './picture.js';
 
-export type { TimelineEntryKind as Kind, FailureRelation as Relation };
-
 /** One row of the timeline. Consecutive identical events are merged into one. */
 export interface TimelineEvent {
   /** Ids sort as text, in chronological order. */

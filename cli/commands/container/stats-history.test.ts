@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import type { Usage, UsageLine } from '../../../model/usage/history.js';
+import type { UsageLine } from '../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../proto/gen/swarm/v1/GetUsageResponse.js';
 import type { GetUsageRequest } from '../../../proto/gen/swarm/v1/GetUsageRequest.js';
 import { renderCharts, renderSummary } from '../../render/usage/usage.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
@@ -22,7 +23,7 @@ function line(measure: string, unit: number, isLimited = false): UsageLine {
     peak: 80 * unit,
   };
 }
-const usageOf = (...series: Usage['series']): Usage => ({
+const usageOf = (...series: GetUsageResponse['series']): GetUsageResponse => ({
   start: '2025-12-31T12:00:00.000Z',
   step_seconds: 1800,
   points: 48,
@@ -116,7 +117,7 @@ test('stats --since: asks for as many points as fit, and prints holes as null in
       ['shop_web', '2025-12-25T12:00:00.000Z', '2025-12-26T12:00:00.000Z', 70],
     ],
   );
-  const json = JSON.parse((await stats('--since', '24h', '--format', 'json', 'shop_web')).out) as Usage;
+  const json = JSON.parse((await stats('--since', '24h', '--format', 'json', 'shop_web')).out) as GetUsageResponse;
   assert.deepEqual(json.series[0]?.lines[0]?.means.slice(19, 21), [19 * MIB, null]);
 });
 

@@ -65,10 +65,10 @@ export async function buildDeployRequest(
     credentials,
   });
   if (builds.length === 0) return createRequest([]);
-  const { buildStack, listCurrentImages: presentImages } = await import('../../build/build-stack.js');
+  const { buildStack, listCurrentImages } = await import('../../build/build-stack.js');
   // A build may take minutes, so fail early: the managers first validate a plan with the images that are known without
   // building. Consent to older data is asked later, for the real plan.
-  const unbuilt = { ...createRequest(await presentImages(app, stack, builds)), resolveImage: 'never' } as const;
+  const unbuilt = { ...createRequest(await listCurrentImages(app, stack, builds)), resolveImage: 'never' } as const;
   await checkPlan(context, await planDeploy(context, unbuilt, () => undefined), { ...options, acceptOlderData: true });
   return createRequest(await buildStack(app, stack, builds, options));
 }

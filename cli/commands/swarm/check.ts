@@ -6,7 +6,8 @@ import { getEncryptionState, isBehindNat, isEncrypted, getWireguardPort } from '
 import { formatDoubt } from '../../../model/volume/doubts.js';
 import { callUnary } from '../../call.js';
 import type { App } from '../../app.js';
-import { isProblem, type Finding } from '../../../host/check.js';
+import { isProblem } from '../../../host/check.js';
+import type { HostCheckFinding } from '../../../host/check-types.js';
 import { checkPeers, createNetworkProber, type PeerNetworkState, type PeerNode } from '../../check/peers.js';
 import { isSocketListening, parseSocketPath } from '../../connect.js';
 import { canRestartDaemon, DEFAULT_STATE_DIR } from '../../daemon.js';
@@ -70,14 +71,14 @@ async function fetchLocalStatus(app: App): Promise<LocalStatus | undefined> {
 }
 
 /** Checks the daemon of this host, and whether the other nodes answer. */
-export async function checkDaemon(app: App, status: LocalStatus): Promise<Finding[]> {
+export async function checkDaemon(app: App, status: LocalStatus): Promise<HostCheckFinding[]> {
   const peers = status.state === 'active' ? await listPeers(app, status) : [];
   const peerFindings = await checkPeers(createNetworkProber(app.io.clock), peers);
   return [checkVersion(status.version, app), ...checkMembership(status), ...peerFindings];
 }
 
 /** A new version takes effect only when the daemon restarts. */
-function checkVersion(runningVersion: string, { io, host }: App): Finding {
+function checkVersion(runningVersion: string, { io, host }: App): HostCheckFinding {
   const subject = 'swarmd';
   const installed = io.version;
   if (runningVersion === installed) return { subject, level: 'good', found: runningVersion };
@@ -92,7 +93,7 @@ function checkVersion(runningVersion: string, { io, host }: App): Finding {
 }
 
 /** Returns the problems of this node that "swarm info" also shows. */
-function checkMembership({ error, manager }: LocalStatus): Finding[] {
+function checkMembership({ error, manager }: LocalStatus): HostCheckFinding[] {
   const subject = 'node';
   if (error !== '') return [{ subject, level: 'poor', found: error }];
   if (!manager || manager.quorum) return [];
@@ -100,14 +101,14 @@ function checkMembership({ error, manager }: LocalStatus): Finding[] {
 }
 
 /** Returns no findings for a swarm that has no backups, and no doubts about the data of its volumes. */
-async function checkBackups(app: App): Promise<Finding[]> {
+async function checkBackups(app: App): Promise<HostCheckFinding[]> {
   const subject = 'backups';
   try {
     const { states, doubts } = await readBackupStates(app);
     const findings = [
-      ...doubts.map((doubt): Finding => ({ subject: 'volumes', level: 'poor', found: formatDoubt(doubt) })),
+      ...doubts.map((doubt): HostCheckFinding => ({ subject: 'volumes', level: 'poor', found: formatDoubt(doubt) })),
       ...states.flatMap(({ name, problems }) =>
-        problems.map((problem): Finding => ({
+        problems.map((problem): HostCheckFinding => ({
           subject,
           level: 'poor',
           found: `${name}: ${formatBackupProblem(problem)}`,

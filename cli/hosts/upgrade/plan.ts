@@ -11,14 +11,14 @@ import {
   planSteps,
   type RollingStep,
   type RollingPlan,
-  type HostInspection as VisitWith,
+  type HostInspection,
 } from '../rolling/plan.js';
 import { listManagers, type SwarmView } from '../view.js';
 import { findProblemSeenByManagers, findProblemReportedByNode } from '../node-health.js';
 
 /** `runtime` describes the Node.js that the host would get. */
 type UpgradeSurvey = InstallationSurvey & { runtime?: string | undefined };
-export type UpgradeInspection = VisitWith<UpgradeSurvey>;
+export type UpgradeInspection = HostInspection<UpgradeSurvey>;
 
 export interface UpgradeStep extends RollingStep {
   from: Release;

@@ -3,7 +3,8 @@
  * of the history.
  */
 import type { TimeZone } from '../../../lib/time-zone.js';
-import type { Usage, UsageLine } from '../../../model/usage/history.js';
+import type { UsageLine } from '../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../proto/gen/swarm/v1/GetUsageResponse.js';
 import { BARS, computeMax, NO_DATA_SYMBOL, formatLocalMinute, getPointTime, type MeasureStyle } from './format.js';
 
 const PEAK_SYMBOL = '░';
@@ -19,7 +20,7 @@ const LIMIT_FACTOR_MAX = 5;
 export const countChartPoints = (width: number): number => Math.max(20, width - LABEL_WIDTH - 2);
 
 export function renderChart(
-  usage: Usage,
+  usage: GetUsageResponse,
   line: UsageLine,
   style: MeasureStyle,
   { width, zone }: { width: number; zone: TimeZone },
@@ -51,7 +52,12 @@ function renderCell(row: number, rows: number, [mean = NaN, peak = NaN, limit = 
   return limit <= rows && Math.ceil(limit) - 1 === row ? LIMIT_SYMBOL : ' ';
 }
 
-function formatTitle(usage: Usage, line: UsageLine, { title: name, format }: MeasureStyle, zone: TimeZone): string {
+function formatTitle(
+  usage: GetUsageResponse,
+  line: UsageLine,
+  { title: name, format }: MeasureStyle,
+  zone: TimeZone,
+): string {
   const when = formatLocalMinute(getPointTime(usage, line.peaks.indexOf(line.peak)), zone).slice('2026-'.length);
   const limit = line.limits.findLast((value) => !Number.isNaN(value));
   const figures = [`mean ${format(line.mean)}`, `peak ${format(line.peak)}${line.peak > 0 ? ` at ${when}` : ''}`];
@@ -78,7 +84,7 @@ const TICK_INTERVALS = [
 const TICK_WIDTH = 8;
 
 /** A tick is drawn at the point that contains a round time. A tick at midnight shows the date. */
-function renderTimeAxis(usage: Usage, columnsPerPoint: number, zone: TimeZone): string[] {
+function renderTimeAxis(usage: GetUsageResponse, columnsPerPoint: number, zone: TimeZone): string[] {
   const minMinutes = (usage.step_seconds / 60) * (TICK_WIDTH / columnsPerPoint);
   const tickInterval =
     60_000 * (TICK_INTERVALS.find((minutes) => minutes >= minMinutes) ?? Math.ceil(minMinutes / 1440) * 1440);

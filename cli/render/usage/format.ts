@@ -2,7 +2,8 @@
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { formatCount, formatBytes } from '../../../lib/format.js';
 import { formatUtcOffset, type TimeZone } from '../../../lib/time-zone.js';
-import type { StoredMeasure, Usage } from '../../../model/usage/history.js';
+import type { StoredMeasure } from '../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../proto/gen/swarm/v1/GetUsageResponse.js';
 
 export interface MeasureStyle {
   title: string;
@@ -51,7 +52,7 @@ export const MEASURE_STYLES: Readonly<Record<StoredMeasure, MeasureStyle>> = {
 };
 
 /** Returns the start time of a data point. */
-export const getPointTime = ({ start, step_seconds }: Usage, point: number): Millis =>
+export const getPointTime = ({ start, step_seconds }: GetUsageResponse, point: number): Millis =>
   parseTime(start) + point * step_seconds * 1000;
 
 /** Returns a time such as "2026-01-31 22:00" in a time zone. */
@@ -60,7 +61,7 @@ export const formatLocalMinute = (at: Millis, zone: TimeZone): string =>
     .slice(0, 16)
     .replace('T', ' ');
 
-export function describeUsageRange(usage: Usage, zone: TimeZone): string {
+export function describeUsageRange(usage: GetUsageResponse, zone: TimeZone): string {
   const [from, to] = [getPointTime(usage, 0), getPointTime(usage, usage.points)];
   return `${formatLocalMinute(from, zone)} to ${formatLocalMinute(to, zone)} UTC${formatUtcOffset(zone(to))}, in steps of ${formatStep(usage.step_seconds / 60)}`;
 }

@@ -1,6 +1,7 @@
 /** The output of `swarm stats --since`. */
 import type { TimeZone } from '../../../lib/time-zone.js';
-import { STORED_MEASURES, type Usage, type UsageSeries } from '../../../model/usage/history.js';
+import { STORED_MEASURES, type UsageSeries } from '../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../proto/gen/swarm/v1/GetUsageResponse.js';
 import { capitalize } from '../../../lib/human.js';
 import { joinLines } from '../escape.js';
 import { renderChart, LEGEND } from './chart.js';
@@ -14,7 +15,7 @@ export interface UsageDisplayOptions {
 
 const joinParagraphs = (blocks: readonly (readonly string[])[]): string => blocks.map(joinLines).join('\n');
 
-export function renderSummary(usage: Usage, { width, zone }: UsageDisplayOptions): string {
+export function renderSummary(usage: GetUsageResponse, { width, zone }: UsageDisplayOptions): string {
   const span = describeUsageRange(usage, zone);
   if (usage.series.length === 0) return joinParagraphs([[span], [NO_DATA_TEXT]]);
   const legend = `Each chart shows means, from 0 to its highest.   ${NO_DATA_SYMBOL} not measured`;
@@ -22,7 +23,7 @@ export function renderSummary(usage: Usage, { width, zone }: UsageDisplayOptions
 }
 
 /** A stack's services are shown as a table below the stack's charts. */
-export function renderCharts(usage: Usage, display: UsageDisplayOptions): string {
+export function renderCharts(usage: GetUsageResponse, display: UsageDisplayOptions): string {
   const stack = usage.series.find(({ kind }) => kind === 'stack')?.name;
   const members = usage.series.filter((series) => series.stack === stack);
   const renderSeries = ({ kind, name, lines }: UsageSeries): string[][] => [
@@ -40,7 +41,7 @@ export function renderCharts(usage: Usage, display: UsageDisplayOptions): string
 const NO_DATA_TEXT = 'Nothing was measured in this time. A minute shows 15 seconds after its end.';
 
 /** A point without a measurement becomes null. Numbers are rounded to the precision that the history stores. */
-export const renderUsageJson = (usage: Usage): string =>
+export const renderUsageJson = (usage: GetUsageResponse): string =>
   `${JSON.stringify(usage, (_, value: unknown) =>
     typeof value === 'number' ? (value >= 1000 ? Math.round(value) : Number(value.toPrecision(4))) : value,
   )}\n`;

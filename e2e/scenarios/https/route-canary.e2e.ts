@@ -2,7 +2,7 @@
 /** What the proxies count, and what follows from it: the share and the abort of canaries, alerts, metrics, history. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Usage } from '../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../proto/gen/swarm/v1/GetUsageResponse.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
 import { hear } from '../../lab/patience.js';
@@ -142,7 +142,7 @@ test('route-canary: canaries get their share, and are judged by their answers, w
   await chapter('the history has the requests, the errors and the latency', async () => {
     const stats = (...flags: string[]) => cluster.swarm('stats', '--since', '1h', ...flags, 'shop_web');
     const hasAll = async (): Promise<boolean> => {
-      const lines = (JSON.parse(await stats('--format', 'json')) as Usage).series[0]?.lines ?? [];
+      const lines = (JSON.parse(await stats('--format', 'json')) as GetUsageResponse).series[0]?.lines ?? [];
       return ['requests', 'errors', 'latency'].every((name) =>
         lines.some((one) => one.measure === name && one.mean > 0),
       );

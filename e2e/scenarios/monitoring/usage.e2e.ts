@@ -1,7 +1,7 @@
 // Tier: rest
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Usage } from '../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../proto/gen/swarm/v1/GetUsageResponse.js';
 import { until } from '../../lab/run.js';
 import { Cluster } from '../cluster.js';
 
@@ -14,7 +14,7 @@ test('usage: the history of a service is on the other manager, which shows it wi
   await cluster.swarm('service', 'create', '--name', 'busy', ...limited, 'busybox', 'sh', '-c', WORK);
   const stats = (...args: string[]) => cluster.lab.swarm('h2', ['stats', '--since', '10m', ...args]);
   const lineOf = async (measure: string) => {
-    const usage = JSON.parse(await stats('--format', 'json', 'busy')) as Usage;
+    const usage = JSON.parse(await stats('--format', 'json', 'busy')) as GetUsageResponse;
     return usage.series[0]?.lines.find((line) => line.measure === measure);
   };
   await until('h2 has a minute of the service', async () => (await lineOf('cpu')) !== undefined, {

@@ -17,7 +17,7 @@ import type { TunnelRequest } from '../../../proto/gen/swarm/v1/TunnelRequest.js
 import type { TunnelsHandlers } from '../../../proto/gen/swarm/v1/Tunnels.js';
 import { Tunnels as TunnelsService } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/client.js';
-import { unary as handler } from '../../../proto/rpc/handlers.js';
+import { unary as unaryHandler } from '../../../proto/rpc/handlers.js';
 import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import { createNotLeaderError } from '../../loops/not-leader.js';
 import { getNodeName } from '../../rules/objects/resolve.js';
@@ -73,7 +73,7 @@ export class TunnelBroker {
   }
 
   readonly handlers: Pick<TunnelsHandlers, 'RequestTunnel'> = {
-    RequestTunnel: handler((request) => {
+    RequestTunnel: unaryHandler((request) => {
       this.#sendOverSession(request);
       return {};
     }),

@@ -9,7 +9,8 @@ import type { ProjectVersions } from '../../../proto/gen/swarm/v1/ProjectVersion
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Config, Secret, Task } from '../../../proto/types.js';
 import { computeProjectVersions } from '../../rules/objects/folder-versions.js';
-import type { StoreEvent, StoreView, Table } from '../../store/types.js';
+import type { StoreEvent, StoreView } from '../../store/types.js';
+import type { ReadonlyTable } from '../../store/object-table.js';
 import { isAssigned } from './assignments.js';
 
 export interface DependencyChanges {
@@ -59,7 +60,7 @@ export class NodeDependencyTracker {
 function diffAgainstSent<T extends Secret | Config>(
   sent: Map<string, number>,
   neededIds: ReadonlySet<string>,
-  stored: Table<T>,
+  stored: ReadonlyTable<T>,
 ): [updates: T[], removes: string[]] {
   const removes = [...sent.keys()].filter((id) => !neededIds.has(id));
   for (const id of removes) sent.delete(id);

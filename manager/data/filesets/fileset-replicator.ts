@@ -17,7 +17,7 @@ import { Filesets as FilesetService } from '../../../proto/load.js';
 import type { Caller } from '../../../proto/rpc/caller.js';
 import { unary } from '../../../proto/rpc/client.js';
 import { downloadFileset } from '../../../proto/rpc/fileset-download.js';
-import { unary as handler } from '../../../proto/rpc/handlers.js';
+import { unary as unaryHandler } from '../../../proto/rpc/handlers.js';
 import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { listPeerAddrs } from '../../cluster/members/addresses.js';
@@ -69,14 +69,14 @@ export class FilesetReplicator {
 
   get handlers(): FilesetsHandlers {
     return {
-      Read: handler(async (request, { caller }) => {
+      Read: unaryHandler(async (request, { caller }) => {
         await this.#checkReader(request, caller);
         return this.disk.read(request.fileset ?? NO_FILESET, request.offset).catch((error: unknown) => {
           this.scheduleReconcile(limits.fileset_retry_ms); // the local copy may have been removed as damaged
           throw error;
         });
       }),
-      Replicate: handler((fileset) => this.fetch(fileset).then(() => ({}))),
+      Replicate: unaryHandler((fileset) => this.fetch(fileset).then(() => ({}))),
     };
   }
 

@@ -6,7 +6,7 @@ import { SwarmError } from '../../../lib/errors.js';
 import type { OutagesHandlers } from '../../../proto/gen/swarm/v1/Outages.js';
 import { Outages } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/client.js';
-import { unary as handler } from '../../../proto/rpc/handlers.js';
+import { unary as unaryHandler } from '../../../proto/rpc/handlers.js';
 import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import { findManagerAddr } from '../../cluster/members/addresses.js';
 import type { StoreView } from '../../store/types.js';
@@ -15,7 +15,7 @@ import type { NoLeaderAlerter, NoLeaderOptions } from './no-leader.js';
 const TIMEOUT_MS = 3_000;
 
 export const createOutageHandlers = (alerter: NoLeaderAlerter): OutagesHandlers => ({
-  GetOutage: handler(() => Promise.resolve(alerter.state)),
+  GetOutage: unaryHandler(() => Promise.resolve(alerter.state)),
 });
 
 export const createOutageQuery =

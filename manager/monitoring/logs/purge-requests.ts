@@ -8,7 +8,7 @@ import { limits } from '../../../lib/limits.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { KEPT_LOGS_LEVEL } from '../../../model/features/table.js';
 import { getNodeName } from '../../../model/node/name.js';
-import { name as anyName } from '../../../proto/check.js';
+import { name as checkName } from '../../../proto/check.js';
 import type { LogPurge } from '../../../proto/gen/swarm/v1/LogPurge.js';
 import type { MissingLogs } from '../../../proto/gen/swarm/v1/MissingLogs.js';
 import type { PurgeLogsRequest } from '../../../proto/gen/swarm/v1/PurgeLogsRequest.js';
@@ -35,7 +35,7 @@ export async function purgeLogs(
   const { store, clock } = options;
   const field = 'service_names';
   if (names.length === 0) throw swarmError('MISSING_FIELD', { field, expected: 'the services whose logs must go' });
-  const invalidName = names.find((name) => anyName(name, field));
+  const invalidName = names.find((name) => checkName(name, field));
   if (invalidName !== undefined)
     throw swarmError('INVALID_FIELD', { field, value: invalidName, expected: 'names of services' });
   await store.update((view) => {

@@ -2,13 +2,14 @@ import { assert } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { DispatcherHandlers } from '../../../proto/gen/swarm/v1/Dispatcher.js';
 import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.js';
-import { callerOf, toCallStatus } from '../../../proto/rpc/handlers.js';
+import { toCallStatus } from '../../../proto/rpc/handlers.js';
+import { getCaller } from '../../../proto/rpc/authorize.js';
 import type { PublishedLineReader } from './published-lines.js';
 
 /** Binds `PublishedLineReader` to the call with which an agent of an earlier version publishes lines. */
 export function createPublishLogsHandler(lines: PublishedLineReader): DispatcherHandlers['PublishLogs'] {
   return (call, callback) => {
-    const caller = callerOf(call);
+    const caller = getCaller(call);
     assert(caller.kind === 'node', 'only nodes publish logs'); // proto/rpc/policy.ts
     const publications: AsyncIterable<LogPublication> = call;
     lines.publish(caller.nodeId, publications).then(

@@ -18,7 +18,7 @@ import type { TunnelsHandlers } from '../../../proto/gen/swarm/v1/Tunnels.js';
 import type { Visit } from '../../../proto/gen/swarm/v1/Visit.js';
 import { Tunnels } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/client.js';
-import { unary as handler } from '../../../proto/rpc/handlers.js';
+import { unary as unaryHandler } from '../../../proto/rpc/handlers.js';
 import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import { listManagerAddrs } from '../../cluster/members/addresses.js';
 import { findContainer } from '../../rules/objects/containers.js';
@@ -51,7 +51,7 @@ export class AuditEventBroadcaster implements Pick<
   }
 
   readonly handlers: Pick<TunnelsHandlers, 'NoteVisit'> = {
-    NoteVisit: handler((visit) => {
+    NoteVisit: unaryHandler((visit) => {
       for (const listener of this.#listeners) listener(visit);
       return {};
     }),

@@ -3,7 +3,7 @@ import type { HistoryPeer } from '../../../lib/history/catch-up.js';
 import type { TimelineCopiesHandlers } from '../../../proto/gen/swarm/v1/TimelineCopies.js';
 import { TimelineCopies } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/client.js';
-import { unary as handler } from '../../../proto/rpc/handlers.js';
+import { unary as unaryHandler } from '../../../proto/rpc/handlers.js';
 import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import { listPeerAddrs } from '../../cluster/members/addresses.js';
 import type { StoreView } from '../../store/types.js';
@@ -25,5 +25,5 @@ export function connectTimelinePeers(view: StoreView, dialer: ManagerDialer): Hi
 }
 
 export const createTimelineCopyHandlers = (timeline: Timeline): TimelineCopiesHandlers => ({
-  Fetch: handler(async ({ budget, span }) => (span && (await timeline.readFirstRun(budget, span))) ?? {}),
+  Fetch: unaryHandler(async ({ budget, span }) => (span && (await timeline.readFirstRun(budget, span))) ?? {}),
 });

@@ -16,7 +16,8 @@ import type {
   Task,
 } from '../../../proto/types.js';
 import { isPayloadListed } from '../../store/references.js';
-import type { StoreView, Table } from '../../store/types.js';
+import type { StoreView } from '../../store/types.js';
+import type { ReadonlyTable } from '../../store/object-table.js';
 
 interface Identified {
   id: string;
@@ -57,7 +58,7 @@ function resolve<T extends Identified>(
   throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: suggestName(ref, mapLazily(candidates, getName)) });
 }
 
-type NamedTable<T> = Table<T> & { byName(name: string): T | undefined };
+type NamedTable<T> = ReadonlyTable<T> & { byName(name: string): T | undefined };
 
 function resolveNamed<T extends Identified & { spec: { name: string } }>(
   kind: string,

@@ -4,7 +4,7 @@
  */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import type { Kind } from '../../store/types.js';
+import type { StoreKind } from '../../store/kinds.js';
 
 interface Versioned {
   id: string;
@@ -17,14 +17,14 @@ interface Versioned {
  * Throws OUT_OF_DATE unless the change is based on the stored specification. Later writes by the cluster itself, such
  * as the status of an update, do not matter, because no user can overwrite them.
  */
-export function assertVersion(stored: Versioned, version: number, kind: Kind): void {
+export function assertVersion(stored: Versioned, version: number, kind: StoreKind): void {
   const { index: current } = stored.version;
   const { spec_version: specVersion } = stored;
   const oldestAccepted = specVersion === undefined ? current : (specVersion?.index ?? 1);
   if (version < oldestAccepted || version > current) throw createOutOfDateError(stored, version, kind);
 }
 
-const createOutOfDateError = ({ id, version: { index } }: Versioned, version: number, kind: Kind): SwarmError =>
+const createOutOfDateError = ({ id, version: { index } }: Versioned, version: number, kind: StoreKind): SwarmError =>
   swarmError('OUT_OF_DATE', { kind, id, stored: index, expected: version });
 
 /**

@@ -16,7 +16,8 @@ import { toBackupSetPart, planBackup } from '../../data/backups/backup-plan.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
-import type { StoreView, Table } from '../../store/types.js';
+import type { StoreView } from '../../store/types.js';
+import type { ReadonlyTable } from '../../store/object-table.js';
 import { listStackServices } from '../deploys/stack.js';
 
 const createBackupError = (stack: string, why: string): Error => swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why });
@@ -80,7 +81,7 @@ export function collectObjects(
 ): Pick<SetManifest, 'services' | 'networks' | 'secrets' | 'configs' | 'variables'> {
   const variables = view.variableSets.get(stack) ?? null;
   const collectReferenced = <Stored extends { id: string }>(
-    table: Table<Stored>,
+    table: ReadonlyTable<Stored>,
     getIds: (spec: Service['spec']) => string[],
   ): Stored[] => [...new Set(services.flatMap(({ spec }) => getIds(spec)))].flatMap((id) => table.get(id) ?? []);
   return {

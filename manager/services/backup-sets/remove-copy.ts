@@ -9,7 +9,7 @@ import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { listKnownCopies } from '../../../model/volume/refs.js';
 import { buildVariablesRemoval } from '../../rules/objects/variables.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
-import type { Table } from '../../store/types.js';
+import type { ReadonlyTable } from '../../store/object-table.js';
 import { NetworkApi } from '../../routes/networks/requests.js';
 import { listStackServices } from '../deploys/stack.js';
 import { createConfigApi, createSecretApi } from '../requests/payload-api.js';
@@ -21,7 +21,7 @@ type Labelled = { id: string; spec: { name: string; labels: Record<string, strin
 
 export async function removeTestCopy(run: StackOperationRun): Promise<void> {
   const { view, stack, options } = run;
-  const listCopyObjects = <Stored extends Labelled>(table: Table<Stored>): Stored[] =>
+  const listCopyObjects = <Stored extends Labelled>(table: ReadonlyTable<Stored>): Stored[] =>
     [...table.values()].filter(
       ({ spec: { name, labels } }) => name !== '' && labels[STACK_LABEL] === stack && COPY_LABEL in labels,
     );

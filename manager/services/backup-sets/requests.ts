@@ -73,8 +73,10 @@ export class BackupSetApi {
   }
 
   async delete(request: DeleteStackBackupsRequest, signal: AbortSignal): Promise<DeleteStackBackupsResponse> {
-    const { deleteStackBackups: deleteBackups } = await import('./delete.js');
-    return this.#withCaller(request.stack, signal, (caller) => deleteBackups(this.#options.store, caller, request));
+    const { deleteStackBackups } = await import('./delete.js');
+    return this.#withCaller(request.stack, signal, (caller) =>
+      deleteStackBackups(this.#options.store, caller, request),
+    );
   }
 
   async backUp({ stack, accept }: BackupStackRequest, { author = '' }: RequestContext): Promise<StackBackup> {
@@ -139,7 +141,7 @@ export class BackupSetApi {
   ): Promise<RestoreStackResponse & { set: BackupSet }> {
     const { store, clock, random } = this.#options;
     const { view } = store;
-    const [{ planStackRestore: planRestore }, { readSet }] = await Promise.all([
+    const [{ planStackRestore }, { readSet }] = await Promise.all([
       import('./restore-plan.js'),
       import('./set-archive.js'),
     ]);
@@ -147,7 +149,7 @@ export class BackupSetApi {
     const manifest = await readSet(view, caller, set, (manifest) => manifest);
     const binds = await classifyBindSources(this.#options, manifest, stack, caller.signal);
     const context = { view, now: clock.now(), newId: () => generateId(random) };
-    const { steps, replaces, ...plan } = planRestore(context, manifest, { ...request, stack }, binds);
+    const { steps, replaces, ...plan } = planStackRestore(context, manifest, { ...request, stack }, binds);
     await checkBindSources(this.#options, { stack, services: plan.services }, caller.signal);
     const directoryWarnings = await checkRestoreDirectories(this.#options, request, { stack, ...plan }, caller.signal);
     const walWarnings = stack === set.stack ? await listLaterWalWarnings(view, caller, plan.volumes) : [];

@@ -5,7 +5,7 @@
  */
 import { assessJob } from '../../../model/convergence/job.js';
 import { findFolderMount, withFolderVersions } from '../../../model/project/mounts.js';
-import { findLastGoodServiceRevision as lastGoodVersion } from '../../../model/revision/service-history.js';
+import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
 import {
   hasVersion,
   findLastGoodStackRevision,
@@ -133,7 +133,7 @@ function findWorkingVersion(
     version.outcome === 'untried' && findTasks(version).some(({ running_since }) => running_since !== '');
   const isProven = ({ outcome, spec }: ServiceRevision): boolean =>
     outcome === 'well' || (outcome === 'untried' && hasVersion(released?.services ?? [], spec));
-  return lastGoodVersion(inSlots) ?? inSlots.findLast(hasStarted) ?? history.findLast(isProven);
+  return findLastGoodServiceRevision(inSlots) ?? inSlots.findLast(hasStarted) ?? history.findLast(isProven);
 }
 
 /**

@@ -6,7 +6,7 @@ import { must } from '../../../lib/assert.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { Node, Placement } from '../../../proto/types.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
-import type { SpreadStats as Known } from '../../rules/placement/task-counter.js';
+import type { SpreadStats } from '../../rules/placement/task-counter.js';
 import { Heap } from './heap.js';
 
 export type LabelReader = (node: Node) => string;
@@ -91,7 +91,7 @@ export class NodeRanking {
 }
 
 /** For each node, how many tasks of the service it has (`counts`), and its penalty for recent failures. */
-type ServiceSpread = Known<NodeInfo>;
+type ServiceSpread = SpreadStats<NodeInfo>;
 
 /**
  * The possible nodes for one group of tasks that need the same placement. After `close`, the next group may use the

@@ -1,6 +1,7 @@
 /** Converts timeline events to marks on a time axis, and clusters the marks that would overlap. Pure. */
 import type { Millis } from '../../../lib/clock.js';
-import type { TimelineEvent, Kind } from '../../protocol/timeline.js';
+import type { TimelineEvent } from '../../protocol/timeline.js';
+import type { TimelineEntryKind } from '../../../model/timeline/kinds.js';
 import type { AxisPeriod } from './period.js';
 
 /** `to` is Infinity for an event that has not ended. */
@@ -79,5 +80,5 @@ export function findClusterAtPointer(
 }
 
 /** Returns the marks of one kind, each reduced to its start time. */
-export const listStartMarks = (marks: readonly TimelineMark[], kind: Kind): TimelineMark[] =>
+export const listStartMarks = (marks: readonly TimelineMark[], kind: TimelineEntryKind): TimelineMark[] =>
   marks.filter(({ happening }) => happening.kind === kind).map((mark) => ({ ...mark, to: mark.from }));

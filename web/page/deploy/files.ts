@@ -1,7 +1,7 @@
 /** The files of a deploy draft, and the rules for merging in the files that a user adds. */
 import { COMPOSE_FILE_NAMES, COMPOSE_OVERRIDE_NAMES } from '../../../lib/compose-names.js';
 import { decodeText } from '../../../lib/decode-text.js';
-import { webUiLimits as limits } from '../../../lib/limits/web-ui.js';
+import { webUiLimits } from '../../../lib/limits/web-ui.js';
 import type { UploadCheckResult } from '../../protocol/deploy.js';
 import { formatSize } from '../ui/format.js';
 
@@ -112,7 +112,7 @@ export function withFileMovedUp(files: readonly DraftFile[], file: DraftFile): r
 
 /** Returns why files of these sizes exceed the upload limits, or "" if they do not. */
 export function findUploadLimitError(sizes: readonly number[]): string {
-  const { page_upload_bytes_max: maxBytes, page_upload_files_max: maxFiles } = limits;
+  const { page_upload_bytes_max: maxBytes, page_upload_files_max: maxFiles } = webUiLimits;
   const advice = 'For more, use "swarm stack deploy"';
   if (sizes.length > maxFiles) return `the web UI accepts at most ${maxFiles} files. ${advice}`;
   const sum = sizes.reduce((all, size) => all + size, 0);

@@ -5,7 +5,7 @@ import './task-details.css';
 import { ScrollText } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { shortenId } from '../../../lib/human.js';
-import type { ResourceAmounts, TaskDetails as Details } from '../../protocol/tasks.js';
+import type { ResourceAmounts, TaskDetails } from '../../protocol/tasks.js';
 import { buildUrlWithParams, getQueryParam, setQueryParams, urls } from '../router.js';
 import { useServerCall } from '../link/calls.js';
 import { formatTaskName, tasks } from '../link/cluster.js';
@@ -58,7 +58,7 @@ function TaskDialog({ id }: { id: string }) {
 }
 
 /** A task that has not run has no logs, so the link leads to the service's logs, which include earlier tasks. */
-const Links = ({ task: { summary, service, hasRun } }: { task: Details }) => (
+const Links = ({ task: { summary, service, hasRun } }: { task: TaskDetails }) => (
   <>
     <LinkButton icon={ScrollText} href={urls.logs(hasRun ? { service, task: summary.id } : { service })}>
       {hasRun ? 'Logs' : 'Logs of the service'}
@@ -69,7 +69,7 @@ const Links = ({ task: { summary, service, hasRun } }: { task: Details }) => (
   </>
 );
 
-function Body({ task }: { task: Details }) {
+function Body({ task }: { task: TaskDetails }) {
   const { summary, service, state, why, warning, exitCode } = task;
   const { id, phase, nodeId, version } = summary;
   const { tone, word } = TASK_PHASE_STATUSES[phase];
@@ -140,7 +140,7 @@ function Body({ task }: { task: Details }) {
 const formatResources = ({ cpus, memory }: ResourceAmounts): string =>
   [cpus && formatCpus(cpus), memory && formatSize(memory)].filter(Boolean).join(' and ');
 
-const Addresses = ({ networks }: { networks: Details['addresses'] }) => (
+const Addresses = ({ networks }: { networks: TaskDetails['addresses'] }) => (
   <ul>
     {networks.map(({ network, addresses }, index) => (
       <li key={index} class="row task-address">
@@ -155,7 +155,7 @@ const Addresses = ({ networks }: { networks: Details['addresses'] }) => (
   </ul>
 );
 
-const OtherSlotTasks = ({ others }: { others: Details['others'] }) => (
+const OtherSlotTasks = ({ others }: { others: TaskDetails['others'] }) => (
   <section class="column tight">
     <h3>Other tasks of its slot</h3>
     <ul class="task-others">

@@ -6,7 +6,8 @@ import { Boxes, HardDrive, Layers, ScrollText, SearchCode, Server } from 'lucide
 import { useState } from 'preact/hooks';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
-import type { TimelineEvent, Relation } from '../../protocol/timeline.js';
+import type { TimelineEvent } from '../../protocol/timeline.js';
+import type { FailureRelation } from '../../../model/timeline/preceding-changes.js';
 import { urls } from '../router.js';
 import { useServerCall } from '../link/calls.js';
 import { nodes, findServiceByName, services } from '../link/cluster.js';
@@ -99,7 +100,7 @@ function RelatedLinks({ event: { service, stack, node, volume, time, until, part
   );
 }
 
-const HEADINGS: Record<Relation, string> = {
+const HEADINGS: Record<FailureRelation, string> = {
   service: 'The service',
   payload: 'Its secrets and configs',
   dependency: 'What it depends on',

@@ -4,7 +4,8 @@ import { History } from 'lucide-preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { DAY } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
-import type { TimelineEvent, Kind } from '../../protocol/timeline.js';
+import type { TimelineEvent } from '../../protocol/timeline.js';
+import type { TimelineEntryKind } from '../../../model/timeline/kinds.js';
 import { buildUrlWithParams } from '../router.js';
 import type { TimeAxis } from '../charts/axis.js';
 import { toRangeParams } from '../charts/period.js';
@@ -22,7 +23,7 @@ interface EventsByDayProps {
   timeline: TimelineData;
   axis: TimeAxis;
   subject: string;
-  kind: Kind | '';
+  kind: TimelineEntryKind | '';
   selection: TimelineSelection;
 }
 

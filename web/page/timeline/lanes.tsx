@@ -5,7 +5,7 @@
 import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
-import type { Kind } from '../../protocol/timeline.js';
+import type { TimelineEntryKind } from '../../../model/timeline/kinds.js';
 import { computeTrackStyle, AxisTicks, AxisTrack, useWidth, type TimeAxis } from '../charts/axis.js';
 import { MarkTip } from '../charts/mark-tip.js';
 import { clusterMarks, findClusterAtPointer, type MarkCluster, type TimelineMark } from '../charts/marks.js';
@@ -15,7 +15,7 @@ import { compareByUrgency } from '../ui/object-status.js';
 import type { StatusTone } from '../ui/tone.js';
 import type { TimelineSelection } from './timeline-selection.js';
 
-export const LANES: readonly (readonly [Kind, string])[] = [
+export const LANES: readonly (readonly [TimelineEntryKind, string])[] = [
   ['changes', 'Changes'],
   ['nodes', 'Nodes'],
   ['tasks', 'Tasks'],
@@ -25,7 +25,7 @@ export const LANES: readonly (readonly [Kind, string])[] = [
 interface LanesProps {
   axis: TimeAxis;
   marks: readonly TimelineMark[];
-  kind: Kind | '';
+  kind: TimelineEntryKind | '';
   /** Events before this time were left out, since there were too many. Null if none were. */
   cutAt: Millis | null;
   selection: TimelineSelection;
@@ -58,7 +58,11 @@ function getMarkTone({ happening, to }: TimelineMark): { tone: StatusTone } {
   return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : getEventTone(happening) };
 }
 
-type LaneProps = Pick<LanesProps, 'axis' | 'marks' | 'selection'> & { kind: Kind; gaps: AxisPeriod[]; width: number };
+type LaneProps = Pick<LanesProps, 'axis' | 'marks' | 'selection'> & {
+  kind: TimelineEntryKind;
+  gaps: AxisPeriod[];
+  width: number;
+};
 
 function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
   const { period } = axis;

@@ -2,7 +2,7 @@
 import { DAY } from '../../../lib/clock.js';
 import './timeline.css';
 import { useMemo } from 'preact/hooks';
-import type { Kind } from '../../protocol/timeline.js';
+import type { TimelineEntryKind } from '../../../model/timeline/kinds.js';
 import { getQueryParam, setQueryParams } from '../router.js';
 import {
   InvalidRangeNotice,
@@ -50,7 +50,7 @@ export function TimelineView() {
       <InvalidRangeNotice />
       <div class="row timeline-filters">
         <SubjectField subject={subject} />
-        <SegmentedControl<Kind | ''>
+        <SegmentedControl<TimelineEntryKind | ''>
           label="Kind"
           value={kind}
           options={[['', 'All'], ...LANES]}

@@ -4,7 +4,7 @@
  * statements are idempotent. Pure.
  */
 import { limits } from '../../../../lib/limits.js';
-import { STANDBY_ROLE as ROLE } from '../../../../model/volume/standby.js';
+import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
 import { FINGERPRINT_BYTES_MAX, type WalFingerprint } from '../../../../model/volume/wal.js';
 import {
   buildWalDigestSql,
@@ -15,26 +15,26 @@ import {
 import type { SyncRule } from '../pair.js';
 
 const SETTING = 'synchronous_standby_names';
-const SLOTS = `pg_replication_slots WHERE starts_with(slot_name, '${ROLE}_')`;
+const SLOTS = `pg_replication_slots WHERE starts_with(slot_name, '${STANDBY_ROLE}_')`;
 /** The value that the next start would use. The running server may not have read it yet. */
 const STORED_SETTING = `coalesce((SELECT setting FROM pg_file_settings WHERE name = '${SETTING}' ORDER BY seqno DESC LIMIT 1), '')`;
 /** Makes comparing and changing the setting atomic. */
-const LOCK = `SELECT pg_advisory_lock(hashtext('${ROLE}'));`;
+const LOCK = `SELECT pg_advisory_lock(hashtext('${STANDBY_ROLE}'));`;
 
 /** No standby ever has the second name in the list. It only stores the token in the same write as the rule. */
-const formatRuleSetting = ({ clone, token }: SyncRule): string => quoteLiteral(`"${clone}", ${ROLE}_${token}`);
+const formatRuleSetting = ({ clone, token }: SyncRule): string => quoteLiteral(`"${clone}", ${STANDBY_ROLE}_${token}`);
 
 export function parseRule(setting: string): SyncRule | undefined {
-  const [, clone, token] = new RegExp(`^"(\\w+)", ${ROLE}_(\\w+)$`).exec(setting) ?? [];
+  const [, clone, token] = new RegExp(`^"(\\w+)", ${STANDBY_ROLE}_(\\w+)$`).exec(setting) ?? [];
   return clone && token ? { clone, token } : undefined;
 }
 
 /** Returns SQL that creates the standby's role, and a replication slot that keeps the WAL for it. */
 export function buildAdmissionSql(id: string, password: string): string {
-  const slot = quoteLiteral(`${ROLE}_${id}`);
+  const slot = quoteLiteral(`${STANDBY_ROLE}_${id}`);
   return `
 \\o /dev/null
-${buildReplicationRoleSql(ROLE, { password, logBytes: 0 })}
+${buildReplicationRoleSql(STANDBY_ROLE, { password, logBytes: 0 })}
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOTS} AND slot_name <> ${slot} AND NOT active;
 SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${slot});
 \\o`;
@@ -85,7 +85,7 @@ function buildDigestBeforeSql(segment: string, end: string | number): string {
  * The size of the database. This visits every file, so it is skipped while a clone streams, and while commits wait for
  * a lost standby.
  */
-const DATA_BYTES = `CASE WHEN current_setting('${SETTING}') <> '' OR EXISTS (SELECT FROM pg_stat_replication WHERE usename = '${ROLE}') THEN 0
+const DATA_BYTES = `CASE WHEN current_setting('${SETTING}') <> '' OR EXISTS (SELECT FROM pg_stat_replication WHERE usename = '${STANDBY_ROLE}') THEN 0
   ELSE (SELECT sum(pg_database_size(oid)) FROM pg_database) + pg_size_bytes(current_setting('min_wal_size')) END`;
 
 const LOGICAL_SLOTS = `ARRAY(SELECT slot_name FROM (
@@ -100,7 +100,7 @@ const LOGICAL_SLOTS = `ARRAY(SELECT slot_name FROM (
  * wait.
  */
 function buildReadSenderSql(id: string): string {
-  const session = `pg_stat_replication WHERE usename = '${ROLE}' AND starts_with(application_name, ${quoteLiteral(`${id}_`)}) AND flush_lsn IS NOT NULL`;
+  const session = `pg_stat_replication WHERE usename = '${STANDBY_ROLE}' AND starts_with(application_name, ${quoteLiteral(`${id}_`)}) AND flush_lsn IS NOT NULL`;
   const hasJustStarted = `now() < pg_postmaster_start_time() + '${limits.standby_silence_ms} ms' AND current_setting('${SETTING}') <> ''`;
   return `\\o /dev/null
 SELECT pg_sleep(1) WHERE ${hasJustStarted} AND NOT EXISTS (SELECT FROM ${session});
@@ -127,7 +127,7 @@ const buildFieldExpressions = (
   matches: knownFingerprint
     ? `${buildDigestBeforeSql(quoteLiteral(knownFingerprint.segment), knownFingerprint.end)} = ${quoteLiteral(knownFingerprint.digest)}`
     : 'true',
-  is_slot_lost: `EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${quoteLiteral(`${ROLE}_${id}`)} AND wal_status = 'lost')`,
+  is_slot_lost: `EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${quoteLiteral(`${STANDBY_ROLE}_${id}`)} AND wal_status = 'lost')`,
   clone: 'application_name',
   flushed: 'flush_lsn',
   // The primary's position is read after the standby's. It is the insert position, since the replay of a segment switch
@@ -192,5 +192,5 @@ SELECT pg_reload_conf();`;
 
 export const REMOVAL_SQL = `
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOTS};
-DROP ROLE IF EXISTS ${ROLE};
+DROP ROLE IF EXISTS ${STANDBY_ROLE};
 SELECT pg_reload_conf();`;

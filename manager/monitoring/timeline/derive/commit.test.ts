@@ -19,9 +19,9 @@ import {
   makeVolume,
 } from '../../../../proto/objects.js';
 import { makeStackBackup } from '../../../../proto/stack-backup-objects.js';
-import { getTable } from '../../../store/kinds.js';
+import { getTable, type StoreKind } from '../../../store/kinds.js';
 import { writeNotes } from '../../../store/origin.js';
-import type { Kind, ObjectOf, Store, StoreChange } from '../../../store/types.js';
+import type { ObjectOf, Store, StoreChange } from '../../../store/types.js';
 import { DeployWorld, shop } from '../../../testing/deploys.js';
 import { localStore } from '../../../testing/store.js';
 import { localCall } from '../../../testing/timeline.js';
@@ -64,16 +64,16 @@ async function setUp(feature_level = MONITORING_LEVEL) {
   const store = localStore(clock);
   await store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level }) }]);
   const { all, told } = record(store);
-  const write = async (action: StoreChange['action'], kind: Kind, object: object): Promise<string[]> => {
+  const write = async (action: StoreChange['action'], kind: StoreKind, object: object): Promise<string[]> => {
     await store.update(() => [{ action, kind, object } as StoreChange]);
     return told();
   };
   /** Creates the object, or replaces the stored one. */
-  const put = <K extends Kind>(kind: K, object: ObjectOf[K]): Promise<string[]> => {
+  const put = <K extends StoreKind>(kind: K, object: ObjectOf[K]): Promise<string[]> => {
     const stored = getTable(store.view, kind).get(object.id);
     return write(stored ? 'update' : 'create', kind, { ...object, version: stored?.version ?? object.version });
   };
-  const remove = (kind: Kind, id: string): Promise<string[]> =>
+  const remove = (kind: StoreKind, id: string): Promise<string[]> =>
     write('remove', kind, { ...getTable(store.view, kind).get(id) });
   return { clock, store, all, put, remove };
 }

@@ -5,7 +5,8 @@ import type { TimelineNote } from '../../../../model/timeline/types.js';
 import type { SettingDifference } from '../../../../model/words/differences.js';
 import type { Task } from '../../../../proto/types.js';
 import { getNodeDisplayName } from '../../../rules/objects/levels.js';
-import type { Kind, StoreEvent, StoreView } from '../../../store/types.js';
+import type { StoreEvent, StoreView } from '../../../store/types.js';
+import type { StoreKind } from '../../../store/kinds.js';
 
 /**
  * A timeline entry before it gets its key and time. Facts that are empty, zero or false are left out of the stored
@@ -22,7 +23,7 @@ export interface DerivationContext {
   view: StoreView;
 }
 
-export type StoreEventOfKind<K extends Kind> = Extract<StoreEvent, { kind: K }>;
+export type StoreEventOfKind<K extends StoreKind> = Extract<StoreEvent, { kind: K }>;
 
 /** Returns the node's name, or its id if the node is gone. */
 export function getNodeNameOrId(view: StoreView, id: string): string {

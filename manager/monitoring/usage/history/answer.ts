@@ -9,11 +9,11 @@ import type {
   RequestMeasure,
   ResourceMeasure,
   StoredMeasure,
-  Usage,
   UsageLine,
   UsageSeries,
 } from '../../../../model/usage/history.js';
 import { isRequestMeasure } from '../../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../../proto/gen/swarm/v1/GetUsageResponse.js';
 import type { UsagePlace } from '../../../../proto/gen/swarm/v1/UsagePlace.js';
 import type { StoreView } from '../../../store/types.js';
 import type { UsageArchive } from './archive.js';
@@ -35,7 +35,7 @@ export async function runUsageQuery(
   view: StoreView,
   query: UsageQuery,
   signal: AbortSignal,
-): Promise<Usage> {
+): Promise<GetUsageResponse> {
   const { since, until, measures } = query;
   const [fineRanges, coarseRanges] = [await archive.listRanges(FINE_TIER), await archive.listRanges(COARSE_TIER)];
   const storedKeys = new Map<string, string>();

@@ -9,7 +9,7 @@ import { swarmError } from '../../../../lib/errors.js';
 import { measureFolderSize } from '../../../../lib/history/sealed-db.js';
 import { limits } from '../../../../lib/limits.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import type { Usage } from '../../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../../proto/gen/swarm/v1/GetUsageResponse.js';
 import type { Use } from '../../../../model/usage/use.js';
 import { makeNode, makeService, makeTask } from '../../../../proto/objects.js';
 import { unary } from '../../../../proto/rpc/client.js';
@@ -81,12 +81,12 @@ async function setUp(t: TestContext) {
   return { world, start, record, web };
 }
 
-const lineOf = ({ series }: Usage, measure: string, index = 0) =>
+const lineOf = ({ series }: GetUsageResponse, measure: string, index = 0) =>
   must(
     series[index]?.lines.find((line) => line.measure === measure),
     measure,
   );
-const namesOf = ({ series }: Usage): string[] => series.map(({ kind, name }) => `${kind} ${name}`);
+const namesOf = ({ series }: GetUsageResponse): string[] => series.map(({ kind, name }) => `${kind} ${name}`);
 
 test('usage history: 16 bits keep holes, zeros and usual limits, and all else to 1 part in 2,000', () => {
   for (const value of [NaN, 0, 0.25, 100 * MIB, 1536 * MIB]) assert.equal(decodeValue(encodeValue(value)), value);

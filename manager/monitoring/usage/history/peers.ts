@@ -3,7 +3,7 @@ import type { HistoryPeer } from '../../../../lib/history/catch-up.js';
 import type { UsageCopiesHandlers } from '../../../../proto/gen/swarm/v1/UsageCopies.js';
 import { UsageCopies } from '../../../../proto/load.js';
 import { unary } from '../../../../proto/rpc/client.js';
-import { unary as handler } from '../../../../proto/rpc/handlers.js';
+import { unary as unaryHandler } from '../../../../proto/rpc/handlers.js';
 import type { ManagerDialer } from '../../../../proto/rpc/transport.js';
 import { listPeerAddrs } from '../../../cluster/members/addresses.js';
 import type { StoreView } from '../../../store/types.js';
@@ -26,7 +26,7 @@ export function connectUsagePeers(view: StoreView, dialer: ManagerDialer): Histo
 }
 
 export const createUsageCopyHandlers = (history: UsagePeerCalls): UsageCopiesHandlers => ({
-  AddMinute: handler((minute, { signal }) => history.addMinute(minute, signal).then(() => ({}))),
-  ListBlocks: handler(async (_, { signal }) => ({ places: await history.listBlocks(signal) })),
-  GetBlock: handler((place, { signal }) => history.getBlock(place, signal)),
+  AddMinute: unaryHandler((minute, { signal }) => history.addMinute(minute, signal).then(() => ({}))),
+  ListBlocks: unaryHandler(async (_, { signal }) => ({ places: await history.listBlocks(signal) })),
+  GetBlock: unaryHandler((place, { signal }) => history.getBlock(place, signal)),
 });

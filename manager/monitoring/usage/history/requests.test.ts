@@ -5,7 +5,7 @@ import test, { type TestContext } from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import type { Usage } from '../../../../model/usage/history.js';
+import type { GetUsageResponse } from '../../../../proto/gen/swarm/v1/GetUsageResponse.js';
 import { NO_REQUESTS } from '../../../../model/usage/requests.js';
 import { makeService } from '../../../../proto/objects.js';
 import type { StoreChange } from '../../../store/types.js';
@@ -49,7 +49,7 @@ async function setUp(t: TestContext) {
 }
 
 /** Returns the means, the mean and the peak, to two digits. */
-function figuresOf({ series }: Usage, measure: string): number[] {
+function figuresOf({ series }: GetUsageResponse, measure: string): number[] {
   const { means, mean, peak } = must(
     series[0]?.lines.find((line) => line.measure === measure),
     measure,

@@ -2,7 +2,7 @@
  * The DNS provider for a name server that accepts dynamic updates (RFC 2136) and transfers its zone (RFC 5936), both
  * over TCP with TSIG.
  */
-import { connect as dial } from 'node:net';
+import { connect as connectTcp } from 'node:net';
 import type { Clock } from '../../../../lib/clock.js';
 import { formatIpAddress, parseIpAddress } from '../../../../lib/ip.js';
 import { limits } from '../../../../lib/limits.js';
@@ -103,7 +103,7 @@ function exchangeMessages(
   const url = new URL(`dns://${zone.access.server}`);
   return runGuardedRequest(clock, url, stop, async (connection) => {
     const tsig = new TsigSession(zone.access.secret);
-    const socket = dial({ host: getUrlHost(url), port: Number(url.port), ...connection });
+    const socket = connectTcp({ host: getUrlHost(url), port: Number(url.port), ...connection });
     socket.write(withLengthPrefix(2, tsig.sign(request, clock.now())));
     for await (const bytes of readFrames(socket)) {
       const message = readMessage(bytes);
