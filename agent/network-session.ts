@@ -29,7 +29,7 @@ export interface SessionNetworks {
   update(changes: NetworkChanges, kind: 'full' | 'increment'): void;
   /** Resolves when all endpoint changes up to this call are applied, or have failed. */
   waitUntilApplied(): Promise<NetworkApplyResult>;
-  /** Returns what is in force, as facts of model/network/facts.ts. */
+  /** Returns the applied state, as the facts that `swarm network verify` compares (model/network/facts.ts). */
   readAppliedFacts(): Promise<NetworkFact[]>;
   readonly paths: Pick<PathController, 'test' | 'avoidedTasks'>;
   /** Finds programs of the host that listen on these ports. */

@@ -23,7 +23,7 @@ const BATCH_DELAY: Millis = 5;
 export class StatusReporter {
   readonly #clock: Clock;
   readonly #pending = new Map<string, TaskStatus>();
-  /** Tasks of `#pending` whose status causes no report yet, each with the timers of its delays. */
+  /** The tasks in `#pending` whose status does not trigger a report yet, each with the timers of its delays. */
   readonly #deferred = new Map<string, Cancel[]>();
   #inFlight: { sequence: number; statuses: Map<string, TaskStatus> } | undefined;
   #send: ((report: StatusReportInput) => void) | undefined;
@@ -36,8 +36,8 @@ export class StatusReporter {
   }
 
   /**
-   * Queues a task's latest status. Ignores it if its state is earlier than that of a status that still waits. It causes
-   * no report before `delay` has passed, but goes along with any other.
+   * Queues a task's latest status. Ignores a status whose state is earlier than the state of an unacknowledged status.
+   * The status triggers no report before `delay` has passed, but is included in any report that is sent sooner.
    */
   report(taskId: string, status: TaskStatus, delay: Millis = 0): void {
     const queued = this.#pending.get(taskId) ?? this.#inFlight?.statuses.get(taskId);
@@ -90,7 +90,7 @@ export class StatusReporter {
   get #isDue(): boolean {
     return this.#pending.size > this.#deferred.size;
   }
-  /** The delay of a status that this one replaces may end first. */
+  /** Keeps the task's earlier timers, so the delay of a replaced status may end first. */
   #defer(taskId: string, delay: Millis): void {
     const timer = this.#clock.after(delay, () => this.expedite(taskId));
     this.#deferred.set(taskId, [...(this.#deferred.get(taskId) ?? []), timer]);

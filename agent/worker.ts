@@ -45,7 +45,7 @@ import type { RunningTask } from './usage/sampler.js';
 export interface TaskWorkerOptions extends RemovalHooks {
   engine: Engine;
   runtime?: RuntimeMonitor;
-  /** Of the engine's host. It is called only after `handleEngineUp`. */
+  /** Returns the number of CPU cores of the engine's host. Called only after `handleEngineUp`. */
   countCores?: () => number;
   /** Pulls images. Default: `engine`. */
   puller?: ImagePuller;
@@ -59,9 +59,12 @@ export interface TaskWorkerOptions extends RemovalHooks {
   state: Pick<AgentState, 'put' | 'remove'>;
   logs?: TaskLogs | undefined;
   journal?: Pick<WriteJournal, 'recordTask'>;
-  /** Called with each status for the manager. Only the latest of each task matters. It may wait for `delay`. */
+  /**
+   * Called with each status for the manager. Only the latest status of each task matters. Its report may be delayed by
+   * `delay`.
+   */
   onStatus: (taskId: string, status: TaskStatus, delay: Millis) => void;
-  /** Called when the start of a task waits for something, so that no status will soon replace its last one. */
+  /** Called when a starting task has to wait for something, so that no new status will soon replace its last status. */
   onWaiting?: (taskId: string) => void;
   /** Called when no further status of a task is needed. */
   onForgotten: (taskId: string) => void;

@@ -1,10 +1,10 @@
 /**
- * The background loop of a part of the agent or the daemon. Like a reconciler of controller-runtime, each run returns
- * when the next one is due. The leader's loops, which have a queue of keys, use `KeyedLoop` instead.
+ * The background loop of a component of the agent or the daemon. As with a reconciler of controller-runtime, each run
+ * returns when the next run is due. The leader's loops, which have a queue of keys, use `KeyedLoop` instead.
  *
- * Runs never overlap, and never begin inside the call that causes them. A run handles the failures that it expects. If
- * it throws, the error goes to the callers of `wakeAndWait`. Without one it is an unhandled rejection, which ends the
- * daemon.
+ * Runs never overlap, and never begin synchronously inside the call that requests them. A run handles the failures that
+ * it expects. If it throws, the error goes to the callers of `wakeAndWait`. Without such a caller, the error is an
+ * unhandled rejection, which ends the daemon.
  */
 import { once } from 'node:events';
 import { must } from './assert.js';
@@ -45,7 +45,7 @@ export class BackgroundWorker {
   get signal(): AbortSignal {
     return this.#stopping.signal;
   }
-  /** Whether it has started, and no run is in progress or scheduled. */
+  /** Whether the worker has started, and no run is in progress or scheduled. */
   get isIdle(): boolean {
     return this.#state === 'idle';
   }
@@ -64,14 +64,14 @@ export class BackgroundWorker {
     }
     await this.stop();
   }
-  /** Stops it for good. Resolves when the run in progress has ended. */
+  /** Stops the worker permanently. Resolves when the run in progress has ended. */
   stop(): Promise<void> {
     this.#stopping.abort();
     this.#cancelTimer?.();
     return this.settled();
   }
 
-  /** Requests a run as soon as possible. All wakes until it begins share it, so wakes during a run cause one more. */
+  /** Requests a run as soon as possible. Requests are coalesced: any number of them during a run cause one more run. */
   wake(): void {
     void this.wakeAndWait();
   }

@@ -329,9 +329,9 @@ export interface Engine {
   /** Like `watchEvents`, for networks. */
   watchNetworks(listener: (event: NetworkEvent) => void, onEnd: (reason: Error) => void): Promise<Cancel>;
   /**
-   * Yields the lines of a container in batches, each stream's in order. Reads the engine only as fast as the batches
-   * are consumed. With `follow`, ends with the container. Throws ENGINE_REFUSED if the container's log driver stores no
-   * lines. Without `hasTty`, it inspects the container first.
+   * Yields a container's log lines in batches, in order within stdout and within stderr. Reads the engine only as fast
+   * as the batches are consumed. With `follow`, ends with the container. Throws ENGINE_REFUSED if the container's log
+   * driver stores no lines. If `hasTty` is omitted, inspects the container first.
    */
   logs(id: string, query: EngineLogQuery, signal: AbortSignal, hasTty?: boolean): AsyncIterable<EngineLogLine[]>;
 }

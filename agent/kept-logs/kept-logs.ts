@@ -81,7 +81,9 @@ export class LogKeeper {
     }
   }
 
-  /** Called with each change of a task or its status. `container`: as last seen, if that is known. */
+  /**
+   * Called with each change of a task or its status. `container` is the task's container as last inspected, if known.
+   */
   updateTask(task: Task, container?: Pick<ContainerDetails, 'state' | 'logPath' | 'tty'>): void {
     const { container_id: containerId = '', pid = 0 } = task.status.container_status ?? {};
     if (containerId === '' || (pid === 0 && !isAtLeast(task.status.state, 'running'))) return;

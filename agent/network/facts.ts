@@ -1,4 +1,7 @@
-/** Converts what was read from the kernel and the engine into the facts of model/network/facts.ts. Pure. */
+/**
+ * Converts the state that was read from the kernel and the engine into "facts" (model/network/facts.ts), which `swarm
+ * network verify` compares with the facts that the managers expect. Pure.
+ */
 import { isEncrypted, getPeerTunnelAddress } from '../../model/network/encryption.js';
 import { formatFact, buildNameTables, normalizeNetworkFacts } from '../../model/network/facts.js';
 import type { Engine, EngineNetworkDetails, NetworkContainer } from '../engine/engine.js';

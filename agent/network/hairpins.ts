@@ -1,6 +1,7 @@
 /**
- * Lets packets return through the bridge port by which they came. A container that connects to its own virtual address
- * needs this. Each start of a container adds a port, so this uses sysfs, which takes no process.
+ * Enables hairpin mode on the containers' bridge ports, so that packets can return through the port by which they came.
+ * A container that connects to its own virtual IP needs this. Each container start adds a port, so this file prefers
+ * sysfs, which needs no child process.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -22,9 +23,9 @@ function isOwnBridge(name: string): boolean {
   return vni !== undefined && name === getBridgeName(vni);
 }
 
-/** `known`: the devices as of the last check. */
-export async function enableHairpins({ commands, devices }: HairpinHost, known: readonly HostDevice[]): Promise<void> {
-  const bridges = known.map(({ name }) => name).filter(isOwnBridge);
+/** `knownDevices` are the host's devices as of the last check. */
+export async function enableHairpins({ commands, devices }: HairpinHost, knownDevices: readonly HostDevice[]): Promise<void> {
+  const bridges = knownDevices.map(({ name }) => name).filter(isOwnBridge);
   const { deviceFolder } = commands;
   if (deviceFolder !== undefined && bridges.length > 0 && (await tryWriteModes(deviceFolder, bridges))) return;
   const ports = (await devices.listDevices()).filter(
@@ -42,7 +43,7 @@ async function tryWriteModes(deviceFolder: string, bridges: readonly string[]): 
     for (const folder of bridges.map((bridge) => join(deviceFolder, bridge, 'brif'))) {
       for (const port of readdirSync(folder).filter(isContainerPort)) {
         const file = join(folder, port, 'hairpin_mode');
-        // Only a write waits for the kernel's lock of the devices.
+        // Reads first, because only a write waits for the kernel's lock on network devices.
         if (readFileSync(file, 'utf8').trim() !== '1') await writeFile(file, '1', { flag: 'r+' });
       }
     }

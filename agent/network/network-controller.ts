@@ -298,7 +298,9 @@ export class NodeNetworkController {
   attach(task: Task): Promise<TaskNetworking> {
     return this.#attach(task, () => this.waitUntilApplied());
   }
-  /** Like `attach`, for the creation of the container, during which the entries may still be written. */
+  /**
+   * Like `attach`, but for creating the container: does not wait for the kernel's entries of networks that are ready.
+   */
   prepare(task: Task): Promise<TaskNetworking> {
     return this.#attach(task, () => Promise.resolve({ err: '' }));
   }
@@ -341,8 +343,8 @@ export class NodeNetworkController {
   }
 
   /**
-   * Returns what is in force, as read from the kernel and the engine: sorted facts of model/network/facts.ts. Then
-   * begins a repair, so that the answer still shows what was wrong.
+   * Returns the applied state, as read from the kernel and the engine: sorted facts (model/network/facts.ts). A repair
+   * begins only after the reading, so that the result still shows what was wrong.
    */
   async readAppliedFacts(): Promise<NetworkFact[]> {
     const { engine, nodeId } = this.#options;

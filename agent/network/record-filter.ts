@@ -53,7 +53,7 @@ export class NetworkRecordFilter {
   get invalidRecordIds(): Iterable<NetworkRecordId> {
     return this.#errors.keys();
   }
-  /** The records that are not used, as facts of model/network/facts.ts. */
+  /** The skipped records, as facts for `swarm network verify` (model/network/facts.ts). */
   get facts(): NetworkFact[] {
     return [...this.#errors].map(([recordId, fault]) => formatFact.unused(formatForDisplay(recordId), fault));
   }

@@ -7,67 +7,67 @@ interface WaitingCall {
 }
 
 /**
- * Limits the number of concurrent calls. Others wait in order of arrival, urgent ones first. A call that takes long no
- * longer counts: it does not load the engine, but waits, perhaps for minutes, for something else, such as the server of
- * a volume.
+ * Limits the number of concurrent calls to the engine. Further calls wait in order of arrival, urgent calls first. A
+ * call that takes long gives up its slot: it is not loading the engine, but waiting, perhaps for minutes, for something
+ * else, such as the server of a volume.
  *
- * Calls that share a core finish together, so there is a second limit, of one call for each core. It is suspended
- * while a counted call is older than `task_start_busy_ms`, since a few that hang would otherwise block all others.
+ * Calls that share a CPU core all finish late, so a second limit allows one call per core. That limit is suspended
+ * while a call with a slot is older than `task_start_busy_ms`, since a few hung calls would otherwise block all others.
  */
 export class ConcurrencyLimiter {
-  readonly #places: number;
+  readonly #slots: number;
   readonly #clock: Clock;
   readonly #countCores: () => number;
-  /** The calls that each limit counts. */
-  readonly #counted = new Set<symbol>();
-  readonly #onCores = new Set<symbol>();
+  /** The calls that count toward the limit of slots, and toward the limit of cores. */
+  readonly #slotHolders = new Set<symbol>();
+  readonly #coreHolders = new Set<symbol>();
   readonly #queue: WaitingCall[] = [];
   readonly #urgentQueue: WaitingCall[] = [];
 
   constructor(slots: number, clock: Clock, countCores = (): number => slots) {
-    this.#places = slots;
+    this.#slots = slots;
     this.#clock = clock;
     this.#countCores = countCores;
   }
-  /** Whether calls are under way that will probably end soon. */
+  /** Whether calls are in progress that will probably end soon. */
   get isBusy(): boolean {
-    return this.#onCores.size > 0;
+    return this.#coreHolders.size > 0;
   }
   async run<T>(call: () => Promise<T>, options: { urgent: boolean }): Promise<T> {
     const id = Symbol();
     const queue = options.urgent ? this.#urgentQueue : this.#queue;
-    if (this.#hasRoom) this.#count(id);
+    if (this.#hasRoom) this.#acquire(id);
     else await new Promise<void>((begin) => queue.push({ id, begin }));
     const release = (...sets: Set<symbol>[]): void => {
       for (const calls of sets) calls.delete(id);
       this.#admitWaiting();
     };
     const timers = [
-      this.#clock.after(limits.task_start_busy_ms, () => release(this.#onCores)),
-      this.#clock.after(limits.task_start_usual_ms, () => release(this.#counted)),
+      this.#clock.after(limits.task_start_busy_ms, () => release(this.#coreHolders)),
+      this.#clock.after(limits.task_start_usual_ms, () => release(this.#slotHolders)),
     ];
     try {
       return await call();
     } finally {
       for (const cancel of timers) cancel();
-      release(this.#counted, this.#onCores);
+      release(this.#slotHolders, this.#coreHolders);
     }
   }
 
   get #hasRoom(): boolean {
     const cores = Math.max(this.#countCores(), limits.task_starts_concurrent_min);
-    const hasOverdueCall = this.#counted.size > this.#onCores.size;
-    return this.#counted.size < this.#places && (hasOverdueCall || this.#onCores.size < cores);
+    const hasOverdueCall = this.#slotHolders.size > this.#coreHolders.size;
+    return this.#slotHolders.size < this.#slots && (hasOverdueCall || this.#coreHolders.size < cores);
   }
-  #count(id: symbol): void {
-    this.#counted.add(id);
-    this.#onCores.add(id);
+  #acquire(id: symbol): void {
+    this.#slotHolders.add(id);
+    this.#coreHolders.add(id);
   }
   #admitWaiting(): void {
     while (this.#hasRoom) {
       const next = this.#urgentQueue.shift() ?? this.#queue.shift();
       if (!next) return;
-      this.#count(next.id);
+      this.#acquire(next.id);
       next.begin();
     }
   }

@@ -52,7 +52,7 @@ export interface TaskPreparerOptions {
 export interface TaskNetworks {
   /** Resolves when the task's networks exist. Throws the reason if they cannot. */
   prepare(task: Task): Promise<TaskNetworking>;
-  /** Like `prepare`, and also waits until the container may start in them. */
+  /** Like `prepare`, and also waits until the container may start in those networks. */
   attach(task: Task): Promise<TaskNetworking>;
   /** Called when the task's container runs. */
   handleTaskStarted(task: Task): Promise<void>;
@@ -187,7 +187,10 @@ export class TaskPreparer {
     return !needsTaskFiles(task.spec.container_spec) || this.#options.folder.has(task.id);
   }
 
-  /** Waits until the container may start in its networks. Returns those that are still to connect. Idempotent. */
+  /**
+   * Waits until the container may start in its networks. Returns the endpoints that must still be connected.
+   * Idempotent.
+   */
   async listPendingEndpoints(task: Task): Promise<TaskNetworking['endpoints']> {
     const networking = (await this.#options.networks?.attach(task)) ?? DEFAULT_NETWORKING;
     return listDeferredEndpoints(networking, this.#options.info().apiVersion);

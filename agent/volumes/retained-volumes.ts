@@ -48,7 +48,7 @@ export class VolumeRetainer {
   readonly #sweeping = new Mutex();
   #cancelSweep: Cancel = () => undefined;
   #isClosed = false;
-  /** The volumes whose unreadable record the log has mentioned. */
+  /** The volumes for whose unreadable record a warning has been logged. */
   readonly #warned = new Set<string>();
 
   constructor(options: VolumeRetainerOptions) {
@@ -188,14 +188,14 @@ async function readRecord(folder: string): Promise<RetainedVolume | 'unreadable'
     // A record without a final newline is from an interrupted write.
     if (!text?.endsWith('\n')) return undefined;
     const record = JSON.parse(text) as Partial<RetainedVolume> | null;
-    return isKeptRecord(record) ? record : 'unreadable';
+    return isValidRecord(record) ? record : 'unreadable';
   } catch {
     return 'unreadable';
   }
 }
 
 /** Checks the fields that decide whether the volume is removed. */
-const isKeptRecord = (record: Partial<RetainedVolume> | null): record is RetainedVolume =>
+const isValidRecord = (record: Partial<RetainedVolume> | null): record is RetainedVolume =>
   typeof record?.isWanted === 'boolean' &&
   [record.startedAt, record.endedAt].every((time) => Number.isFinite(time)) &&
   [record.slot, record.target].every((text) => typeof text === 'string');

@@ -17,8 +17,9 @@ import type { PlannedDeploy } from './make-plan.js';
 import { describeSlowChecks } from './slow-checks.js';
 
 /**
- * Returns what the plan would do to tasks, by the managers' current state, and warnings. Changes nothing. Throws the
- * error with which the managers would refuse the plan. `withNotes`: a deploy shows none, so it need not wait for them.
+ * Asks the managers for a dry run of the plan. Returns the predicted impact on tasks, and warnings. Changes nothing.
+ * Throws the error with which the managers would refuse the plan. `withNotes` is false for a deploy, which shows no
+ * notes and so need not wait for them.
  */
 export async function predictPlanImpact(
   access: WarningRuleAccess,
@@ -49,7 +50,7 @@ export async function predictPlanImpact(
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
   const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
   const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? []);
-  // The version of a rollback gets quick checks.
+  // A rollback does not wait for slow health checks: the agent checks its tasks sooner (quick checks).
   const slowChecks = withNotes && !is_rollback ? await describeSlowChecks(access, specs, forecast) : [];
   return {
     services: computeServiceImpacts(forecast),

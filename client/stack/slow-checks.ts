@@ -1,4 +1,7 @@
-/** Names the health checks for which the updates of a plan would wait long. */
+/**
+ * Finds the health checks with a long interval that would slow down the service updates of a deploy, and suggests
+ * remedies.
+ */
 import type { Nanos } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import { formatFamiliarImage } from '../../lib/human.js';
@@ -10,11 +13,11 @@ import { isJob } from '../../model/service/mode.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
 
 /** A shorter interval costs no more than the other waits of an update. */
-const SLOW_ABOVE: Nanos = 10e9;
+const SLOW_INTERVAL_THRESHOLD: Nanos = 10e9;
 
 type ImageAccess = ClusterAccess<'findImageVolumes'>;
 
-/** `specs`: those that the plan changes. Returns one line for each such service. */
+/** `specs` are the specs that the deploy changes. Returns one line for each service with a slow health check. */
 export async function describeSlowChecks(
   access: ImageAccess,
   specs: readonly ServiceSpec[],
@@ -27,7 +30,7 @@ export async function describeSlowChecks(
   const checks = await findImageChecks(access, [...new Set(updates.flatMap(({ images }) => images))]);
   return updates.flatMap(({ spec, images }) => {
     const delay = findFirstCheckDelay(spec.task_template, images.flatMap((image) => checks.get(image) ?? [])[0]);
-    if (delay === undefined || delay <= SLOW_ABOVE) return [];
+    if (delay === undefined || delay <= SLOW_INTERVAL_THRESHOLD) return [];
     const time = formatDuration(delay);
     return `the update of ${spec.name} waits ${time} for a new task's first health check. To avoid that, ${describeRemedy(spec, time)}`;
   });
@@ -42,17 +45,20 @@ function describeRemedy({ task_template }: ServiceSpec, interval: string): strin
   return `add "start_period: ${interval}" and "start_interval: 1s" to its healthcheck, or replace the check by x-ready`;
 }
 
-/** If no old task serves meanwhile, the new ones serve after a quick check (manager/services/orchestrator). */
+/**
+ * Whether new tasks wait for the engine's first check. If no old task serves meanwhile, they serve after an earlier
+ * check by the agent (a "quick check").
+ */
 function waitsForEngine(spec: ServiceSpec, { downtimes }: ChangeForecast): boolean {
   if (isJob(spec)) return false;
   const stopsAllFirst = downtimes.some(({ service }) => service === spec.name);
   return !stopsAllFirst || !allowsQuickChecks(spec.task_template, spec.update_config);
 }
 
-/** Usually no node has the new image yet. The present tag of the same repository then stands in for it. */
+/** Usually no node has the new image yet. The running tag of the same repository is then inspected instead. */
 function listImages({ task_template }: ServiceSpec, old: Task): string[] {
-  const [wanted, present] = [task_template.container_spec.image, old.spec.container_spec.image];
-  return stripVersion(wanted) === stripVersion(present) ? [wanted, present] : [wanted];
+  const [newImage, oldImage] = [task_template.container_spec.image, old.spec.container_spec.image];
+  return stripVersion(newImage) === stripVersion(oldImage) ? [newImage, oldImage] : [newImage];
 }
 
 const stripVersion = (image: string): string => formatFamiliarImage(image).replace(/@.*|:[^/]*$/, '');
@@ -60,7 +66,7 @@ const stripVersion = (image: string): string => formatFamiliarImage(image).repla
 async function findImageChecks({ cluster, call }: ImageAccess, images: string[]): Promise<Map<string, ImageCheck>> {
   try {
     const found = images.length > 0 ? (await cluster.findImageVolumes({ images }, call)).images : [];
-    return new Map(found.map((one) => [one.image, one]));
+    return new Map(found.map((entry) => [entry.image, entry]));
   } catch (error) {
     if (error instanceof SwarmError) return new Map(); // such as from an older manager
     throw error;

@@ -14,9 +14,12 @@ export const hostLimits = {
    * CPU. With more at once, the last ones finish no sooner, and the first ones finish later.
    */
   task_starts_concurrent_max: 8,
-  /** A host with fewer cores has one such operation for each, but at least these: a start also waits for the disk. */
+  /**
+   * A host with fewer cores than `task_starts_concurrent_max` creates or starts one container per core, but at least
+   * this many, since a start also waits for the disk.
+   */
   task_starts_concurrent_min: 2,
-  /** Milliseconds for which such an operation counts as occupying a core. */
+  /** Milliseconds for which creating or starting a container counts as occupying a core. */
   task_start_busy_ms: 3_000,
   /** Volumes with a driver or options that the status of one task names. */
   task_driver_volumes_max: 100,

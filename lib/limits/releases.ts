@@ -105,7 +105,10 @@ export const releaseLimits = {
    * strength of quick checks.
    */
   young_version_ms: 30_000,
-  /** How long a prepared batch waits after its turn: about the time to place and create a task with a local image. */
+  /**
+   * Milliseconds of extra delay before an update's batch whose tasks were prepared ahead: about the time to place and
+   * create a task with a local image.
+   */
   prepared_batch_margin_ms: 220,
   /**
    * The most by which a head start (the time between a task's first quick check and its first engine health check)

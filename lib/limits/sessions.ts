@@ -38,8 +38,8 @@ export const sessionLimits = {
    */
   endpoint_withdrawal_ms: 15_000,
   /**
-   * The same in a large cluster, including the wait after the last confirmation. Together with `backlog_wait_ms_max`, it
-   * must be less than `stop_wait_ms`.
+   * The maximum to which `endpoint_withdrawal_ms` grows in a large cluster, including the wait after the last
+   * confirmation. Together with `backlog_wait_ms_max`, it must be less than `stop_wait_ms`.
    */
   endpoint_withdrawal_ms_max: 30_000,
   /**

@@ -20,8 +20,8 @@ export async function commitBatches<T>(
 }
 
 /**
- * Commits as many of the changes as fit into one transaction, for a loop that finds the rest when it runs again. It
- * measures them only if the store finds them too large, since that costs more than to encode them.
+ * Commits as many of the changes as fit into one transaction, for a loop that finds the remaining changes when it runs
+ * again. Their size is measured only if the store rejects them as too large, since measuring costs more than encoding.
  */
 export async function commitFirstBatch(store: Store, decide: (view: StoreView) => StoreChange[]): Promise<void> {
   try {

@@ -46,7 +46,10 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
    * that caused it has received its response.
    */
   protected readonly debounce: Millis | undefined;
-  /** After it has begun to work, the loop does not begin again for this long. So only later keys wait for others. */
+  /**
+   * The minimum time between the starts of two passes. Unlike `debounce`, it does not delay the first key after an idle
+   * time.
+   */
   protected readonly minInterval: Millis = 0;
   /** How many keys may run at once. The same key never runs twice at once. */
   protected readonly concurrency: number = 1;

@@ -1,13 +1,16 @@
-/** The sentences that `swarm network verify` prints. No program compares them, so they may be reworded. Pure. */
+/**
+ * The sentences that `swarm network verify` prints for facts, the items of a node's network state (facts.ts). No
+ * program compares the sentences, so they may be reworded. Pure.
+ */
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import { formatMtuOption, type NetworkFactFormats } from './facts.js';
 
 export const NETWORK_FACT_SENTENCES: NetworkFactFormats = {
   network: (name, vni, port, ...subnets) =>
     `network ${name}: VXLAN ${vni} over UDP port ${port}, ${describeSubnets(subnets)}`,
-  remote: (network, address, mac, at) => `address ${address} in ${network}: ${mac} at ${at}`,
-  misaddressed: (network, address, has, known) =>
-    `address ${address} in ${network}: its container has ${has}, and other nodes send to ${known}`,
+  remote: (network, address, mac, peerAddress) => `address ${address} in ${network}: ${mac} at ${peerAddress}`,
+  misaddressed: (network, address, actualMac, expectedMac) =>
+    `address ${address} in ${network}: its container has ${actualMac}, and other nodes send to ${expectedMac}`,
   altered: (table) => `nftables table ${table}: somebody has deleted or changed its rules`,
   diverted: (text, advice) => `host: ${text}. ${advice}`,
   silent: (addr, port, isEncrypted) =>
@@ -22,13 +25,13 @@ export const NETWORK_FACT_SENTENCES: NetworkFactFormats = {
   unused: (record, why) => `not used: ${record}: ${why}`,
 };
 
-/** A newer node may report a code that this version does not know. That is shown with its values. */
+/** A newer node may report a code that this version does not know. Such a code is printed with its raw values. */
 export function describeNetworkFact({ code, values }: NetworkFact): string {
   if (!Object.hasOwn(NETWORK_FACT_SENTENCES, code)) return `${code}: ${formatList(values)}`;
   return NETWORK_FACT_SENTENCES[code as keyof NetworkFactFormats](...values);
 }
 
-/** Returns a note, which is no difference. `fitting`: the largest MTU of a network that the path carries. */
+/** Returns a note, which does not count as a difference. `fitting` is the largest network MTU that the path carries. */
 export const describeNarrowPath = (addr: string, mtu: number, needed: number, fitting: number): string =>
   `member ${addr}: the path to it carries packets of ${mtu} bytes, not ${needed}. TCP adapts, but large UDP datagrams may be lost. Networks with ${formatMtuOption(fitting)} avoid that`;
 
@@ -36,4 +39,4 @@ const formatList = (items: readonly string[]): string => (items.length === 0 ? '
 
 /** `values`: each subnet, followed by its gateway. */
 const describeSubnets = (values: readonly string[]): string =>
-  values.flatMap((subnet, at) => (at % 2 === 0 ? `${subnet} by ${values[at + 1] ?? ''}` : [])).join(', ');
+  values.flatMap((subnet, index) => (index % 2 === 0 ? `${subnet} by ${values[index + 1] ?? ''}` : [])).join(', ');

@@ -1,7 +1,10 @@
 /**
- * The facts that must hold on a node, given its network records. A manager derives them from the store. A node reads
- * its own back from its kernel and its table of names. `swarm network verify` compares their codes and values, and
- * prints the differences as the sentences of fact-text.ts. Pure.
+ * Derives a node's desired network state from its network records: load balancer backends, DNS names and MAC addresses.
+ * Pure.
+ *
+ * For `swarm network verify`, that state is expressed as "facts", each with a code and values. A manager derives the
+ * expected facts from the store, and the node reads the actual facts back from its kernel and its name table. The
+ * command prints the differences as the sentences of fact-text.ts.
  */
 import { groupBy } from '../../lib/group-by.js';
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
@@ -50,46 +53,49 @@ type NetworkFactCode =
 /** For each code, a function that turns the values of a fact into text. */
 export type NetworkFactFormats = Record<NetworkFactCode, (...values: string[]) => string>;
 
-const createFact = (code: NetworkFactCode, values: readonly (string | number | boolean)[]): NetworkFact => ({
+const toFact = (code: NetworkFactCode, values: readonly (string | number | boolean)[]): NetworkFact => ({
   code,
   values: values.map(String),
 });
 
-/** Nodes and managers of different versions compare these, so the codes and the order of their values must stay. */
+/**
+ * Creates each kind of fact. Nodes and managers of different versions compare facts, so the codes and the order of
+ * their values must not change.
+ */
 export const formatFact = {
   network: (name: string, vni: number, port: number, subnets: readonly { subnet: string; gateway: string }[]) =>
-    createFact('network', [name, vni, port, ...subnets.flatMap(({ subnet, gateway }) => [subnet, gateway])]),
+    toFact('network', [name, vni, port, ...subnets.flatMap(({ subnet, gateway }) => [subnet, gateway])]),
   /** An address of another node's container, or of another node itself in the ingress network. */
   remote: (network: string, address: string, mac: string, peerAddress: string) =>
-    createFact('remote', [network, address, mac, peerAddress]),
+    toFact('remote', [network, address, mac, peerAddress]),
   /**
-   * Reported for a container of the node itself, if its engine gave it another hardware address than the other nodes
-   * know, so that they cannot reach it.
+   * Only reported if the engine has given a local container another MAC address than the other nodes know, so that they
+   * cannot reach it.
    */
   misaddressed: (network: string, address: string, actualMac: string, expectedMac: string) =>
-    createFact('misaddressed', [network, address, actualMac, expectedMac]),
+    toFact('misaddressed', [network, address, actualMac, expectedMac]),
   /** Only reported if somebody has changed the rules of the nftables table. The node then restores them. */
-  altered: (table: string) => createFact('altered', [table]),
+  altered: (table: string) => toFact('altered', [table]),
   /** Only reported if the host's routing diverts packets of a network. */
-  diverted: (text: string, advice: string) => createFact('diverted', [text, advice]),
-  /** Only reported for a member that does not answer probes. */
-  silent: (addr: string, port: number, isEncrypted: boolean) => createFact('silent', [addr, port, isEncrypted]),
+  diverted: (text: string, advice: string) => toFact('diverted', [text, advice]),
+  /** Only reported for a peer node that does not answer probes. */
+  silent: (addr: string, port: number, isEncrypted: boolean) => toFact('silent', [addr, port, isEncrypted]),
   /**
-   * Only reported for a member whose path drops large packets. `fittingMtu`: the largest MTU of a network that it
-   * carries.
+   * Only reported if the path to a peer node silently drops large packets. `fittingMtu` is the largest network MTU that
+   * the path carries.
    */
   blackHole: (addr: string, arrivingSize: number, needed: number, fittingMtu: number) =>
-    createFact('black_hole', [addr, arrivingSize, needed, fittingMtu]),
+    toFact('black_hole', [addr, arrivingSize, needed, fittingMtu]),
   /** A node that may send VXLAN packets to this one. */
-  member: (addr: string) => createFact('member', [addr]),
-  /** The WireGuard key of a member. */
-  tunnel: (addr: string, key: string) => createFact('tunnel', [addr, key]),
+  member: (addr: string) => toFact('member', [addr]),
+  /** The WireGuard key of a peer node. */
+  tunnel: (addr: string, key: string) => toFact('tunnel', [addr, key]),
   virtualIp: (network: string, addr: string, backends: readonly string[]) =>
-    createFact('virtual_ip', [network, addr, ...backends]),
-  port: (key: string, backends: readonly string[]) => createFact('port', [key, ...backends]),
-  name: (network: string, name: string, answers: readonly string[]) => createFact('name', [network, name, ...answers]),
+    toFact('virtual_ip', [network, addr, ...backends]),
+  port: (key: string, backends: readonly string[]) => toFact('port', [key, ...backends]),
+  name: (network: string, name: string, answers: readonly string[]) => toFact('name', [network, name, ...answers]),
   /** A record that the node ignores, because it has invalid values. */
-  unused: (record: string, why: string) => createFact('unused', [record, why]),
+  unused: (record: string, why: string) => toFact('unused', [record, why]),
 };
 
 /** Two facts are equal if their keys are. */
@@ -105,37 +111,37 @@ export const formatMtuOption = (mtu: number): string => `--opt ${NETWORK_OPTIONS
 
 /** Returns the expected facts of the node `selfNodeId`, sorted. */
 export function computeNetworkFacts(records: NetworkRecords, selfNodeId: string): NetworkFact[] {
-  const tables: NetworkFact[] = [];
+  const facts: NetworkFact[] = [];
   const getNetworkName = (networkId: string): string => records.networks.get(networkId)?.name ?? networkId;
   for (const { name, vni, data_path_port, ipam } of records.networks.values())
-    tables.push(formatFact.network(name, vni, data_path_port, ipam));
+    facts.push(formatFact.network(name, vni, data_path_port, ipam));
   for (const { network_id, node_id, addresses, mac } of records.endpoints.values()) {
     const peer = records.peers.get(node_id);
     const network = records.networks.get(network_id);
     const peerAddress = network && peer && getPeerVxlanAddress(network, peer);
     if (node_id === selfNodeId || peerAddress === undefined) continue;
     for (const address of addresses)
-      tables.push(formatFact.remote(getNetworkName(network_id), address, mac, peerAddress));
+      facts.push(formatFact.remote(getNetworkName(network_id), address, mac, peerAddress));
   }
   const mesh = listMeshNetworks(records);
   const hasEncryptedNetwork = [...records.networks.values()].some(isEncrypted);
   for (const peer of records.peers.values()) {
     const { addr, ingress_address, ingress_address6, ingress_mac, wireguard_key: key } = peer;
-    tables.push(formatFact.member(addr));
-    if (hasEncryptedNetwork && key !== '') tables.push(formatFact.tunnel(addr, key));
+    facts.push(formatFact.member(addr));
+    if (hasEncryptedNetwork && key !== '') facts.push(formatFact.tunnel(addr, key));
     for (const network of mesh) {
       const peerAddress = getPeerVxlanAddress(network, peer);
       for (const address of [ingress_address, ingress_address6])
         if (address !== '' && peerAddress !== undefined)
-          tables.push(formatFact.remote(network.name, address, ingress_mac, peerAddress));
+          facts.push(formatFact.remote(network.name, address, ingress_mac, peerAddress));
     }
   }
   for (const { key, network, backends } of listVirtualIpBackends(records))
-    tables.push(formatFact.virtualIp(network, key, backends));
-  for (const { key, backends } of listPublishedPortBackends(records)) tables.push(formatFact.port(key, backends));
+    facts.push(formatFact.virtualIp(network, key, backends));
+  for (const { key, backends } of listPublishedPortBackends(records)) facts.push(formatFact.port(key, backends));
   for (const [network, names] of buildNameTables(records))
-    for (const [name, answers] of names) tables.push(formatFact.name(getNetworkName(network), name, answers));
-  return normalizeNetworkFacts(tables);
+    for (const [name, answers] of names) facts.push(formatFact.name(getNetworkName(network), name, answers));
+  return normalizeNetworkFacts(facts);
 }
 
 /** Returns the ingress network and the networks that extend its address range. */

@@ -26,7 +26,7 @@ const LEGACY_LINES: NetworkFactFormats = {
   unused: (record, why) => `not used: ${record}: ${why}`,
 };
 
-/** Takes only facts that this version has made. */
+/** Accepts only facts that this version has created, since it knows no other codes. */
 export const toLegacyFactLine = ({ code, values }: NetworkFact): string =>
   LEGACY_LINES[code as keyof NetworkFactFormats](...values);
 

@@ -20,7 +20,9 @@ LOOPBACK.addAddress('::1', 'ipv6');
 const isInBlockList = (blocks: BlockList, address: string): boolean =>
   blocks.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
 
-/** Managers ask this for each record of a network, and a `BlockList` creates a native object for each question. */
+/**
+ * Avoids `BlockList`, which creates a native object for each check: managers call this for each record of a network.
+ */
 export const isLoopback = (address: string): boolean =>
   address.includes(':')
     ? isAddress(address) && isInBlockList(LOOPBACK, address)

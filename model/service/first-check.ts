@@ -6,15 +6,16 @@ import { hasCustomMonitor, getHealthCheckTiming } from './monitor.js';
 
 export type ImageCheck = Pick<ImageVolumes, 'check_interval' | 'check_start_period'>;
 
-/** Whether a node may check a task before its engine does. `config`: that of the update or the rollback. */
+/** Whether a node may run a task's health check before its engine does. `config` is the update or rollback config. */
 export function allowsQuickChecks({ container_spec: { labels } }: TaskSpec, config: UpdateConfig | null): boolean {
   // Traefik sends no requests to a container whose health is `starting`.
   return !hasCustomMonitor(config) && !Object.keys(labels).some((key) => key.startsWith('traefik.'));
 }
 
 /**
- * Returns the interval, if the engine waits that long before its first check. Undefined: there is no check, or one with
- * a start period, in which checks come sooner. As in the engine, the image gives what the service leaves unset.
+ * Returns the health check's interval, if the engine waits that long before its first check. Returns undefined if there
+ * is no check, or if it has a start period, in which checks come sooner. As in the engine, the image supplies the
+ * settings that the service leaves unset.
  */
 export function findFirstCheckDelay(task: TaskSpec, image: ImageCheck | undefined): Nanos | undefined {
   const { test = [], interval = 0, start_period = 0 } = task.container_spec.healthcheck ?? {};

@@ -75,7 +75,7 @@ export class RootReconciler {
       run: (signal) => this.#run(signal),
     });
     this.#worker.start('idle');
-    // A renewal that brings no progress also changes the identity. That must not end the backoff.
+    // A renewal that makes no progress also changes the identity. That change must not end the backoff.
     this.#unwatch = options.identity.watch(() => {
       if (this.#worker.isIdle) this.#worker.wake();
     });

@@ -66,11 +66,13 @@ interface CheckResponse {
   index: number;
 }
 
-/** The facts that a node has reported, in either form. */
+/** The facts that a node has reported, either as codes or as the text lines of older versions. */
 interface ReportedFacts {
   /** Returns the key that the fact has in `sentences`, if the node has reported it. */
   getKey: (fact: NetworkFact) => string;
-  /** By key, a function that returns the fact's sentence: few are ever printed. */
+  /**
+   * For each key, a function that returns the fact's sentence. Sentences are built lazily, since few are ever printed.
+   */
   sentences: ReadonlyMap<string, () => string>;
 }
 

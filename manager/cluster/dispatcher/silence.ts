@@ -45,15 +45,18 @@ const FAILED_MANAGERS_MAX = 3;
 const RESTART_TIMEOUT: Millis = 15_000;
 /** A daemon may hang for ever, and then its tasks must run elsewhere. */
 const HUNG_DAEMON_TIMEOUT = { periods: 15, min: 15_000 };
-/** In a large cluster, it may only be waiting in line, or have yet to notice the loss of its manager. */
-const HUNG_IN_CROWD = { periods: 6, perNode: 75, max: 150_000 };
+/**
+ * In a large cluster, a daemon that seems hung may only be queued behind others, or not have noticed the loss of its
+ * manager yet.
+ */
+const LARGE_CLUSTER_HUNG_TIMEOUT = { periods: 6, perNode: 75, max: 150_000 };
 
 /** `delay`: how late the managers' timers are. */
 export function computeTimeouts(view: StoreView, period: Millis, delay: Millis): SilenceTimeouts {
   const grace = computeGracePeriod(period, delay);
   const detection = Math.max(MANAGER_LOSS_PERIODS * period, DETECTION_MIN) + 2 * delay;
   const configuredPeriod = computeHeartbeatPeriod(view, 0);
-  const crowd = Math.min(view.nodes.size * HUNG_IN_CROWD.perNode, HUNG_IN_CROWD.max);
+  const scaledTimeout = Math.min(view.nodes.size * LARGE_CLUSTER_HUNG_TIMEOUT.perNode, LARGE_CLUSTER_HUNG_TIMEOUT.max);
   return {
     grace,
     detection,
@@ -62,8 +65,8 @@ export function computeTimeouts(view: StoreView, period: Millis, delay: Millis):
     hungDaemon: Math.max(
       HUNG_DAEMON_TIMEOUT.periods * configuredPeriod,
       HUNG_DAEMON_TIMEOUT.min,
-      crowd,
-      HUNG_IN_CROWD.periods * period,
+      scaledTimeout,
+      LARGE_CLUSTER_HUNG_TIMEOUT.periods * period,
     ),
   };
 }

@@ -125,10 +125,10 @@ export class StatusWriter {
 }
 
 /**
- * Returns `reported`, or `shutdown` for a task that was asked to stop before it ended. It counts as stopped, whatever
- * end its node reports, since the request may still have been on its way. That is no failure, neither for an update nor
- * for the restart policy. A job's task that has completed its work still counts as complete. A task that is prepared
- * ahead cannot fail either: its slot gets a new task when its turn comes.
+ * Returns `reported`, or `shutdown` for a task that was asked to stop before it exited. Such a task counts as stopped,
+ * whatever terminal state its node reports, since the request may still have been in flight. That is not a failure,
+ * neither for an update nor for the restart policy. A job's task that has completed its work still counts as complete.
+ * A task that is prepared ahead of an update cannot fail either: its slot gets a new task when the update reaches it.
  */
 function toShutdownIfRequested(task: Task, reported: TaskStatus): TaskStatus {
   const wasStopRequested = isAtLeast(task.desired_state, 'shutdown') && !isSelfTerminated(task.status.state);

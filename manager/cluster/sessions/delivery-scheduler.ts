@@ -12,7 +12,10 @@ const SMALL_ROUND_MAX = 16;
 /** Longer than a message and its confirmation take, so that rounds leave time for other work. */
 const DELAY_PER_SESSION: Millis = 1;
 const DELAY_MAX: Millis = 2_500;
-/** After so many commits in one round and its rest, the limits of rests grow. One rolling update makes far fewer. */
+/**
+ * If a round and the delay after it see this many commits, the maximum delays grow by `factor`. One rolling update
+ * makes far fewer commits.
+ */
 const BUSY = { commits: 50, factor: 2 };
 
 export class DeliveryScheduler<Session> {

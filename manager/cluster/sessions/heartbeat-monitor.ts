@@ -17,7 +17,7 @@ export interface HeartbeatMonitorOptions {
 
 interface Peer {
   grace: Millis;
-  /** In the future during an `extra` time of `watch`. */
+  /** Lies in the future while the `extra` time that was passed to `watch` lasts. */
   lastHeartbeatAt: Millis;
   /** The `extra` time that a silent peer gets when it is heard again. */
   deferredExtra: Millis;
@@ -47,7 +47,10 @@ export class HeartbeatMonitor {
     this.#options = options;
   }
 
-  /** Starts a new grace period; for a silent peer, when it is heard again. `extra`: silence counts from so much later. */
+  /**
+   * Starts a new grace period, or for a silent peer, does so when it is heard again. Silence begins to count only after
+   * `extra`.
+   */
   watch(id: string, grace: Millis, extra: Millis = 0): void {
     const known = this.#peers.get(id);
     if (known?.state === 'silent') {

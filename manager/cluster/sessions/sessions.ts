@@ -39,8 +39,11 @@ import { computeConnectTimeout, computeGracePeriod, computeHeartbeatPeriod } fro
 import { Uplink, type LeaderRoute } from './uplink.js';
 
 const ON_TIME_HEARTBEAT = managerMessageCodec.encode({ heartbeat: {} });
-/** By then, an agent that its manager could not tell of a shorter period has found another manager. */
-const PERIOD_REMEMBERED: Millis = 120_000;
+/**
+ * How long a longer heartbeat period is still honoured after the cluster has shrunk. Within this time, an agent whose
+ * manager could not send it the shorter period has found another manager.
+ */
+const PERIOD_RETENTION: Millis = 120_000;
 
 export interface SessionServerOptions {
   store: Pick<Store, 'view' | 'watch'>;
@@ -90,7 +93,7 @@ interface SessionEntry {
   /** What the leader is told about the session's start. Undefined before the agent's hello. */
   arrival?: SessionArrival;
   shutdownNotice?: Farewell;
-  /** The heartbeat period of its last welcome. */
+  /** The heartbeat period in the session's last welcome message. */
   period?: Millis;
   /** What the leader is told when the session ends. */
   departure: SessionDeparture;
@@ -106,7 +109,7 @@ export class SessionServer {
   readonly #monitor: HeartbeatMonitor;
   readonly #networks: NetworkDistributor;
   readonly #feed: AssignmentFeed;
-  /** Earlier numbers of nodes, and the number at the last commit. */
+  /** The cluster's recent node counts. `#size` is the count at the last commit. */
   readonly #recentSizes: RecentMax;
   #size = 0;
   #unwatch: Cancel | undefined;
@@ -117,7 +120,7 @@ export class SessionServer {
     const shared = { ...options, view: store.view, applied: this.#applied, log };
     this.#options = options;
     this.#log = log;
-    this.#recentSizes = new RecentMax(clock, PERIOD_REMEMBERED);
+    this.#recentSizes = new RecentMax(clock, PERIOD_RETENTION);
     this.#uplink = new Uplink({
       ...shared,
       getHeartbeatPeriod: () => computeHeartbeatPeriod(store.view),

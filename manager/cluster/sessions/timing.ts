@@ -8,10 +8,13 @@ import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 
 const PERIOD_DEFAULT: Millis = 1_000;
-/** So all managers together get about 200 heartbeats a second, from 100 to 2,000 nodes. */
+/** With this period per node, all managers together get about 200 heartbeats a second, from 100 to 2,000 nodes. */
 const PERIOD_PER_NODE: Millis = 10;
 const SCALED_PERIOD_MAX: Millis = 20_000;
-/** Each change of the period is a new welcome, after which every agent repeats its samples. So it grows in steps. */
+/**
+ * The period grows in steps, because each change needs a new welcome message, after which every agent resends its
+ * samples.
+ */
 const STEPS_PER_DOUBLING = 4;
 /** The rule of managers below HEARTBEAT_BUDGET_LEVEL: a second for each 200 nodes. */
 const LEGACY_SCALING = { nodes: 200, max: 10_000 };
@@ -45,7 +48,7 @@ const LEADERLESS_TIMEOUT_MIN: Millis = 3_000;
 /** The leader waits for this many periods until nodes have noticed that their manager is lost. */
 export const MANAGER_LOSS_PERIODS = 3;
 
-/** `nodes`: the size of the cluster, if not its present one. */
+/** `nodes` is the size of the cluster, by default its current size. */
 export function computeHeartbeatPeriod(view: StoreView, nodes = view.nodes.size): Millis {
   const stored = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
   const scaled = computeMinPeriod(view, nodes);

@@ -49,7 +49,7 @@ export function allocateTask(
   }
   const endpoint = service && getEndpointState(service);
   if (endpoint && !endpoint.isReady) return toWaiting([], endpoint.shortage);
-  // The orchestrator gives such a task up, and its slot gets a new one when its turn comes.
+  // The orchestrator stops a prepared task that gets no addresses. Its slot gets a new task when the update reaches it.
   if (task.prepared_ahead && !attachments.every(({ target }) => draft.isMostlyFree(target)))
     return toWaiting([], 'not prepared ahead, since half of the addresses of a network are in use');
   const taken = draft.take(attachments.map(({ target }) => target));
@@ -71,7 +71,7 @@ export function allocateTask(
   return { task: { ...task, networks, status }, awaited: [] };
 }
 
-/** The member of a pod has yet to join its owner, and a run to be checked by its own loop. */
+/** A pod's member must also join the pod's owner, and a one-off task (`run`) must be checked by its own loop. */
 const needsOnlyAddresses = ({ status, spec, run }: Task): boolean =>
   getTaskReason(status) === 'awaits_addresses' && spec.network_owner === '' && !run;
 

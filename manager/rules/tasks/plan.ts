@@ -38,8 +38,8 @@ export interface CanaryRequestStats {
 export interface TaskSlot {
   place: { slot: number; canary?: boolean } | { node_id: string };
   /**
-   * Its stored tasks, oldest first. The canaries of a slot count as a slot of their own (canary.ts). A task that
-   * is prepared ahead is left out (prepare-ahead.ts).
+   * The slot's stored tasks, oldest first. The canaries of a slot count as a separate slot (canary.ts). A task that is
+   * prepared ahead of an update is omitted (prepare-ahead.ts).
    */
   tasks: readonly Task[];
 }
@@ -214,7 +214,10 @@ export class ReconcilePlan implements ReconcileContext {
   promoteCanary(task: Task): void {
     this.#update(task, { canary: false });
   }
-  /** Makes an ordinary task of one that was prepared ahead. `settings`: those that a new task would get now. */
+  /**
+   * Turns a task that was prepared ahead into an ordinary task. `settings` are the fields that a new task would get
+   * now.
+   */
   activate(task: Task, settings: Partial<Task>): void {
     this.#update(task, { ...settings, prepared_ahead: false });
   }

@@ -59,7 +59,9 @@ export class DeployObserver {
     return id === this.#revision.id && steps_done === this.#revision.steps_done;
   }
 
-  /** With a short task history, a failed task may be deleted between two looks. The next one still counts it. */
+  /**
+   * With a short task history, a failed task may be deleted between two polls. This lets the next poll still count it.
+   */
   noteRemoved(task: Task): void {
     if (task.status.state === 'failed') this.#removedFailures.push(task);
   }

@@ -1,10 +1,11 @@
 /**
- * Prepares the next batch of an update while the present one is checked, so that its images, networks and containers
- * exist when its turn comes. Pure.
+ * Creates the tasks of a rolling update's next batch while the current batch is still being checked, so that their
+ * images, networks and containers exist when the update reaches their slots (replica positions). Pure.
  *
- * Such a task has the desired state `ready` and the mark `prepared_ahead`. It is no task of its `TaskSlot`, so no other
- * decision sees it: it cannot start, stop an old task or fail an update. The only way to lose the mark is its slot's
- * turn. A service has at most `parallelism` wanted tasks with the mark, and a slot gets one try.
+ * A prepared task has the desired state `ready` and the flag `prepared_ahead`. It is omitted from its `TaskSlot`, so no
+ * other decision sees it: it cannot start, stop an old task or fail an update. The flag is cleared only when the update
+ * reaches the slot (the slot's "turn"). At most `parallelism` prepared tasks of a service are desired at once, and each
+ * slot is prepared only once.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -33,7 +34,7 @@ import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import { startsBesideOld } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Whether the service is in a rolling update in which a task that waits takes nothing from any other task. */
+/** Whether the service is in a rolling update in which a prepared task takes nothing from any other task. */
 function mayPrepareAhead(service: Service, view: StoreView): boolean {
   const isRolling = isUpdating(service) && !isUpdateDeferred(service) && !isInCanaryTrial(service) && !service.stopped;
   if (!isRolling || getClusterLevel(view) < PREPARE_AHEAD_LEVEL) return false;
@@ -54,53 +55,54 @@ function claimsResources(spec: ServiceSpec): boolean {
 }
 
 /**
- * Removes the prepared tasks that no turn will use, and stops those that have gone wrong. A stopped one stays stored
- * until its slot's turn, so that the slot is not prepared again. Returns whether it changed any.
+ * Removes the prepared tasks that the update will not use, and stops those that have become unusable. A stopped task
+ * stays stored until its slot's turn, so that the slot is not prepared again. Returns whether any task was changed.
  */
 export function dropPreparedTasks(plan: ReconcilePlan, service: Service): boolean {
   const { view } = plan;
   const prepared = listPreparedTasks(service, view);
   if (prepared.length === 0) return false;
   const isAllowed = mayPrepareAhead(service, view);
-  let free = getUpdateRules(service).parallelism;
+  let remaining = getUpdateRules(service).parallelism;
   for (const task of prepared) {
     if (plan.isFull) break;
     const slot = listSlotTasks(view, task).filter(({ prepared_ahead }) => !prepared_ahead);
-    const isNeeded = isAllowed && isOfPresentUpdate(task, service) && findServingOldTask(slot, service, view);
-    if (!isNeeded || (isDesiredToRun(task) && free-- <= 0)) plan.setDesiredState(task, 'remove');
+    const isNeeded = isAllowed && belongsToCurrentUpdate(task, service) && findServingOldTask(slot, service, view);
+    if (!isNeeded || (isDesiredToRun(task) && remaining-- <= 0)) plan.setDesiredState(task, 'remove');
     else if (isDesiredToRun(task) && !isUsable(task, service, view)) plan.setDesiredState(task, 'shutdown');
   }
   return plan.changes.length > 0;
 }
 
-/** `waiting`: the slots that have not had their turn, in the order of the update. */
+/** `waiting` are the slots that have not had their turn yet, in update order. */
 export function prepareNextBatch(plan: ReconcilePlan, service: Service, waiting: readonly TaskSlot[]): void {
   const { view } = plan;
   if (!mayPrepareAhead(service, view)) return;
   const updated = [...view.tasks.byService(service.id)].filter(
     (task) => isDesiredToRun(task) && !task.prepared_ahead && !isTaskOutdated(task, service, view),
   );
-  // Many bad versions never run. That of a rollback has run before.
+  // Many bad versions never run, so wait for a running task. The version of a rollback has run before.
   if (!isRollingBack(service) && !updated.some(isRunningAndReady)) return;
-  // The present batch must not compete with the next one for addresses, registries or engines.
+  // The current batch must not compete with the next batch for addresses, registries or engines.
   if (!updated.every(({ status }) => isAtLeast(status.state, 'ready'))) {
     plan.watchesOwnTasks = true;
     return;
   }
   const { parallelism } = getUpdateRules(service);
-  let free = parallelism - listPreparedTasks(service, view).filter(isDesiredToRun).length;
+  let remaining = parallelism - listPreparedTasks(service, view).filter(isDesiredToRun).length;
   for (const slot of waiting.slice(0, parallelism)) {
     const old = findServingOldTask(slot.tasks, service, view);
     if (!old || findPreparedTask(slot, service, view)) continue;
-    if (free-- <= 0 || plan.isFull) return;
+    if (remaining-- <= 0 || plan.isFull) return;
     const follows = startsBesideOld(slot.tasks, service, view) ? '' : old.id;
     plan.createTask(createTask(plan, service, slot.place, { desired_state: 'ready', prepared_ahead: true, follows }));
   }
 }
 
 /**
- * Returns how much longer a batch keeps its turn since the next one is prepared. Tasks that start closer together also
- * break closer together. So preparing saves pulls and slow engines, but leaves the least distance between batches as it is.
+ * Returns the extra delay before the next batch, if that batch is prepared. Batches that start closer together would
+ * also fail closer together. So preparing saves the time of pulls and slow engines, but keeps the minimum interval
+ * between batches.
  */
 export function getBatchMargin(service: Service, view: StoreView): Millis {
   return !isRollingBack(service) && listPreparedTasks(service, view).some(isDesiredToRun)
@@ -108,7 +110,7 @@ export function getBatchMargin(service: Service, view: StoreView): Millis {
     : 0;
 }
 
-/** After `dropPreparedTasks` has changed nothing, the result is fit for the slot's turn if it is wanted. */
+/** Returns the slot's prepared task. It is usable if it is desired to run, and `dropPreparedTasks` changed nothing. */
 export function findPreparedTask({ place }: TaskSlot, { id }: Service, view: StoreView): Task | undefined {
   return listSlotTasks(view, { service_id: id, slot: 0, node_id: '', ...place }).find(isPrepared);
 }
@@ -118,17 +120,20 @@ const isPrepared = (task: Task): boolean => task.prepared_ahead && task.desired_
 const listPreparedTasks = ({ id }: Service, view: StoreView): Task[] =>
   [...view.tasks.byService(id)].filter(isPrepared);
 
-/** An update that continues after a pause counts only the tasks that were created since. */
-const isOfPresentUpdate = (task: Task, { spec_version, update_status }: Service): boolean =>
+/** An update that resumes after a pause counts only the tasks that were created since it resumed. */
+const belongsToCurrentUpdate = (task: Task, { spec_version, update_status }: Service): boolean =>
   task.spec_version.index === spec_version.index && task.created_at >= (update_status?.started_at ?? '');
 
-/** Returns the slot's only wanted task, if it serves and is outdated. Any other slot gets a new task without a wait. */
+/**
+ * Returns the slot's only task that is desired to run, if that task is running and outdated. Any other slot gets a new
+ * task without waiting.
+ */
 function findServingOldTask(tasks: readonly Task[], service: Service, view: StoreView): Task | undefined {
   const [task, another] = tasks.filter(isDesiredToRun);
   return task && !another && isRunningAsDesired(task, view) && isTaskOutdated(task, service, view) ? task : undefined;
 }
 
-/** Whether the task is on its way to `ready` or there, and the scheduler could still choose its node. */
+/** Whether the task is `ready` or can still become `ready`, and the scheduler could still choose its node. */
 function isUsable(task: Task, service: Service, view: StoreView): boolean {
   if (isUnschedulable(task) || isAfter(task.status.state, 'ready')) return false;
   if (task.node_id === '') return true;

@@ -33,7 +33,7 @@ export interface NumberedSlot extends TaskSlot {
   place: { slot: number };
 }
 
-/** Returns the slots that have tasks, by number. Canaries and tasks that are prepared ahead are left out. */
+/** Returns the slots that have tasks, sorted by number. Canaries and tasks that are prepared ahead are omitted. */
 export function listNumberedSlots({ view }: StoreMoment, service: Service): NumberedSlot[] {
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.canary && !task.prepared_ahead);
   const groups = groupBy(tasks, (task) => task.slot);

@@ -1,15 +1,16 @@
 /**
- * Decides what one service needs. Its parts:
- * - reconcile-replicated.ts, reconcile-global.ts and reconcile-jobs.ts: which slots there should be
+ * Reconciles one service: computes the changes that bring its tasks toward its spec. A slot is the position of one
+ * replica, or one node of a global service. The parts are:
+ * - reconcile-replicated.ts, reconcile-global.ts and reconcile-jobs.ts: which slots should exist
  * - slot.ts: the tasks of one slot
  * - dependencies.ts: whether new tasks may start
- * - slot-version.ts: which version a slot runs meanwhile
+ * - slot-version.ts: which version a slot runs while an update waits or is paused
  * - relocate.ts: moves to other nodes
  * - pods.ts: services that share a network namespace
  * - canary.ts: a new version beside the stable one
- * - update.ts: rolling updates
+ * - update.ts, update-progress.ts and update-status.ts: rolling updates
  * - prepare-ahead.ts: the next batch of an update
- * - voluntary-stop.ts: when a member of a clustered store may stop
+ * - voluntary-stop.ts: when a member of a quorum group (such as etcd) may stop
  * - stopped.ts: services that a user has stopped
  */
 import { formatRfc3339 } from '../../../lib/clock.js';

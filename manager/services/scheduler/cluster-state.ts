@@ -214,8 +214,8 @@ export class ClusterState {
     }
   }
   /**
-   * For the services of which a waiting task is prepared ahead, returns the wanted tasks whose successors have a node.
-   * These stop before that task starts.
+   * Yields the tasks that are desired to run, but whose successor already has a node, in services that have an
+   * unscheduled task that is prepared ahead. The yielded tasks stop before that prepared task starts.
    */
   *superseded(): Generator<{ task: Task; node: NodeInfo }, void> {
     const waiting = [...this.#successors, ...this.#overlapping].filter(({ task }) => task.prepared_ahead);

@@ -8,6 +8,9 @@ export interface AnonymousCalls {
    * tasks, and the volumes retained from exited tasks.
    */
   'anonymous-volumes': { request: { services?: string[] }; result: { volumes: AnonymousVolume[] } };
-  /** Returns the volumes and checks that these images declare. Pulls nothing, and leaves out those that it lacks. */
+  /**
+   * Returns the volumes and health checks that these images declare. Pulls nothing, and omits images that the node
+   * lacks.
+   */
   'image-volumes': { request: { images: string[] }; result: { images: ImageVolumes[] } };
 }

@@ -1,12 +1,17 @@
 /**
- * Packs each version of a record once, and knows which words each agent has (proto/packed-records.ts). The records of a
- * group lie one after the other in memory, so a session is given a few long ranges of bytes that all sessions share.
+ * Compresses network records with a dictionary (the format is in proto/packed-records.ts). A "word" is a value that
+ * records share, such as a node id: it is sent once in a session, and then referred to by number. Each version of a
+ * record is packed once for all sessions. The records of a group are contiguous in memory, so a session gets a few long
+ * byte ranges that all sessions share.
  */
 import { limits } from '../../../../lib/limits.js';
 import { RecordPacker, type PackedRecord, type DictionaryWord } from '../../../../proto/packed-records.js';
 import type { ProjectedRecord } from './records.js';
 
-/** A page stays in memory while any of its records is in use, and each network has one. */
+/**
+ * The size of a buffer for packed records. A page stays in memory while any of its records is in use, and each network
+ * has a page.
+ */
 const PAGE_BYTES = 2048;
 
 interface PageRange {
@@ -35,12 +40,14 @@ export class PackedPages {
   }
 }
 
-/** One version of a record, which keeps its packed form. */
+/** One version of a record, with its cached packed form. */
 export interface PackableRecord {
   readonly record: ProjectedRecord;
-  /** The numbering of words that `packed` uses. A reference to its packer would keep all its words in memory. */
-  edition: number | undefined;
-  /** Undefined: it cannot be packed. */
+  /**
+   * The number of the dictionary that `packed` uses. A reference to the dictionary would keep all its words in memory.
+   */
+  dictionaryNumber: number | undefined;
+  /** Undefined if the record cannot be packed. */
   packed: StoredItem | undefined;
 }
 
@@ -49,15 +56,15 @@ function packRecord(packer: RecordPacker, { kind, value }: ProjectedRecord): Pac
   return kind === 'peers' ? packer.packPeer(value) : undefined;
 }
 
-/** One numbering of words. */
+/** Assigns a number to each word. `number` identifies the dictionary itself. */
 interface PackingDictionary {
   readonly number: number;
   readonly packer: RecordPacker;
 }
 
 /**
- * The dictionary that all sessions of a manager share. Words of removed services and nodes stay until it is full, and
- * is replaced by an empty one.
+ * The dictionary that all sessions of a manager share. Words of removed services and nodes stay until the dictionary is
+ * full, and is replaced by an empty one.
  */
 export class SharedPackingDictionary {
   readonly #wordsMax: number;
@@ -78,17 +85,17 @@ export class SharedPackingDictionary {
 export class SessionPacker {
   readonly #packing: SharedPackingDictionary;
   #dictionary: number | undefined;
-  /** By the number of a word: 1 if the agent has it. */
+  /** Indexed by a word's number: 1 if the word was sent to the agent. */
   #sentWords = new Uint8Array();
   readonly #items: Uint8Array[] = [];
-  /** It follows `#items`, and grows while the next record lies right behind it. */
+  /** The bytes that follow `#items`. The range grows as long as each added record is adjacent to it in memory. */
   #range: PageRange | undefined;
 
   constructor(packing: SharedPackingDictionary) {
     this.#packing = packing;
   }
 
-  /** Adds the record, after the words that the agent lacks. Returns false if it cannot be packed. */
+  /** Adds the record, preceded by the words that the agent lacks. Returns false if the record cannot be packed. */
   add(version: PackableRecord, pages: PackedPages): boolean {
     const { number: dictionary, packer } = this.#packing.dictionary;
     if (dictionary !== this.#dictionary) {
@@ -96,9 +103,9 @@ export class SessionPacker {
       this.#sentWords.fill(0);
       this.#dictionary = dictionary;
     }
-    if (version.edition !== dictionary) {
+    if (version.dictionaryNumber !== dictionary) {
       const packed = packRecord(packer, version.record);
-      version.edition = dictionary;
+      version.dictionaryNumber = dictionary;
       version.packed = packed && pages.append(packed);
     }
     if (!version.packed) return false;

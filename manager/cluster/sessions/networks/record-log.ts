@@ -16,7 +16,7 @@ export const networkChangesCodec = getCodec<NetworkChangesInput, object>('Networ
 export interface EncodedChanges {
   removals: Uint8Array[];
   updates: Uint8Array[];
-  /** Takes the updates that can be packed. */
+  /** Collects the updates that can be compressed (packing.ts). */
   packer: SessionPacker | undefined;
   /** Whether an update may replace something that the node is using, so that the node must acknowledge it. */
   replaces: boolean;
@@ -36,7 +36,7 @@ class LogEntry implements PackableRecord {
   readonly hasServed: boolean;
   readonly replaces: boolean;
   isLatest = true;
-  edition: PackableRecord['edition'];
+  dictionaryNumber: PackableRecord['dictionaryNumber'];
   packed: PackableRecord['packed'];
   #update: Uint8Array | undefined;
   #removal: Uint8Array | undefined;

@@ -54,9 +54,9 @@ interface PendingWithdrawal extends EndpointWithdrawal {
 }
 
 /**
- * Returns how long the answer to a question is waited for. A node that has lost its manager still serves clients, and in
- * a large cluster it takes longer to notice that. The waits for a task's end do not grow with the cluster, so this is
- * capped, and runs at the same time as the drain.
+ * Returns how long to wait for the answer to a question. A node that has lost its manager still serves clients, and in
+ * a large cluster it takes longer to notice the loss. The timeouts for a task's termination do not grow with the
+ * cluster, so this timeout is capped, and runs concurrently with the drain.
  */
 export const computeWithdrawalTimeout = (
   question: Pick<InForceQuestion, 'task_ids' | 'drain'>,

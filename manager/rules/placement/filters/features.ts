@@ -20,8 +20,9 @@ export const createFeatureLevelFilter =
   (features: FeatureDetector): PlacementFilter =>
   (task) => {
     const used = [
-      // An older node checks what it knows of a confinement. It may have the task's data, so it must still get the task.
-      // A node of any version keeps a task `ready`, which is all that `prepared_ahead` needs.
+      // The task's confinement (the restrictions of the role `deploy`) is exempt: an older node enforces the parts that
+      // it knows. That node may have the task's data, so it must still get the task. `prepared_ahead` is exempt too: it
+      // only needs the node to keep a task `ready`, which every version does.
       ...features.findUsedAbove(0, 'Task', { ...task, confinement: null, prepared_ahead: false }),
       ...(checksRoutedPort(task) ? [READY_BY_ROUTE] : []),
       ...(hasForeignTemplate(task.spec.container_spec) ? [FOREIGN_TEMPLATES] : []),
