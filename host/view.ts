@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { readFreeBytes, isReadOnly } from '../lib/disk.js';
 import { EngineClient } from '../engine/client.js';
-import type { runHelper as run } from './run-program.js';
+import type { runHelper } from './run-program.js';
 import type { HostView } from './check.js';
 import { readPackaging } from './distributions.js';
 
@@ -11,7 +11,7 @@ const ENGINE_TIMEOUT_MS = 5_000;
 const PATH = 'PATH=/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin';
 const NOT_FOUND = 127; // exit code of env(1)
 
-export function createHostView(runHelper: typeof run, engine: string): HostView {
+export function createHostView(runProgram: typeof runHelper, engine: string): HostView {
   return {
     node: {
       version: process.versions.node,
@@ -20,7 +20,7 @@ export function createHostView(runHelper: typeof run, engine: string): HostView 
     },
     packaging: readPackaging(),
     run: async (program, args, input = '') => {
-      const { code, output } = await runHelper('/usr/bin/env', [PATH, program, ...args], input);
+      const { code, output } = await runProgram('/usr/bin/env', [PATH, program, ...args], input);
       return { code: code === NOT_FOUND ? undefined : code, output };
     },
     fetchFromEngine: async (path) => new EngineClient(engine, { timeout: ENGINE_TIMEOUT_MS }).get(path),

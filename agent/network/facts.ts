@@ -3,7 +3,7 @@
  * network verify` compares with the facts that the managers expect. Pure.
  */
 import { isEncrypted, getPeerTunnelAddress } from '../../model/network/encryption.js';
-import { formatFact, buildNameTables, normalizeNetworkFacts } from '../../model/network/facts.js';
+import { createFact, buildNameTables, normalizeNetworkFacts } from '../../model/network/facts.js';
 import type { Engine, EngineNetworkDetails, NetworkContainer } from '../engine/engine.js';
 import { stripPrefixLength, canonicalizeAddress, canonicalizeSubnet } from '../../lib/ip.js';
 import {
@@ -57,11 +57,11 @@ export function formatAppliedFacts(
     const subnetTexts = subnets.map(
       (found) => recordedSubnets.find((candidate) => isSameSubnet(candidate, found)) ?? found,
     );
-    applied.push(formatFact.network(getDeviceNetworkName(bridge.name), vxlan.vxlan.vni, vxlan.vxlan.port, subnetTexts));
+    applied.push(createFact.network(getDeviceNetworkName(bridge.name), vxlan.vxlan.vni, vxlan.vxlan.port, subnetTexts));
   }
   const tunnelPeers = [...records.peers.values()].filter(({ wireguard_key }) => tunnel?.peers.has(wireguard_key));
   if ([...records.networks.values()].some(isEncrypted))
-    applied.push(...tunnelPeers.map(({ addr, wireguard_key }) => formatFact.tunnel(addr, wireguard_key)));
+    applied.push(...tunnelPeers.map(({ addr, wireguard_key }) => createFact.tunnel(addr, wireguard_key)));
   // Managers do not know whether two nodes use WireGuard or plain VXLAN, so the peer is named by its host address in
   // both cases.
   const peerAddrByVtep = new Map(tunnelPeers.map((peer) => [getPeerTunnelAddress(peer), peer.addr]));
@@ -73,19 +73,19 @@ export function formatAppliedFacts(
       const vtep = entries.get(entryKey.forward(first, value));
       const peerAddr =
         first === getTunnelVxlanName(parseDeviceVni(first) ?? 0) ? (peerAddrByVtep.get(vtep) ?? vtep) : vtep;
-      if (peerAddr !== undefined) applied.push(formatFact.remote(getDeviceNetworkName(first), second, value, peerAddr));
+      if (peerAddr !== undefined) applied.push(createFact.remote(getDeviceNetworkName(first), second, value, peerAddr));
     } else if (kind === 'element' && (first === 'members' || first === 'members6'))
-      applied.push(formatFact.member(second));
+      applied.push(createFact.member(second));
     else if (kind === 'address' && !nodeAddresses.has(stripPrefixLength(second))) {
       const address = stripPrefixLength(second);
       const backends = listBackends(entries, entries.get(entryKey.element('vips', first, address)), (i) =>
         entryKey.element('backends', address, i),
       );
-      applied.push(formatFact.virtualIp(getDeviceNetworkName(first), address, backends));
+      applied.push(createFact.virtualIp(getDeviceNetworkName(first), address, backends));
     } else if (kind === 'element') applied.push(...formatPortFacts(entries, key));
   }
   for (const [networkId, names] of buildNameTables(records))
-    for (const [name, addresses] of names) applied.push(formatFact.name(getDisplayName(networkId), name, addresses));
+    for (const [name, addresses] of names) applied.push(createFact.name(getDisplayName(networkId), name, addresses));
   return normalizeNetworkFacts(applied);
 }
 
@@ -118,7 +118,7 @@ export async function findMacMismatches(
     const endpoint = findEndpoint(container);
     if (!endpoint) return [];
     const network = records.networks.get(endpoint.network_id)?.name ?? endpoint.network_id;
-    return [formatFact.misaddressed(network, container.addresses[0] ?? '', container.mac, endpoint.mac)];
+    return [createFact.misaddressed(network, container.addresses[0] ?? '', container.mac, endpoint.mac)];
   });
 }
 
@@ -147,7 +147,7 @@ function formatPortFacts(entries: KernelEntries, key: string): NetworkFact[] {
         ...listPortBackends('port_backends6').map((address) => `[${address}]`),
       ];
       return [
-        formatFact.port(
+        createFact.port(
           `${protocol}/${port}`,
           backends.map((backend) => `${backend}:${target ?? '?'}`),
         ),
@@ -161,7 +161,7 @@ function formatPortFacts(entries: KernelEntries, key: string): NetworkFact[] {
         entryKey.element('port_at_backends', hostIp, protocol, port, i),
       );
       return [
-        formatFact.port(
+        createFact.port(
           `${protocol}/${port}/${hostIp}`,
           backends.map((backend) => `${backend}:${target ?? '?'}`),
         ),

@@ -24,7 +24,10 @@ function isOwnBridge(name: string): boolean {
 }
 
 /** `knownDevices` are the host's devices as of the last check. */
-export async function enableHairpins({ commands, devices }: HairpinHost, knownDevices: readonly HostDevice[]): Promise<void> {
+export async function enableHairpins(
+  { commands, devices }: HairpinHost,
+  knownDevices: readonly HostDevice[],
+): Promise<void> {
   const bridges = knownDevices.map(({ name }) => name).filter(isOwnBridge);
   const { deviceFolder } = commands;
   if (deviceFolder !== undefined && bridges.length > 0 && (await tryWriteModes(deviceFolder, bridges))) return;

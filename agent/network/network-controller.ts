@@ -15,7 +15,7 @@ import { swarmError } from '../../lib/errors.js';
 import { usesTunnel } from '../../model/network/encryption.js';
 import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
 import { createEmptyNetworkChanges } from '../../proto/network-changes.js';
-import { formatFact, normalizeNetworkFacts } from '../../model/network/facts.js';
+import { createFact, normalizeNetworkFacts } from '../../model/network/facts.js';
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
@@ -354,9 +354,9 @@ export class NodeNetworkController {
     const [networks, { entries, isAltered }, tunnel] = await reading.finally(() => void this.check());
     const macMismatches = await findMacMismatches(engine, networks, this.#records, nodeId);
     const applied = formatAppliedFacts({ networks, devices, entries, tunnel }, this.#records);
-    const altered = isAltered ? [formatFact.altered(SWARM_TABLE)] : [];
+    const altered = isAltered ? [createFact.altered(SWARM_TABLE)] : [];
     const diverted = (await this.#applier.findDivertedRoutes()).map(({ text, advice }) =>
-      formatFact.diverted(text, advice),
+      createFact.diverted(text, advice),
     );
     return normalizeNetworkFacts([...applied, ...altered, ...diverted, ...macMismatches, ...this.#filter.facts]);
   }

@@ -5,7 +5,7 @@
 import type { Log } from '../../lib/log.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import { formatForDisplay } from '../../proto/check.js';
-import { formatFact } from '../../model/network/facts.js';
+import { createFact } from '../../model/network/facts.js';
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import {
   validateNetworkRecord,
@@ -55,7 +55,7 @@ export class NetworkRecordFilter {
   }
   /** The skipped records, as facts for `swarm network verify` (model/network/facts.ts). */
   get facts(): NetworkFact[] {
-    return [...this.#errors].map(([recordId, fault]) => formatFact.unused(formatForDisplay(recordId), fault));
+    return [...this.#errors].map(([recordId, fault]) => createFact.unused(formatForDisplay(recordId), fault));
   }
 
   #partition<K extends NetworkRecordKind>(

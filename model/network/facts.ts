@@ -62,7 +62,7 @@ const toFact = (code: NetworkFactCode, values: readonly (string | number | boole
  * Creates each kind of fact. Nodes and managers of different versions compare facts, so the codes and the order of
  * their values must not change.
  */
-export const formatFact = {
+export const createFact = {
   network: (name: string, vni: number, port: number, subnets: readonly { subnet: string; gateway: string }[]) =>
     toFact('network', [name, vni, port, ...subnets.flatMap(({ subnet, gateway }) => [subnet, gateway])]),
   /** An address of another node's container, or of another node itself in the ingress network. */
@@ -114,33 +114,33 @@ export function computeNetworkFacts(records: NetworkRecords, selfNodeId: string)
   const facts: NetworkFact[] = [];
   const getNetworkName = (networkId: string): string => records.networks.get(networkId)?.name ?? networkId;
   for (const { name, vni, data_path_port, ipam } of records.networks.values())
-    facts.push(formatFact.network(name, vni, data_path_port, ipam));
+    facts.push(createFact.network(name, vni, data_path_port, ipam));
   for (const { network_id, node_id, addresses, mac } of records.endpoints.values()) {
     const peer = records.peers.get(node_id);
     const network = records.networks.get(network_id);
     const peerAddress = network && peer && getPeerVxlanAddress(network, peer);
     if (node_id === selfNodeId || peerAddress === undefined) continue;
     for (const address of addresses)
-      facts.push(formatFact.remote(getNetworkName(network_id), address, mac, peerAddress));
+      facts.push(createFact.remote(getNetworkName(network_id), address, mac, peerAddress));
   }
   const mesh = listMeshNetworks(records);
   const hasEncryptedNetwork = [...records.networks.values()].some(isEncrypted);
   for (const peer of records.peers.values()) {
     const { addr, ingress_address, ingress_address6, ingress_mac, wireguard_key: key } = peer;
-    facts.push(formatFact.member(addr));
-    if (hasEncryptedNetwork && key !== '') facts.push(formatFact.tunnel(addr, key));
+    facts.push(createFact.member(addr));
+    if (hasEncryptedNetwork && key !== '') facts.push(createFact.tunnel(addr, key));
     for (const network of mesh) {
       const peerAddress = getPeerVxlanAddress(network, peer);
       for (const address of [ingress_address, ingress_address6])
         if (address !== '' && peerAddress !== undefined)
-          facts.push(formatFact.remote(network.name, address, ingress_mac, peerAddress));
+          facts.push(createFact.remote(network.name, address, ingress_mac, peerAddress));
     }
   }
   for (const { key, network, backends } of listVirtualIpBackends(records))
-    facts.push(formatFact.virtualIp(network, key, backends));
-  for (const { key, backends } of listPublishedPortBackends(records)) facts.push(formatFact.port(key, backends));
+    facts.push(createFact.virtualIp(network, key, backends));
+  for (const { key, backends } of listPublishedPortBackends(records)) facts.push(createFact.port(key, backends));
   for (const [network, names] of buildNameTables(records))
-    for (const [name, answers] of names) facts.push(formatFact.name(getNetworkName(network), name, answers));
+    for (const [name, answers] of names) facts.push(createFact.name(getNetworkName(network), name, answers));
   return normalizeNetworkFacts(facts);
 }
 

@@ -8,7 +8,7 @@ import { canonicalizeAddress } from '../../../lib/ip.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import { describeNarrowPath } from '../../../model/network/fact-text.js';
-import { formatFact } from '../../../model/network/facts.js';
+import { createFact } from '../../../model/network/facts.js';
 import type { NetworkFact } from '../../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { PathStatus } from '../../../proto/gen/swarm/v1/PathStatus.js';
@@ -139,8 +139,8 @@ async function buildPathReport(
     const [addr, overhead] = [canonicalizeAddress(path.peer.addr), computeOverheadBytes(path)];
     const needed = path.mtu + overhead;
     const mtu = mtus.get(addr) ?? needed;
-    if (carried === 0) broken.push(formatFact.silent(addr, port, encrypted));
-    else if (carried < path.mtu) broken.push(formatFact.blackHole(addr, carried + overhead, needed, carried));
+    if (carried === 0) broken.push(createFact.silent(addr, port, encrypted));
+    else if (carried < path.mtu) broken.push(createFact.blackHole(addr, carried + overhead, needed, carried));
     else if (mtu < needed) notes.set(addr, describeNarrowPath(addr, mtu, needed, mtu - overhead));
   }
   return { paths: tested.map(({ result }) => result), facts: broken, notes: [...notes.values()].sort() };

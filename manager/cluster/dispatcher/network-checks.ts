@@ -12,7 +12,7 @@ import type { Random } from '../../../lib/random.js';
 import { CODED_FACTS_LEVEL } from '../../../model/features/table.js';
 import { describeNetworkFact } from '../../../model/network/fact-text.js';
 import {
-  formatFact,
+  createFact,
   computeNetworkFacts,
   getNetworkFactKey,
   type NetworkRecords,
@@ -156,7 +156,7 @@ export class NetworkChecker {
     const guesses = listBrokenPaths(node, this.#options.view.nodes)
       .filter(({ cause }) => cause === 'routing')
       .map(({ to, path }) =>
-        getKey(formatFact.silent(canonicalizeAddress(getDataPathAddr(to)), path.port, path.encrypted)),
+        getKey(createFact.silent(canonicalizeAddress(getDataPathAddr(to)), path.port, path.encrypted)),
       );
     return { getKey, sentences: new Map([...sentences].filter(([key]) => !guesses.includes(key))) };
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { limits } from '../../../../lib/limits.js';
 import { NETWORK_FACT_SENTENCES } from '../../../../model/network/fact-text.js';
-import { formatFact, computeNetworkFacts } from '../../../../model/network/facts.js';
+import { createFact, computeNetworkFacts } from '../../../../model/network/facts.js';
 import { toLegacyFactLine } from '../../../../model/network/legacy-fact-lines.js';
 import type { NetworkFact } from '../../../../proto/gen/swarm/v1/NetworkFact.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../../../proto/objects.js';
@@ -318,7 +318,7 @@ test('networks: rewording a sentence changes the output of a check, but not its 
   assert.deepEqual(await verify([], lines), [[], []], 'an older node');
   const others = applied.filter(({ code }) => code !== 'network');
   const missing = [`overlay ${applied.find(({ code }) => code === 'network')?.values[1] ?? ''}`];
-  assert.deepEqual(await verify([...others, formatFact.network('x', 1, 4789, [])]), [missing, ['overlay 1']]);
+  assert.deepEqual(await verify([...others, createFact.network('x', 1, 4789, [])]), [missing, ['overlay 1']]);
   assert.deepEqual(await verify([], [...others.map(toLegacyFactLine), 'a line']), [missing, ['a line']]);
   await dispatcher.stop();
 });
