@@ -9,7 +9,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
   {
     title: 'takes a stalled daemon for a dead host',
     file: SILENCE,
-    find: 'Math.max(HUNG_DAEMON_TIMEOUT.periods * configuredPeriod, HUNG_DAEMON_TIMEOUT.min, crowd, HUNG_IN_CROWD.periods * period)',
+    find: 'Math.max(HUNG_DAEMON_TIMEOUT.periods * configuredPeriod, HUNG_DAEMON_TIMEOUT.min, scaledTimeout, LARGE_CLUSTER_HUNG_TIMEOUT.periods * period)',
     replace: 'grace',
     rules: ['no live node is down'],
     seed: 7,
