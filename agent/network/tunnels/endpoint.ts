@@ -64,7 +64,7 @@ export function chooseEndpoint(
   const awaitingReplySince =
     last.awaitingReplySince ?? (counters.sent - last.lastCounters.sent > KEEPALIVE_BYTES ? now : undefined);
   const isConnected = hasHandshake && now - (awaitingReplySince ?? now) < REPLY_TIMEOUT;
-  const search = { ...last, candidates, askedAt: awaitingReplySince, isConnected };
+  const search = { ...last, candidates, awaitingReplySince, isConnected };
   if (isConnected || now - last.attemptAt < ATTEMPT_MS) return { search, endpoint };
   // An idle peer, which uses no encryption, responds at no address. When it returns, the address that its administrator
   // chose must be tried first.
