@@ -5,9 +5,9 @@ import test from 'node:test';
 
 test('swarmd: no small buffer keeps more memory than its own bytes, however it was made', () => {
   const probe = `
-    import { codec } from '${import.meta.resolve('../proto/messages.js')}';
+    import { getCodec } from '${import.meta.resolve('../proto/messages.js')}';
     process.on('exit', () => {
-      const encoded = codec('Task').encode({ id: 'abc' });
+      const encoded = getCodec('Task').encode({ id: 'abc' });
       const all = [encoded, Buffer.from(encoded), Buffer.concat([encoded]), Buffer.from('hello'), Buffer.allocUnsafe(5)];
       console.log(all.map((bytes) => bytes.buffer.byteLength).join());
     });`;

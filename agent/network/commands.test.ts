@@ -91,8 +91,8 @@ test('commands: a followed program ends with a parent that is killed', async (t)
   // The program lives as long as its connection, and its end closes that.
   const program = `require('node:net').connect(${JSON.stringify(server.address())}.port, '127.0.0.1').resume()`;
   const script = `
-    const { SystemCommands } = await import('${new URL('commands.js', import.meta.url).href}');
-    await new SystemCommands({}).follow(process.argv.slice(1), () => {}, new AbortController().signal);`;
+    const { SystemCommandRunner } = await import('${new URL('commands.js', import.meta.url).href}');
+    await new SystemCommandRunner({}).follow(process.argv.slice(1), () => {}, new AbortController().signal);`;
   const parent = spawn(process.execPath, ['--input-type=module', '-e', script, process.execPath, '-e', program]);
   const [connection] = (await once(server, 'connection')) as [Socket];
   parent.kill('SIGKILL');

@@ -270,7 +270,7 @@ test('check: an engine that uses nftables needs its rules and IP forwarding', as
   assert.deepEqual([told?.level, told?.fix], ['good', 'sysctl -w net.ipv6.conf.all.forwarding=1']);
   forwards['/proc/sys/net/ipv4/ip_forward'] = '0';
   forwards['/etc/docker/daemon.json'] = '{ "firewall-backend": "nftables" }';
-  const gone = { ...view(later), askEngine: () => Promise.reject(new Error('connect ENOENT')) };
+  const gone = { ...view(later), fetchFromEngine: () => Promise.reject(new Error('connect ENOENT')) };
   assert.deepEqual(await troubles(gone), ['engine poor sysctl -w net.ipv4.ip_forward=1; systemctl start docker']);
 });
 

@@ -11,7 +11,7 @@ test('a wait for a path fails, but only after the leader has had time to ask the
   const service = makeService({ id: 's', spec: { name: 'db', mode: { replicated: { replicas: 1 } } } });
   const status = { state: 'pending', err: 'no /data', reason_code: 'awaits_path' } as const;
   const task = makeTask({ id: 't', service_id: 's', slot: 1, desired_state: 'running', status });
-  const seen = { ...createObservedState(), synced: true, first: new Map([['t', status.state]]) };
+  const seen = { ...createObservedState(), synced: true, initialTaskStates: new Map([['t', status.state]]) };
   seen.services.set('s', service);
   seen.tasks.set('s', new Map([['t', task]]));
   const judge = new ConvergenceChecker(clock, { serviceIds: ['s'] });

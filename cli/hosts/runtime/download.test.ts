@@ -14,8 +14,8 @@ import { DAY, SystemClock } from '../../../lib/clock.js';
 import { ownCertificate } from '../../../manager/routes/certificates/testing/own-certificate.js';
 import { folderFor } from '../testing/fake-nodejs.js';
 
-const CLIENT = `import { Mirror } from ${JSON.stringify(new URL('mirror.js', import.meta.url))};
-const mirror = new Mirror(process.argv[1], { env: process.env, clock: { after: () => () => {} } });
+const CLIENT = `import { NodejsMirror } from ${JSON.stringify(new URL('mirror.js', import.meta.url))};
+const mirror = new NodejsMirror(process.argv[1], { env: process.env, clock: { after: () => () => {} } });
 process.stdout.write(await mirror.get(process.argv[2]).catch((error) => error.message));`;
 
 async function setUp(t: TestContext) {
