@@ -1,9 +1,10 @@
 /**
- * The agent runs one node's tasks. This file creates its components and wires them together. The session receives
- * assignments from a manager, the worker reconciles them with the containers in the Docker engine, and the reporter
- * sends task statuses back through the session.
+ * The agent runs one node's tasks. This file wires its components together. The session receives assignments from a
+ * manager, the worker reconciles them with the engine's containers, and the reporter sends task statuses back.
  *
- * A "withdrawal" removes this node's endpoints from the routing of all nodes, before its host or its engine stops.
+ * A "withdrawal" takes this node's tasks out of all nodes' load balancing, before its host or engine stops. "Tunnels"
+ * are connections that the node opens so that a manager can reach its containers and volumes. "Shortcomings" are unmet
+ * host requirements. The journal records which services have had writable directories here.
  */
 import { Backoff } from '../lib/backoff.js';
 import { must } from '../lib/assert.js';
@@ -407,7 +408,7 @@ export class Agent {
 
   /**
    * Ends the session, the tunnels and the connection to the engine. Tasks keep running, and the next agent with this
-   * state directory adopts them.
+   * state directory takes them over.
    */
   async stop(reason?: StopReason): Promise<void> {
     await this.#stopComponents(reason);

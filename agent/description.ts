@@ -22,8 +22,9 @@ const TEXT_BYTES_MAX = 1024;
 
 /** What a node reports about itself, in addition to its engine's info. */
 export interface LocalNodeInfo {
-  /** What the node's administrator allows tasks to do (model/service/opt-ins.ts). */
+  /** The privileges beyond a plain container that the node's administrator allows tasks (`swarmd --allow`). */
   allowed: readonly string[];
+  /** The IP address at which other nodes reach this node with overlay traffic. */
   dataPathAddr: string;
   hostSubnets?: readonly HostSubnet[];
   /** The host requirements that are not met, one line for each. */
@@ -31,25 +32,33 @@ export interface LocalNodeInfo {
   faults?: readonly NodeFault[];
   /** A message for administrators, or "". */
   notice: string;
-  /** This node's public WireGuard key. See NodeDescription. */
+  /** This node's public WireGuard key. */
   wireguardKey: string;
   encryption?: EncryptionStatus | undefined;
   /** Why tasks in overlay networks, or in encrypted networks, cannot start on this node. "" if they can. */
   problems: { networks: string; encryption: string };
   tlsInfo?: TlsInfoInput | undefined;
-  /** Where this node serves the Docker API. See NodeDescription.docker_api. */
+  /** The address at which this node serves the Docker API, or "". */
   apiAt: string;
-  /** Where this node serves the web UI. See NodeDescription.page. */
+  /** The address at which this node serves the web UI, or "". */
   pageAt: string;
-  /** Changes when the host reboots. See NodeDescription.boot_id. */
+  /** Changes when the host reboots. */
   bootId?: string | undefined;
+  /** The ports on which swarmd itself listens. */
   listeners?: readonly OwnListener[] | undefined;
+  /** The status of this node's reverse proxy for HTTP. */
   proxy?: ProxyStatus | undefined;
   dataPathMtu?: number;
+  /** The results of probing the overlay network paths to other nodes. */
   paths?: PathStatus | undefined;
+  /** Which services have run on this node with which writable volumes and folders. */
   writeRecords?: readonly WriteRecord[];
 }
 
+/**
+ * `tunnels` tells the managers that this node opens connections on request, as for `exec`. `feature_level` is a number
+ * that tells them which options this version supports.
+ */
 export function describeNode(info: EngineInfo, local: LocalNodeInfo): NodeDescription {
   const { networks, encryption } = local.problems;
   // Encryption is optional, so its problem counts as a shortcoming only on a host that has had a WireGuard key.

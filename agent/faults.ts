@@ -91,7 +91,9 @@ export const createRetryingFault = (code: FaultCode, text: string): FaultKind =>
 });
 
 /**
- * Returns the kind of fault for a missing optional component, without which networks still work. It causes no alert.
+ * Returns the kind of fault for a missing optional component of the host. Networks still work without it, so it causes
+ * no alert. `loss` says what does not work, and `packaging` describes the packages of the host's Linux distribution,
+ * for the advice.
  */
 export const createDegradedFault = (
   part: OptionalPartName,

@@ -1,9 +1,12 @@
-/** Paces an agent's heartbeats, and tells from their responses whether its manager keeps up. Pure. */
+/**
+ * Paces an agent's heartbeats, and tells from the responses whether its manager keeps up. A response is "overdue" after
+ * one interval, and the manager is "silent" (unresponsive) after several. The caller owns the timer.
+ */
 import type { Millis } from '../lib/clock.js';
 
 /**
- * The number of intervals without a response after which a manager counts as silent. Twice the delay that the manager
- * has reported is added.
+ * The number of intervals without a response after which a manager counts as silent. If the manager has reported that
+ * it is running late, twice that delay is allowed on top.
  */
 const SILENT_INTERVALS = 4;
 
@@ -12,7 +15,7 @@ const SILENT_INTERVALS = 4;
  * for that time.
  */
 export class HeartbeatPacer {
-  /** How far behind the managers are, as they last reported. */
+  /** How late the managers are in processing messages, as their last heartbeat response reported. */
   delay: Millis = 0;
   /** Half of the heartbeat period, so that one late heartbeat does no harm. */
   interval: Millis = 0;
@@ -33,9 +36,9 @@ export class HeartbeatPacer {
     this.#unansweredIntervals = 0;
   }
   /**
-   * Call this after each interval. Returns whether to send a heartbeat. Managers that are behind get fewer heartbeats,
-   * but enough for the grace period. An unanswered heartbeat is repeated only rarely, which shows whether the manager's
-   * host still acknowledges packets.
+   * Call this after each interval. Returns whether to send a heartbeat. Managers that report a delay get fewer
+   * heartbeats, but enough that they do not mark the node as down. An unanswered heartbeat is repeated only rarely,
+   * which shows whether the manager's host still acknowledges packets.
    */
   tick(): boolean {
     if (this.#unansweredIntervals > 0) return this.#unansweredIntervals++ % SILENT_INTERVALS === 0;

@@ -2,10 +2,8 @@
  * Sends the log lines of this node's containers to managers of earlier versions. Current managers read logs from the
  * engine, through agent/server/node-server.ts.
  *
- * Owns: one publication (a stream of lines to the manager) for each subscription.
- * Watches: the engine's log streams of the requested tasks.
- * Writes: each task's lines in order, reading from the engine no faster than the manager accepts them.
- * Never: stores lines.
+ * Each subscription of a manager gets one stream of lines (a "publication"). Each task's lines are sent in order, and
+ * are read from the engine no faster than the manager accepts them. No lines are stored.
  */
 import { getErrorMessage } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';

@@ -1,7 +1,8 @@
 /**
- * One connection to a manager, from the first packet to the end of its session. If the manager takes too long, the
- * connection is reported as slow, and the agent may try another manager meanwhile. A slow connection is closed only if
- * the manager's host does not answer, or after SILENCE_MAX.
+ * One connection to a manager, from the first packet to the end of its session. A session begins when the manager
+ * accepts this node with a "welcome" message. If the manager takes too long, the connection is reported as slow, and
+ * the agent may try another manager meanwhile. A slow connection is closed only if the manager's host does not answer,
+ * or if the manager has sent nothing for a further PEER_SILENCE_MAX.
  */
 import { alignToTick } from '../lib/timer-alignment.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../lib/clock.js';
@@ -158,6 +159,7 @@ export class ManagerConnection {
   #toError(detail: string): Error {
     return swarmError('UNREACHABLE', { addr: this.addr, detail });
   }
+  /** `lasted` is the duration of the session, or 0 if none began. */
   #toOutcome(reason: Error): ConnectionOutcome {
     const lasted = this.#welcomedAt === undefined ? 0 : this.#clock.monotonic() - this.#welcomedAt;
     return { addr: this.addr, reason, connectedAfter: this.#connectedAfter, lasted };

@@ -1,5 +1,6 @@
 /**
- * Decides which manager an agent tries next, and when. Pure: session.ts acts on the decisions.
+ * Decides which manager an agent tries next, and when. It does no I/O: session.ts acts on the decisions. A connection
+ * becomes a session when the manager accepts the node with a "welcome" message.
  *
  * Attempts are made in rounds. A round tries each address once, without delay: first the leader that another manager
  * has named, then the known managers in their order, and last the manager that was just lost. After such a loss, the
@@ -45,14 +46,15 @@ const MASS_DISCONNECT_CODES = ['UNREACHABLE', 'RAFT_NOT_LEADER', 'RAFT_STOPPED']
  */
 const HANDSHAKE_FACTOR = 4;
 /**
- * The time allowed from the connection to the manager's welcome message. A manager without a leader says so soon.
- * Otherwise the leader first stores this node's state. Raft gives up that write after 4 s without a majority, or after
- * 15 s if managers are slow.
+ * The time allowed from the connection to the manager's welcome message. A manager that knows no leader refuses the
+ * connection quickly. Otherwise the leader first stores this node's state. Raft gives up that write after 4 s without a
+ * majority, or after 15 s if managers are slow.
  */
 const WELCOME_TIMEOUT: Millis = 20_000;
 /**
- * The handshake and welcome timeouts in a large cluster, in multiples of `returnWithin`: 15 s and two minutes with
- * 1,000 nodes. The other managers are probably busy with the handshakes of many agents too.
+ * The handshake and welcome timeouts in a large cluster, in multiples of `returnWithin` (the time over which agents
+ * spread their reconnections): 15 s and two minutes with 1,000 nodes. The other managers are probably busy with the
+ * handshakes of many agents too.
  */
 const LARGE_CLUSTER_FACTORS = { handshake: 6, welcome: 48 };
 

@@ -31,6 +31,7 @@ export interface SessionNetworks {
   waitUntilApplied(): Promise<NetworkApplyResult>;
   /** Returns the applied state, as the facts that `swarm network verify` compares (model/network/facts.ts). */
   readAppliedFacts(): Promise<NetworkFact[]>;
+  /** Tests this node's connectivity to other nodes, and knows the tasks that it cannot reach. */
   readonly paths: Pick<PathController, 'test' | 'avoidedTasks'>;
   /** Finds programs of the host that listen on these ports. */
   findListeners(ports: readonly string[]): Promise<PortListener[]>;
@@ -73,6 +74,9 @@ export class NetworkSessionHandler {
     reply: SessionSender,
   ): void {
     if (!networks) return;
+    /**
+     * With `resumes_networks`, a new session's first message has only the network changes since the previous session.
+     */
     const updateKind = kind === 'full' && !resumes_networks ? 'full' : 'increment';
     this.#networks.update(networks, updateKind);
     // The proxy may send requests to a new task only when the kernel can reach the task.
@@ -120,6 +124,10 @@ export class NetworkSessionHandler {
   async #findForeignListeners(ports: readonly string[]): Promise<PortListener[]> {
     return (await this.#networks.findListeners(ports)).filter((listener) => !this.#proxy?.ownsListener(listener));
   }
+  /**
+   * Looks for programs on `ports`, or tests the connectivity to `peer_ids`, or else reports what is applied. Older
+   * managers do not set `wants_coded_facts`, and get the facts as lines of text.
+   */
   async #runCheck({ ports, peer_ids, wants_coded_facts }: NetworkCheck): Promise<Partial<NetworkReport>> {
     if (ports.length > 0) return { listeners: await this.#findForeignListeners(ports) };
     if (peer_ids.length > 0) return { paths: (await this.#networks.paths.test(peer_ids)).paths };

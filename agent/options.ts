@@ -46,13 +46,13 @@ export interface AgentOptions {
   dockerApi?: string | undefined;
   /** Where this host serves the Docker API over the network as a manager, as "address:port". Undefined: nowhere. */
   apiAt?: string | undefined;
-  /** Where this host serves the web UI as a manager. See NodeDescription.page. */
+  /** The address at which this host serves the web UI as a manager. */
   pageAt?: string | undefined;
-  /** Changes when the host reboots. See NodeDescription.boot_id. */
+  /** Changes when the host reboots. */
   bootId?: string;
-  /** The ports on which swarmd itself listens. See NodeDescription.listeners. */
+  /** The ports on which swarmd itself listens. */
   listeners?: readonly OwnListener[];
-  /** What tasks may do beyond a plain container. See model/service/opt-ins.ts. */
+  /** The privileges beyond a plain container that the administrator allows tasks (`swarmd --allow`). */
   allowed: readonly string[];
   /** Returns the requirements for a node that this host does not meet. */
   shortcomings?: FindShortcomings | undefined;
@@ -64,7 +64,9 @@ export interface AgentOptions {
   logHost?: LogHost | undefined;
   /** Default: a name server that answers containers at the gateways of their networks. */
   nameServer?: NetworksOptions['nameServer'];
-  /** Undefined: the node does not probe its paths to other nodes. */
+  /**
+   * Sends a packet that tests the overlay network path to another node. Undefined: the node does not test its paths.
+   */
   sendProbe?: NetworksOptions['sendProbe'];
   sendSyn?: NetworksOptions['sendSyn'];
   /** Runs the system's programs that configure networks. */
@@ -84,7 +86,7 @@ export interface AgentOptions {
    * Undefined: the managers' tunnel requests are ignored.
    */
   tunnels?: CreateTunnels | undefined;
-  /** Creates the reverse proxy that serves HTTP routes: a `ProxyOnDemand`. Undefined: the node serves no routes. */
+  /** Creates the reverse proxy that serves HTTP routes. Undefined: the node serves no routes. */
   proxy?: CreateProxy | undefined;
   /**
    * The node that runs the agent. It receives the managers' updates about this node. Undefined: the agent runs alone.

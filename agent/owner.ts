@@ -24,14 +24,17 @@ export interface NodeUpdate extends AgentSessionInfo {
   notice: string;
   /** The root certificates (PEM) that this node must trust. The node's certificate must be signed by the first root. */
   roots: string;
-  /** The node requests a certificate from that first root at some moment within this time. */
+  /**
+   * If the node's certificate is not signed by that first root, the node requests a new one at some moment within this
+   * time.
+   */
   rootsWithin: Millis;
 }
 
 export interface AgentOwner {
   /**
-   * Returns information about this node's certificate, a notice for administrators or "", and the owner's faults.
-   * Called for each node description.
+   * Returns information about this node's certificate, a notice for administrators or "", and the owner's faults
+   * (problems that only this node can detect). Called for each node description.
    */
   describe(): { tlsInfo: TlsInfoInput; notice: string; faults?: readonly NodeFault[] | undefined };
   /** Called at the beginning of each session, and on each change. */

@@ -1,11 +1,9 @@
 /**
- * Sends the statuses of this node's tasks to the manager, in batches.
+ * Sends the statuses of this node's tasks to the manager, in batches. Only one report is in flight at a time.
+ * Meanwhile, the latest status of each task is collected for the next report.
  *
- * Owns: for each task, the latest status that is not acknowledged yet.
- * Writes: one report at a time, through `send`. Meanwhile it collects the latest status of each task for the next
- * report.
- * Never: lets a task's state go back, or drops a status before the manager has acknowledged (that is, stored) that
- * status or a later one.
+ * A task's state never goes back, and a status is never dropped before the manager has acknowledged (that is, stored)
+ * that status or a later one.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { truncateToBytes } from '../lib/truncate.js';

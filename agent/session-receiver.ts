@@ -1,4 +1,9 @@
-/** Checks the sequence numbers of a session's messages, and dispatches the messages to the agent's components. */
+/**
+ * Checks the sequence numbers of a session's messages, and dispatches the messages to the agent's components. A session
+ * is the stream between this agent and a manager, and begins with the manager's `welcome` message. Assignments arrive
+ * as a full set, which may be split into parts, and then as increments. They also carry "network records", from which
+ * the node configures its overlay networks.
+ */
 import { must } from '../lib/assert.js';
 import { getErrorMessage, swarmError } from '../lib/errors.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
@@ -52,7 +57,7 @@ export interface SessionHandlers {
 
 /** One instance serves all sessions of the agent. */
 export class SessionReceiver {
-  /** The position of the network records that this node has, from which a new session can resume. Null if unknown. */
+  /** Up to which point this node has the network records. A new session can resume from there. Null if unknown. */
   networkPosition: NetworkPosition | null = null;
   readonly #handlers: SessionHandlers;
   readonly #reporter: StatusReporter;
@@ -123,7 +128,8 @@ function joinParts(parts: readonly Assignments[]): Assignments {
 }
 
 /**
- * Returns the position of this node's network records after a message. A position without a source updates only the
+ * Returns the position of this node's network records after a message. Its `index` is an index of the managers' store,
+ * and its `source` names the raft group and the manager's version. A position with an empty `source` updates only the
  * index.
  */
 function computeNetworkPosition(

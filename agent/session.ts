@@ -1,10 +1,10 @@
 /**
- * Keeps the agent connected to a manager.
+ * Keeps the agent connected to a manager. The agent sends a `hello`, and the connection becomes a session when the
+ * manager answers with a `welcome`. The session then carries heartbeats, status reports, and changes of the node's
+ * description.
  *
- * Owns: at most one session at a time, and at most one further connection attempt to each manager.
- * Watches: the messages of the session.
- * Writes: hello, heartbeats, status reports, and changes of the node's description.
- * Never: continues after a gap in the sequence numbers, or gives up a slow manager before another has taken over.
+ * There is at most one session at a time, and at most one further connection attempt to each manager. A session never
+ * continues after a gap in its sequence numbers, and a slow manager is not given up before another has taken over.
  *
  * While no manager answers, the agent keeps trying (manager-picker.ts), and the tasks keep running. While the engine is
  * unreachable there is no session: this node cannot run anything then, and the managers must see it as down.
@@ -77,9 +77,9 @@ export class SessionClient {
 
   /**
    * Sets the node's description, which is sent with each hello, and at once if a session is open. Undefined while the
-   * engine is unreachable. If the node's certificate now has a different root, the session is renewed. Otherwise
-   * managers would end all connections of the old root when that root is removed, and a thousand nodes would reconnect
-   * at once.
+   * engine is unreachable. If the node's certificate now is signed by a different root CA, the session is renewed.
+   * Otherwise managers would end all connections of the old root when that root is removed, and a thousand nodes would
+   * reconnect at once.
    */
   setDescription(description: NodeDescription | undefined): void {
     const issuer = this.#description?.tls_info?.issuer;
@@ -146,11 +146,11 @@ export class SessionClient {
     return this.#isCutOff && Boolean(this.#description);
   }
 
-  /** Whether the session cannot keep up with what it has to send. */
+  /** Whether this node's outgoing messages are piling up, or a heartbeat response is overdue. */
   get isBehind(): boolean {
     return this.#session?.isBehind ?? false;
   }
-  /** Whether the managers have reported that they are falling behind. */
+  /** Whether the managers have reported that they process messages with a delay. */
   get areManagersLate(): boolean {
     return (this.#session?.heartbeats.delay ?? 0) > 0;
   }
@@ -184,6 +184,7 @@ export class SessionClient {
     }
     return 'idle';
   }
+  /** A round tries each manager once. `isDead` means that none could be reached. */
   #endRound({ pause, isDead }: { pause: Millis; isDead: boolean }): void {
     const { message, isUnreachable, isLeaderless } = this.#lastFailure;
     this.#disconnectReason = isLeaderless ? NO_LEADER_REASON : message;
@@ -219,6 +220,10 @@ export class SessionClient {
       hello: { description, network_position: this.#receiver.networkPosition, unpacks_records: true },
     });
   }
+  /**
+   * The managers set the agent's connect timeout (`connect_patience`), and the time over which agents spread their
+   * reconnections (`return_within`).
+   */
   #handleWelcome(connection: ManagerConnection, { connect_patience, return_within }: Welcome): void {
     this.#picker.requestedConnectTimeout = connect_patience;
     this.#picker.returnWithin = return_within;

@@ -22,7 +22,7 @@ const FIRST_CHECK_DELAY_MAX: Millis = 2_000;
 export interface HostShortcoming {
   /** What is missing, and how to fix it. */
   line: string;
-  /** The fault to raise an alert for. Undefined if no alert is needed. */
+  /** The problem to report to the managers, so that they raise an alert. Undefined if no alert is needed. */
   fault?: KnownNodeFault | undefined;
 }
 export type FindShortcomings = () => Promise<readonly HostShortcoming[]>;

@@ -1,10 +1,10 @@
 /**
  * Withdraws this node's tasks from service before its host or its engine stops them, so that no node sends them new
- * connections.
+ * connections. It reports the tasks as withdrawn, and then sends a request that the leader answers once all nodes have
+ * applied the change.
  *
- * Writes: the tasks' statuses as withdrawn, then a request that the leader answers once all nodes have applied the
- * change.
- * Never: stops a task, or waits for a manager while there is no session, since the whole cluster may be shutting down.
+ * It never stops a task. Without a session with a manager it does not wait, since the whole cluster may be shutting
+ * down.
  */
 import { pause, type Clock, type Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';

@@ -1,12 +1,10 @@
 /**
- * Manages the tasks of this node: reconciles the managers' assignments with the containers in the engine.
+ * Manages the tasks of this node: reconciles the managers' assignments with the containers in the engine. Each assigned
+ * task gets a runner (task/task.ts). The worker saves the tasks on disk, and passes their statuses on to the manager.
  *
- * Owns: the tasks that are assigned to this node, and one runner for each (task/task.ts).
- * Watches: assignments (`assign`) and the engine (`handleEngineUp`, `handleEngineEvent`, `handleNetworkDisconnect`).
- * Writes: the agent's state on disk, and status reports. Removes stray containers, which have this node's label but
- * belong to no task of a full assignment set.
- * Never: removes anything before a manager has sent a full set since this process started, or touches containers
- * without the label.
+ * Managers send a full set of assignments, and then changes. The worker removes "stray" containers, which have this
+ * node's label but belong to no assigned task. It never removes anything before a manager has sent a full set since
+ * this process started, and never touches containers without the label.
  */
 import { isTaskContainer } from '../engine/own-containers.js';
 import { Backoff } from '../lib/backoff.js';
@@ -47,7 +45,7 @@ export interface TaskWorkerOptions extends RemovalHooks {
   runtime?: RuntimeMonitor;
   /** Returns the number of CPU cores of the engine's host. Called only after `handleEngineUp`. */
   countCores?: () => number;
-  /** Pulls images. Default: `engine`. */
+  /** Pulls images. Defaults to `engine`. */
   puller?: ImagePuller;
   /** Secrets and configs that managers have sent. The preparer reads them. */
   store: DependencyStore;
@@ -58,6 +56,7 @@ export interface TaskWorkerOptions extends RemovalHooks {
   log: Log;
   state: Pick<AgentState, 'put' | 'remove'>;
   logs?: TaskLogs | undefined;
+  /** Records which services have run on this node with which writable directories. */
   journal?: Pick<WriteJournal, 'recordTask'>;
   /**
    * Called with each status for the manager. Only the latest status of each task matters. Its report may be delayed by
@@ -131,8 +130,8 @@ export class TaskWorker {
   }
 
   /**
-   * Stops all tasks gracefully and starts none, because this machine is a clone and the tasks run on the original.
-   * Their containers are not removed.
+   * Stops all tasks gracefully and starts none, because this machine is a clone of another node's machine, and the
+   * tasks run on the original. Their containers are not removed.
    */
   shutDownAll(): void {
     for (const entry of this.#entries.values()) {
@@ -207,8 +206,8 @@ export class TaskWorker {
     return [...this.#entries.values()].some(({ status }) => status.container_status?.container_id === id);
   }
   /**
-   * Returns a function that removes the container's sealed (secret) variable values from a text. A container that
-   * belongs to no task has no such values.
+   * Returns a function that removes the container's secret variable values from a text. A container that belongs to no
+   * task has no such values.
    */
   findRedactor(containerId: string): TextRedactor {
     const tasks = [...this.#entries.values(), ...this.#removing.values()];
@@ -291,6 +290,7 @@ export class TaskWorker {
     const gates = { gate: this.#startLimiter, checkGate: this.#checkLimiter };
     const shared = { engine, preparer, probes, images: this.#images, ...gates, clock, log, obstacle, onFreed, journal };
     const { task, status, isConfirmed } = entry;
+    /** The managers have lost contact with the node, and need the task's status even if it has not changed. */
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listedContainers?.get(task.id) };
     logs?.updateTask({ ...task, status });

@@ -10,13 +10,14 @@ import type { Network } from '../proto/types.js';
 import type { ApiExchange } from './exchange.js';
 import { findNetwork, type EngineNetworkList, type Overlay } from '../engine/overlays.js';
 
+/** Network modes that every engine has, including the empty name. They need no lookup. */
 const BUILT_IN_NETWORK = /^(|default|bridge|host|none|container:.*)$/;
 const POLL_INTERVAL: Millis = 200;
 
 /**
- * Returns the engine's name for the network that a client names. A node creates the cluster's networks in its engine
- * after a short delay, so this polls until the network exists. Throws NETWORK_NOT_FOUND, NOT_ATTACHABLE,
- * NETWORK_UNUSABLE.
+ * Returns the engine's name for the network that a client names. Networks that exist only in the engine (`own`) keep
+ * their names. A node creates the cluster's networks in its engine after a short delay, so this polls until the network
+ * exists. Throws NETWORK_NOT_FOUND, NOT_ATTACHABLE, NETWORK_UNUSABLE.
  */
 export async function resolveAttachableNetwork(exchange: ApiExchange, ref: string): Promise<string> {
   if (BUILT_IN_NETWORK.test(ref)) return ref;
@@ -39,6 +40,10 @@ interface NetworkLookup {
   isClusterNetwork: boolean;
 }
 
+/**
+ * Looks the network up once. If this host cannot read the cluster's state, it does not know whether the network will
+ * ever appear, so the timeout is the shorter `attach_guess_ms`.
+ */
 async function lookUpNetwork(
   exchange: ApiExchange,
   ref: string,

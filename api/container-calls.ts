@@ -1,6 +1,7 @@
 /**
  * Parses which container a Docker API request targets and what it does there, and whether that is allowed for a service
- * with `exec=off` (which forbids running commands in its containers and accessing their files).
+ * with `exec=off` (which forbids running commands in its containers and accessing their files). A call's "verb" is the
+ * part of the path after the container, such as `start` in `/containers/web/start`.
  */
 import { canShowEnvironment } from './ps-args.js';
 import type { RequestTarget } from '../engine/http/target.js';
@@ -33,7 +34,10 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   `DELETE ${REMOVE_VERB}`,
 ]);
 
-/** Engines allow a slash in the name: "web/db" is the container that web's link db leads to. */
+/**
+ * Matches `/containers/REF/VERB`. The group `short` is a verb that is followed by an argument, as in `port/80`. Engines
+ * allow a slash in REF: with Docker's legacy links, "web/db" is the container that the container web links to as db.
+ */
 const CONTAINER_ACTION_PATH =
   /^\/containers\/(?<ref>.+?)\/(?:(?<short>port|checkpoints)\/[^/]+|(?<verb>attach\/ws|[^/]+))$/s;
 const CONTAINER_PATH = /^\/containers\/(?<ref>[^/]+)$/;

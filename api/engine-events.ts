@@ -44,9 +44,9 @@ export class EngineEventStreams {
   }
 
   /**
-   * Adds a listener to the stream for `url`, which has the filters but no times, in the client's API version. Resolves
-   * when the stream has begun, with a function that unsubscribes, or else with the engine's error reply. Throws
-   * ENGINE_UNREACHABLE.
+   * Adds a listener to the engine's stream for `url`, an `/events` path with filters but without `since` and `until`.
+   * `apiVersion` is the client's version of the Docker API. Resolves when the stream has begun, with a function that
+   * unsubscribes, or else with the engine's error reply. Throws ENGINE_UNREACHABLE.
    */
   async subscribe(url: string, apiVersion: number, listener: EngineEventListener): Promise<EngineReply | Cancel> {
     const key = `${apiVersion} ${url}`;

@@ -23,7 +23,8 @@ const OBJECT_FILTER_KEYS = [
 
 /**
  * A cluster event must match all filter keys. One matching value per key is enough, but all labels must match. Unknown
- * keys have no effect.
+ * keys have no effect. Audit events (`TASK_TYPE`), which Docker does not have, only match if the client asks for their
+ * type.
  */
 export function matchesEventFilters(filters: EventFilters, { Type, Action, Actor, scope }: ApiEvent): boolean {
   const { ID: id, Attributes: attributes } = Actor;
@@ -54,5 +55,8 @@ const canMatchScope = ({ scope, type }: EventFilters, scopeName: string, isType:
 /** Whether any event of the cluster can match the filters. */
 export const canMatchSwarmEvents = (filters: EventFilters): boolean =>
   canMatchScope(filters, 'swarm', (type) => SWARM_TYPES.has(type) || type === TASK_TYPE);
+/**
+ * Whether any event of this host's engine can match the filters. Both the engine and the cluster emit `network` events.
+ */
 export const canMatchEngineEvents = (filters: EventFilters): boolean =>
   canMatchScope(filters, 'local', (type) => type === 'network' || !(SWARM_TYPES.has(type) || type === TASK_TYPE));

@@ -45,6 +45,7 @@ const RECENT_MAX = 256;
 const RETRY_DELAY: Millis = 1_000;
 
 export class EventFeed {
+  /** Returns the read-only API of the cluster. Throws if this host has no manager to read from. */
   readonly #reads: () => ClusterReads;
   readonly #clock: Clock;
   readonly #log: Log;
@@ -78,7 +79,7 @@ export class EventFeed {
   ): Promise<void> {
     const [first, last] = [since, until].map(millisToNanos) as [number, number];
     const recent = this.#recent.filter(({ event: { timeNano } }) => timeNano >= first && timeNano <= last);
-    // The timeline lacks the audit events that the managers could not store.
+    // Audit events are also sent from memory, since the timeline lacks those that the managers could not store.
     const audited = recent.filter(({ event }) => event.Type === TASK_TYPE);
     const inMemory = new Set(audited.map(({ line }) => line.text));
     let hasSent = false;
@@ -185,7 +186,8 @@ export class EventFeed {
   async #followTimeline(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
     const controller = new AbortController();
     const write = ({ entries, position, no_majority }: TimelineResponse): boolean => {
-      // A manager that has just started may still have old changes to apply, which must not be published as new events.
+      // A manager without contact to a majority, such as one that has just started, may still have old changes to
+      // apply. They must not be published as new events, so the stream is ended and retried.
       if (no_majority) controller.abort();
       if (controller.signal.aborted) return true;
       this.#fallbackWatcher.reset();

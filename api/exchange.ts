@@ -30,7 +30,9 @@ export interface ApiBackend {
    */
   nodeStatus: () => LocalStatusInput;
   engine: EngineProxy;
+  /** Translates between the cluster's overlay networks and the bridges that back them in the engine. */
   overlays: OverlayTranslator;
+  /** The cluster's events. `engineEvents` has those of this host's engine. */
   events: EventFeed;
   engineEvents: EngineEventStreams;
   /** Path of this API's own socket on this host. */
@@ -49,12 +51,19 @@ export interface ApiExchange extends ApiBackend {
   /** Values of the names in the route's pattern. */
   params: Readonly<Record<string, string>>;
   query: URLSearchParams;
-  /** The client's API version, or the newest version if the request names none. */
+  /** The client's minor API version (41 for 1.41), or the newest version if the request names none. */
   api: number;
   /** The API version in the request's path. Undefined if the path has none. */
   apiVersion: number | undefined;
+  /**
+   * Who has made the request, and a signal that aborts when the client disconnects. Passed to each method of the
+   * cluster's API.
+   */
   call: ClusterCall;
-  /** Hides sealed values in the engine's response. Set for callers with limited access. */
+  /**
+   * Hides secret variable values in the engine's response. Set for clients of the read-only socket, and for users whose
+   * role is below `admin`.
+   */
   redact?: Redaction | undefined;
 }
 

@@ -6,8 +6,9 @@ import type { HostApi } from './host.js';
 export type PortBindings = Record<string, { HostIp?: string; HostPort?: string }[]>;
 
 /**
- * Throws PORT_OF_SERVICE. The engine does not know which ports services publish. It would start the container, which
- * would then get no connections. Services publish at IPv4 addresses only.
+ * Throws PORT_OF_SERVICE if a service publishes one of these host ports. The engine does not know which ports services
+ * publish: it would start the container, which would then get no connections. Bindings to IPv6 addresses are skipped,
+ * since services publish at IPv4 addresses only.
  */
 export function rejectServicePorts(host: Pick<HostApi, 'isPublished'>, bindings: PortBindings): void {
   for (const [containerPort, hostBindings] of Object.entries(bindings)) {

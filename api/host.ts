@@ -1,3 +1,4 @@
+/** The interface through which the Docker API's handlers act on the daemon's own host, as opposed to the cluster. */
 import type { InitRequest } from '../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../proto/gen/swarm/v1/InitResponse.js';
 import type { JoinRequest } from '../proto/gen/swarm/v1/JoinRequest.js';

@@ -1,7 +1,7 @@
 /**
- * Keeps swarmd's sockets usable in containers that mount a socket file directly, because they cannot have a symlink to
- * it (see engine/docker-socket.ts). Such a mount goes stale when swarmd restarts, so the current socket is mounted over
- * it.
+ * Keeps swarmd's Docker API sockets usable in containers that bind-mount the socket file itself. Most containers get a
+ * symlink into the socket's folder instead, but in some no symlink can be written (see engine/docker-socket.ts). A
+ * mount of the file goes stale when swarmd restarts and recreates the socket, so the current socket is mounted over it.
  *
  * Owns: the mounts of these sockets in running containers. Watches: the engine, for containers that start. Writes:
  * starts containers that the engine could not start at boot, since swarmd had not created the sockets' folder yet.
@@ -132,7 +132,10 @@ export class SocketRemounter {
     }
   }
 
-  /** Mounts the current sockets over the stale mounts, in the containers that match the filters. */
+  /**
+   * Mounts the current sockets over the stale mounts, in the containers that match the filters. `socketPath` is the
+   * current socket's path inside the container, which exists only if the container also mounts the sockets' folder.
+   */
   async #remountAll(filters: Parameters<typeof formatFilters>[0]): Promise<void> {
     for (const container of await this.#listContainers(filters)) {
       const folders = new Set(container.Mounts.map(({ Destination }) => Destination));

@@ -1,6 +1,8 @@
 /**
  * Routes each Docker API request to the node that answers it, in four steps: find the node, authorize, audit, forward.
- * The first three are in routing/. A "holder" is a user with a grant; a limited holder has a role below `admin`.
+ * The first three are in routing/. A request for another node goes through a tunnel, a connection from this manager to
+ * that node's engine. `subject` is the container, exec instance or volume that a request accesses. A "restricted" user
+ * has a role below `admin`, and gets extra checks and redacted responses.
  *
  * Owns: the tunnels to other nodes, and the node of each exec instance that was created through this host. Never:
  * forwards a request before it is authorized and audited.
@@ -53,8 +55,8 @@ export type LocalHandler = (
 const NON_ADMIN_UPGRADE_PATHS = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/(attach|port\/\d+))$/;
 
 /**
- * `handleRequest` and `handleUpgrade` throw the errors of role checks, CONTAINER_CLOSED, VOLUME_CLOSED,
- * ENGINE_UNREACHABLE, and NOT_FOUND for a node.
+ * `handleRequest` and `handleUpgrade` throw the errors of role checks, ENGINE_UNREACHABLE, NOT_FOUND for a node, and
+ * CONTAINER_CLOSED or VOLUME_CLOSED if a service forbids access to its containers and volumes (`exec=off`).
  */
 export class NodeRouter {
   readonly #cluster: Options['cluster'];
@@ -125,7 +127,8 @@ export class NodeRouter {
       await enforceConfinement(destination, { holder, endpoint, cluster: this.#cluster, engine, call });
     }
     if (!subject) return destination;
-    // A worker does not know which containers have `exec=off`. It only finds exec instances of its own engine.
+    // On a worker, `containers` is undefined: it does not know which containers have `exec=off`, and only finds exec
+    // instances of its own engine.
     if (subject.kind === 'exec' && !this.#engines.containers) return destination;
     const { containers } = this.#cluster();
     await enforceExecPolicy(subject, { containers, engine: this.#engines.getProxy(tunnel).client, call });

@@ -1,6 +1,7 @@
 /**
- * The allowlist of the read-only socket. That socket is for proxies and monitors, which run in containers that others
- * can reach. Only known harmless paths and parameters are allowed, since new engine versions add more.
+ * Checks requests on the read-only Docker API socket against an allowlist. That socket is for reverse proxies and
+ * monitors, which run in containers that others can reach. Only known harmless paths and parameters are allowed, since
+ * new engine versions add more.
  */
 import type { IncomingMessage } from 'node:http';
 import { swarmError } from '../lib/errors.js';

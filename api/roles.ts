@@ -1,6 +1,7 @@
 /**
- * Role checks for Docker API requests: applies model/access/table.ts to users ("holders" of a grant) whose role is
- * below `admin`.
+ * Role checks for Docker API requests of users whose role is below `admin` (the roles are `view`, `deploy` and
+ * `admin`). `DOCKER_REQUEST_ROLES` maps request patterns, such as `GET /containers/{task}/stats`, to the role that they
+ * need. All other requests need `admin`.
  */
 import type { RequestTarget } from '../engine/http/target.js';
 import { swarmError, type SwarmError } from '../lib/errors.js';
@@ -10,6 +11,7 @@ import type { ClusterCall } from '../model/cluster-api.js';
 import type { GrantHolder } from '../proto/rpc/caller.js';
 import { canShowEnvironment } from './ps-args.js';
 
+/** What the placeholders of a request pattern match. All other placeholders match one path segment. */
 const PARAMETER_PATTERNS: Readonly<Record<string, string>> = { image: '.+', port: String.raw`\d+` };
 
 const REQUEST_PATTERNS = (Object.keys(DOCKER_REQUEST_ROLES) as DockerRequest[]).map((row) => ({
@@ -19,7 +21,7 @@ const REQUEST_PATTERNS = (Object.keys(DOCKER_REQUEST_ROLES) as DockerRequest[]).
   ),
 }));
 
-/** Returns the request's key in the table of roles, if the holder's role allows the request. Throws ACCESS_REFUSED. */
+/** Returns the request's key in the table of roles, if the user's role allows the request. Throws ACCESS_REFUSED. */
 export function authorizeEndpoint(holder: GrantHolder, method: string, { path, query }: RequestTarget): DockerRequest {
   const requestLine = `${method} ${path}`;
   const row = REQUEST_PATTERNS.find(({ pattern }) => pattern.test(requestLine))?.row;
@@ -28,7 +30,10 @@ export function authorizeEndpoint(holder: GrantHolder, method: string, { path, q
   return row;
 }
 
-/** Guards the part of a route that reaches the engine. Throws ACCESS_REFUSED. */
+/**
+ * Throws ACCESS_REFUSED if the caller is a user whose role is below `admin`. Route handlers call this before they pass
+ * a request on to the engine.
+ */
 export function requireAdmin({ caller }: ClusterCall, action: string): void {
   const holder = findRestrictedHolder(caller);
   if (holder) throw adminOnlyError(holder, action);

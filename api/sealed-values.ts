@@ -1,7 +1,9 @@
 /**
- * Redacts sealed variables (stored values that only tasks may see) from engine responses, for the read-only socket and
- * for roles below `admin`. An engine has these values in plain text. Whole fields are hidden, based on the containers'
- * labels, since this host may not know the values.
+ * Redacts sealed variables (secret values that the cluster stores for a stack, and that only tasks may see) from engine
+ * responses, for the read-only socket and for roles below `admin`. An engine has these values in plain text. This host
+ * may not know the values, so whole fields are hidden, based on two container labels: `SEALED_ENV_LABEL` lists the
+ * affected environment variables as JSON, and `SEALED_COMMAND_LABEL` is set if the command or the health check contains
+ * such a value. The functions that redact a body change it in place, and return whether they did.
  */
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';

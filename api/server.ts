@@ -48,10 +48,11 @@ export interface DockerApiOptions {
   /** Like `cluster`, but only for reads, which some workers serve too. */
   reads: () => ClusterReads;
   host: HostApi;
-  /** Serves the control API on a client's connection, as the control socket would. */
+  /** Serves swarmd's own gRPC API (the control API) on a client's connection, as the local control socket would. */
   serveControl: (socket: Socket, caller: Caller) => void;
   /** Address of the container engine. */
   engine: string;
+  /** Rejects while no request may be sent to the engine, for example because it was stopped on purpose. */
   guard?: EngineGuard | undefined;
   /** Path of the socket that gives the API to containers of this host. */
   socket: string;
@@ -139,8 +140,8 @@ export class DockerApi {
   }
 
   /**
-   * Clients of this server are not trusted. A connection counts as admitted only while one of its requests is being
-   * handled.
+   * Clients of this server are not trusted. Idle connections (`pending`) and connections with a running request
+   * (`admitted`) have separate limits.
    */
   #createReadOnlyServer(): Server {
     const server = createServer(buildServerOptions(READ_ONLY_ACCESS));
@@ -155,7 +156,10 @@ export class DockerApi {
     return server;
   }
 
-  /** Serves clients on the network that have a certificate for this API. */
+  /**
+   * Serves clients on the network that have a certificate for this API. `names` returns the host names and addresses
+   * for the server's certificate. `onListenResult` gets the error of each attempt to listen, or "".
+   */
   listenNetwork(at: HostPort, names: () => readonly string[], onOutcome?: (err: string) => void): void {
     const { cluster, clock, log } = this.#backend;
     const identifyCaller = async (socket: Duplex): Promise<Caller> => ({
@@ -317,7 +321,7 @@ const buildServerOptions = (
 
 /**
  * Whether the client really wants to switch protocols. curl offers HTTP/2 with any request, but only BuildKit uses it
- * here. Requests that we handle ourselves are never upgraded.
+ * here. Requests that swarmd handles itself are never upgraded.
  */
 function isHijack({ method = '', url = '/', headers }: IncomingMessage): boolean {
   const path = /^(?:\/v[\d.]+)?(\/[^?]*)/.exec(url)?.[1] ?? '/';

@@ -52,7 +52,8 @@ export class TlsAuthenticator {
     const [certificate] = getPeerChain(socket);
     if (!certificate) throw swarmError('CERTIFICATE_MISSING', { method: 'this API' });
     const name = readCommonName(certificate);
-    // Only certificates from versions without roles were signed by the root CA itself. They count as `admin`.
+    // `authorized` means that the API's root CA itself has signed the certificate. Only older versions, which had no
+    // roles, issued such certificates, so they count as `admin`. All others are looked up in the store.
     if (socket.authorized) return { id: '', name, role: 'admin', stacks: [], shared: [] };
     const expiresAt = parseTime(certificate.validTo);
     if (expiresAt <= this.#options.clock.now()) throw this.#reportExpired(name, expiresAt);

@@ -21,7 +21,10 @@ import type { ClusterApi } from '../model/cluster-api.js';
 import { TlsAuthenticator } from './tls-authenticator.js';
 
 const CERTIFICATE_DAYS = 30;
-/** This is also how long a revoked certificate may still work. */
+/**
+ * How often the listener checks its certificate and its manager. This is also how long a revoked client certificate may
+ * still work.
+ */
 const RECONCILE_INTERVAL: Millis = 15_000;
 const RETRY_DELAY: Millis = 1_000;
 /**
@@ -38,6 +41,7 @@ const PLAIN_HTTP_RESPONSE =
   'Client sent an HTTP request to an HTTPS server. It needs the files that "swarm access add" makes.\n';
 
 export interface TlsListenerOptions {
+  /** The address to listen on. */
   at: HostPort;
   /** Throws while this host is not a manager. */
   cluster: () => ClusterApi;
@@ -101,7 +105,10 @@ export class TlsListener {
     return this.#authenticator.authenticate(socket);
   }
 
-  /** A client whose certificate is invalid stays pending, so that its first request can be answered with the reason. */
+  /**
+   * Authenticates a new connection. If its certificate is invalid, the connection stays open, under the limit for
+   * `pending` connections, so that its first request can be answered with the reason.
+   */
   #accept(socket: TLSSocket): void {
     if (getPeerChain(socket).length === 0) return void socket.destroy();
     // As with local sockets, a client that has closed a program's stdin still waits for the program's output.

@@ -1,4 +1,4 @@
-/** A local socket of the Docker API, with the permissions of Docker's own. */
+/** Creates the Unix sockets of swarmd's Docker API, with the same permissions as Docker's own socket. */
 import { chmod, chown, mkdir, readFile } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { dirname } from 'node:path';

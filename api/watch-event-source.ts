@@ -27,7 +27,10 @@ interface ObjectSnapshot extends EventObjectView {
 export class WatchEventSource {
   readonly #clock: Clock;
   readonly #publish: (event: DockerEvent, at: Millis) => void;
-  /** The cluster's objects as the last watch saw them. */
+  /**
+   * The cluster's objects as the last watch saw them, keyed by type and id. Undefined before the first watch, and after
+   * `reset`.
+   */
   #snapshots: Map<string, ObjectSnapshot> | undefined;
 
   constructor(clock: Clock, publish: (event: DockerEvent, at: Millis) => void) {
@@ -35,7 +38,10 @@ export class WatchEventSource {
     this.#publish = publish;
   }
 
-  /** Publishes what has changed since the last watch, and then each further change. Resolves when the watch ends. */
+  /**
+   * Publishes what has changed since the last watch, and then each further change. A watch first sends all existing
+   * objects, and then a message with `synced`. Resolves when the watch ends.
+   */
   watch(cluster: ClusterReads, call: ClusterCall): Promise<void> {
     const request = { service_ids: [], nodes: false, kinds: [...SWARM_TYPES] };
     const previous = this.#snapshots;

@@ -1,6 +1,6 @@
 /**
- * What every command runs with: `Io` abstracts the process (streams, files, clock), and `App` adds the clients of the
- * daemon, which connect on first use.
+ * What every command of the `swarm` CLI runs with: `Io` abstracts the process (streams, files, clock), and `App` adds
+ * the clients of the daemon (swarmd), which connect on first use.
  */
 import type { Command } from 'commander';
 import { must } from '../lib/assert.js';
@@ -82,7 +82,10 @@ export interface Io {
   version: string;
   /** Command that starts swarmd, without its flags. */
   swarmd: readonly [string, ...string[]];
-  /** Command that starts a temporary manager, against which `swarm migrate save` tests its file (model/trial.ts). */
+  /**
+   * Command that starts a temporary, isolated manager. `swarm migrate save` imports its file there, to test that a real
+   * import would work.
+   */
   trialManager: readonly [string, ...string[]];
   /** Checks whether this host has what a node needs. */
   checkHost(engine: string, stateDir: string): Promise<HostCheckFinding[]>;
@@ -106,6 +109,7 @@ export class App {
   exitCode: ExitCode = exitCodes.done;
   #io: Io;
   #flags: TargetFlags = {};
+  /** Set during shell completion, when nothing may prompt the user or print a warning. */
   #isUnattended = false;
   #target: ConnectionTarget | undefined;
   #endpoint: Endpoint | undefined;

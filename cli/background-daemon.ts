@@ -44,13 +44,17 @@ export function findBackgroundDaemon(host: string): BackgroundDaemon | undefined
   return undefined;
 }
 
+/**
+ * Returns the process as a daemon if it is a background swarmd at `host`. The CLI always starts swarmd as
+ * `…/node/main.js --state-dir DIR --host HOST …`.
+ */
 function inspectProcess(pid: number, host: string): BackgroundDaemon | undefined {
   const argv = readProcStrings(pid, 'cmdline');
   const mainIndex = argv.findIndex((entry) => entry.endsWith('/node/main.js'));
   const flags = argv.slice(mainIndex + 1);
   const [first, stateDir = '', second, daemonHost] = flags;
   if (first !== '--state-dir' || second !== '--host' || daemonHost !== host || !isOwnProcess(pid)) return undefined;
-  // The path has a suffix if the log was renamed or deleted.
+  // File descriptor 2 (stderr) must be the log. Its path has a suffix if the log was renamed or deleted.
   if (!readlinkSync(`/proc/${pid}/fd/2`).startsWith(getDaemonLogPath(realpathSync(stateDir)))) return undefined;
   const variables = readProcStrings(pid, 'environ').map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
   return { pid, program: argv[mainIndex] ?? '', host, stateDir, flags, env: Object.fromEntries(variables) };
@@ -93,6 +97,7 @@ export async function stopForRestart(io: DaemonIo, { pid, host }: BackgroundDaem
     while (isRunning(pid) && io.clock.monotonic() < deadline) await sleep(io.clock, POLL_INTERVAL_MS);
     return !isRunning(pid);
   };
+  /** Leaves a file beside the daemon's socket, which tells the daemon that this stop is a restart. */
   const clearRestartMark = markRestart(parseSocketPath(host), pid);
   try {
     sendSignal('SIGTERM');

@@ -1,7 +1,9 @@
 /**
- * Unary calls to the daemon, with retries. When a write gets no response, it is unknown whether the write was applied.
- * If the changed object can tell, this module fetches the object, and repeats a write that was not applied. Otherwise
- * it throws OUTCOME_UNKNOWN, which names a command with which the user can check.
+ * Unary gRPC calls to the daemon, with retries. A call that only reads is simply retried. When a write gets no
+ * response, it is unknown whether the write was applied. If the write creates, updates or removes a stored object, this
+ * module fetches that object to find out, and repeats a write that was not applied. For any other write (the effect
+ * 'acts'), or if the object does not show the outcome, it throws OUTCOME_UNKNOWN, which names a command with which the
+ * user can check.
  */
 import type { Client } from '@grpc/grpc-js';
 import { Backoff } from '../lib/backoff.js';
@@ -40,7 +42,10 @@ const systemClock = new SystemClock();
 /** Reads are retried because a daemon that restarts drops the calls that it is serving. */
 const READ_ATTEMPTS_MAX = 3;
 const RETRY_BACKOFF = { first: 200, most: 2_000 };
-/** Limits for finding out whether a change was applied. Managers need less time to restart and elect a leader. */
+/**
+ * Limits for finding out whether a change was applied. They allow more time than managers need to restart and elect a
+ * leader.
+ */
 const LOOKUPS_MAX = 12;
 const LOOKUP_TIMEOUT_MS = 15_000;
 
@@ -69,6 +74,10 @@ export async function callUnary<C extends Client, M extends UnaryMethod<C>>(
   }
 }
 
+/**
+ * Looks up in the table of RPC methods what the method does to the stored state. A method that is not listed counts as
+ * 'acts', which is never repeated.
+ */
 function getMethodEffect<C extends Client>(client: C, method: keyof C): CallEffect {
   const { path } = client[method] as { path: string }; // grpc-js puts the path on each client method
   return policy.get(path)?.effect ?? 'acts';
@@ -151,6 +160,10 @@ async function resolveUnknownOutcome<C extends Client, M extends UnaryMethod<C>>
     await sleep(clock, backoff.next());
     try {
       const current = await fetchCurrentObject(client, method, change);
+      /**
+       * 'made': the write was applied. 'missing': it was not. 'pending': it may be in progress. 'unclear': the object
+       * does not show which, as after someone else's change.
+       */
       const outcome = inferChangeOutcome(effect, change, current, isApplied);
       if (outcome === 'made') return (current ?? {}) as RpcResponse<C, M>;
       if (outcome === 'missing') return await sendOnce(client, method, request, { timeoutMs: LOOKUP_TIMEOUT_MS });

@@ -54,6 +54,10 @@ export function toReadError<E>(
   error: E,
   disconnectReason = 'the connection broke before it came. Nothing was changed',
 ): E | SwarmError {
+  /**
+   * Undefined if the daemon has responded. Otherwise tells whether the request was sent, and whether the call timed
+   * out.
+   */
   const noResponse = classifyUnansweredCall(error);
   if (!noResponse) return error;
   const { endpoint } = getClientContext(client);

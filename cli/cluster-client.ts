@@ -54,8 +54,8 @@ type ClientResponse<Name extends ControlCallName> = Name extends ListMethod
     : MethodResponse<Uncapitalize<Name>>;
 
 /**
- * A command may pass options, which override `DEFAULT_CALL_OPTIONS`. Code that also runs inside a manager passes its
- * `ClusterCall` instead.
+ * A command may pass options, which override `DEFAULT_CALL_OPTIONS`. Code that the CLI shares with the manager passes a
+ * `ClusterCall` (the caller's identity and an abort signal) instead.
  */
 type UnaryMethods = {
   [Name in Exclude<ControlCallName, StreamName> as Uncapitalize<Name>]: (
@@ -81,6 +81,7 @@ const DNS_PROVIDER_CALL = {
   notice: 'Waiting for the provider of the zone.',
   checkCommand: 'swarm dns ls',
 };
+/** For calls that store filesets: the files and folders of a project that a deploy uploads, for tasks to mount. */
 const FILESET_REPLICATION_CALL = {
   timeoutMs: limits.fileset_replicate_ms,
   isIdempotent: true,
@@ -147,8 +148,8 @@ interface ContextDependencies {
 }
 
 /**
- * Returns the context that the shared code in model/ and client/ takes. Ctrl-C interrupts the waits of that
- * code.
+ * Returns the context for code that the CLI shares with the manager (in model/ and client/), such as deploying a stack.
+ * Ctrl-C interrupts the waits of that code.
  */
 export function createClusterContext({
   cluster,

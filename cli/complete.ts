@@ -14,6 +14,7 @@ import { STACK_LABEL } from '../model/labels.js';
 import { listKnownCopies, formatCopyRef } from '../model/volume/refs.js';
 import type { CommandNoun, CommandVerb } from './verb.js';
 
+/** The objects whose names can be completed. A 'copy' is a volume on one node, written NODE:VOLUME. */
 const OBJECT_KINDS = [
   'context',
   'service',
@@ -31,6 +32,7 @@ type ObjectKind = (typeof OBJECT_KINDS)[number];
 /** Users do not wait longer for a suggestion. */
 const COMPLETION_CALL_OPTIONS = { timeoutMs: 2_000 };
 
+/** `swarmVerbs` are the commands without a noun, such as `swarm init`. */
 export interface CommandTree {
   swarmVerbs: readonly CommandVerb[];
   nouns: readonly CommandNoun[];
@@ -82,6 +84,10 @@ async function listCandidates(
   const [word, ...rest] = precedingWords;
   if (word === undefined) return [...verbs, ...nouns].map(({ name }) => name);
   const noun = nouns.find(({ name }) => name === word);
+  /**
+   * Whether a flag follows the noun directly. A noun that has `load` is also a command by itself, such as `swarm ui`,
+   * with its own flags.
+   */
   const isOwnFlag = rest[0]?.startsWith('-') ?? isFlag;
   if (noun && !(noun.load && isOwnFlag)) return listCandidates(app, noun, rest, isFlag);
   const verb = noun ?? verbs.find(({ name, aliases = [] }) => name === word || aliases.includes(word));

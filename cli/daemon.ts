@@ -104,7 +104,10 @@ export function warnAboutIgnoredOptions(io: Io, options: DaemonStartOptions): vo
   );
 }
 
-/** Warns about things that the host lacks. Throws HOST_UNFIT if a node cannot work there at all. */
+/**
+ * Checks the host. Prints a warning for each finding of the level 'poor'. Throws HOST_UNFIT for the level 'bad', which
+ * means that a node cannot work there at all.
+ */
 async function ensureHostIsFit(io: Io, { engine, stateDir, host }: DaemonStartOptions): Promise<void> {
   const findings = await io.checkHost(
     engine ?? findEngineInEnv(io.env, parseSocketPath(host)) ?? DEFAULT_ENGINE,

@@ -28,14 +28,17 @@ export interface StoredObjectState {
 }
 
 /**
- * - `normalized`: the change was applied.
+ * - `made`: the change was applied.
  * - `missing`: the change was not applied, and is safe to retry, because it takes effect at most once.
  * - `pending`: the change was not applied, but may be in progress.
  * - `unclear`: another user may have changed the object.
  */
 export type ChangeOutcome = 'made' | 'missing' | 'pending' | 'unclear';
 
-/** `current` is undefined if the object does not exist. `isApplied` returns whether the object reflects the change. */
+/**
+ * `effect` says whether the request creates, updates or removes its object. `current` is undefined if the object does
+ * not exist. `isApplied` returns whether the object reflects the change.
+ */
 export function inferChangeOutcome(
   effect: Exclude<CallEffect, 'reads' | 'acts'>,
   request: ChangeRequest,

@@ -1,6 +1,6 @@
 /**
  * Builds the `swarm` program with commander, and runs it. To start quickly, only the command that is called gets
- * loaded.
+ * loaded. A verb is a command, such as `ls`, and a noun is a group of commands, such as `service`.
  */
 import { Command, CommanderError } from 'commander';
 import { AssertionFailure } from '../lib/assert.js';

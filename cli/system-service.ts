@@ -12,7 +12,10 @@ import type { Io } from './app.js';
 /** The part of `Io` that is needed to start and stop a daemon. */
 export type DaemonIo = Pick<Io, 'clock' | 'err' | 'onStop' | 'runHelper' | 'swarmd' | 'unitFolder'>;
 
-/** Without this setting, the journal would label the log lines with the launcher's name. */
+/**
+ * Without this setting, the journal would label the log lines with the name of the launcher, env(1), through which the
+ * unit starts Node.js.
+ */
 const SYSLOG_IDENTIFIER = 'SyslogIdentifier=node';
 const LOG_LINES_SHOWN = 15;
 /**
@@ -48,7 +51,8 @@ export function getUnitForStateDir(folder: string, stateDir: string, defaultStat
 }
 
 /**
- * Two settings need an explanation:
+ * Returns the text of the unit file. `listMissingSettings('')` adds all further settings that a unit should have. Two
+ * settings need an explanation:
  * - StartLimitIntervalSec: a node that fails for an hour, for example on a full disk, must come back when the disk has
  *   room.
  * - RequiresMountsFor: if the state has its own disk, the daemon must not find the empty folder below the mount point,

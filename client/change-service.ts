@@ -11,8 +11,8 @@ import { encodeConsent, type DataConsent } from './consent.js';
 const ATTEMPTS_MAX = 5;
 
 /**
- * Updates a service with optimistic concurrency. Retries on a conflict if only the status has changed since `original`
- * was read, or settings that the managers change themselves. Throws OUT_OF_DATE if another user has changed the
+ * Updates a service with optimistic concurrency. Retries on a conflict if nothing has changed since `original` was read
+ * but the status, or settings that the managers change themselves. Throws OUT_OF_DATE if another user has changed the
  * specification, and OUTCOME_UNKNOWN if no response came.
  */
 export async function updateServiceWithRetry(

@@ -1,4 +1,7 @@
-/** What a deploy needs from its caller, and what it reports back. */
+/**
+ * What a deploy needs from its caller, and what it reports back. A deploy computes a plan (a list of operations), and
+ * normally stores it as a revision of the stack, which the leader then executes.
+ */
 import type { Cancel, Clock } from '../lib/clock.js';
 import type { Random } from '../lib/random.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
@@ -58,7 +61,7 @@ export type DeployProgress =
   | { type: 'orphans'; services: readonly string[] }
   /** The deploy is not stored as a revision that the leader executes, so it stops if the command does. */
   | { type: 'no-revision'; why: string }
-  /** The upload of a file or folder of the project begins. */
+  /** The upload of a file or folder of the project (the directory of the stack files) begins. */
   | { type: 'sending-files'; path: string }
   /** The conversion of host folders to volumes has entered a new phase. */
   | { type: 'converting'; conversion: FolderConversion }

@@ -18,13 +18,17 @@ export interface DeployState {
   /** The revision that rolls this revision back, if it has failed. */
   rollback: StackRevision | undefined;
   /**
-   * The names of the services that the revision has changed so far, and their convergence verdicts in the same order.
+   * The names of the services that the revision has changed so far. `verdicts` says for each of them, in the same
+   * order, how far its tasks have converged.
    */
   names: string[];
   verdicts: ConvergenceVerdict[];
 }
 
-/** `state`: the revision's current state. `reconnecting`: the watch is disconnected, and the wait continues. */
+/**
+ * `standing`: a report of the revision's current state. `reconnecting`: the watch is disconnected, and the wait
+ * continues.
+ */
 export type FollowProgress =
   | ({ type: 'standing' } & DeployState)
   | { type: 'reconnecting'; obstacle: TransientErrorKind };
@@ -52,6 +56,10 @@ export async function followRevision(
   let state: DeployState = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
   const warningCollector = new WaitWarningCollector();
   let cached: { key: string; judge: ConvergenceChecker } | undefined;
+  /**
+   * Runs when the watched state changes. Returns how many milliseconds the state must last for the wait to end, or
+   * undefined to keep waiting.
+   */
   const evaluate = (observed: ObservedState): Millis | undefined => {
     warningCollector.observe(observed);
     // Revision numbers restart at 1 if a stack is removed and deployed again, so the creation time is compared too.
@@ -77,7 +85,7 @@ export async function followRevision(
     const isRolledBack = revision?.state === 'failed' && revision.rollback_on_failure;
     state = { revision, rollback: isRolledBack ? next : undefined, names, verdicts };
     report({ type: 'standing', ...state });
-    if (isRolledBack && !next) return undefined; // the rollback is in the same commit
+    if (isRolledBack && !next) return undefined; // the rollback's revision comes next
     if (!revision || !isRevisionInProgress(revision) || (until === 'stored' && revision.state !== 'applying')) return 0;
     const phases = new Set(verdicts.map(({ phase }) => phase));
     return until !== 'over' && phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;

@@ -1,4 +1,7 @@
-/** Rolls one service back to an earlier specification. */
+/**
+ * Rolls one service back to an earlier specification: the previous one, or that of a numbered revision in the service's
+ * history.
+ */
 import { hasCode, swarmError } from '../lib/errors.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
 import { listKeptPolicyWarnings } from '../model/revision/kept-policies.js';
@@ -20,8 +23,8 @@ export interface ServiceRollback {
 }
 
 /**
- * Returns an empty list if the cluster keeps no revisions. With a `number`, that is an error instead, since an older
- * swarmd would ignore the number and undo the last change.
+ * Returns the service's revisions, or an empty list if the cluster keeps no revisions. With a `number`, that is an
+ * error instead, since an older swarmd would ignore the number and undo the last change.
  */
 export async function fetchRollbackHistory(
   { cluster, call }: ClusterAccess<'listServiceRevisions'>,
@@ -45,8 +48,8 @@ export function planServiceRollback(
   const { spec, previous_spec: previous } = service;
   if (number === undefined) {
     if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
-    // A change of only the policies creates a revision, but is also written into `previous_spec`. So the rollback would
-    // not undo it.
+    // If the last change affected only the volume and backup policies, it has created a revision, but the managers have
+    // also written it into `previous_spec`. So the rollback would not undo it, which deserves a warning.
     const [before, last] = history.slice(-2).map((revision) => revision.spec);
     const warnings =
       before && last && differsOnlyInPolicies(before, last) ? listKeptPolicyWarnings([before], [previous]) : [];

@@ -1,6 +1,9 @@
 import { SwarmError } from '../lib/errors.js';
 
-/** The reasons for which requests to the cluster fail temporarily. */
+/**
+ * The reasons for which requests to the cluster fail temporarily. `absent`: swarmd cannot be reached. `silent`: it, or
+ * a manager, does not answer.
+ */
 export type TransientErrorKind = 'daemon-absent' | 'daemon-silent' | 'no-leader' | 'manager-silent';
 
 export const WAITING_MESSAGES: Readonly<Record<TransientErrorKind, string>> = {

@@ -33,6 +33,7 @@ interface WatchOptions {
   /** Called before a reconnection attempt. */
   onDisconnect?: (errorKind: TransientErrorKind) => void;
 }
+/** `late`: the timeout has expired. */
 type WatchResult = 'done' | 'late' | 'interrupted';
 
 export async function watchUntil(context: DeployContext<'watch'>, options: WatchOptions): Promise<WatchResult> {
@@ -128,6 +129,7 @@ function watchOnce(
       holdTimer?.cancel();
       holdTimer = holdMs === undefined ? undefined : { at, cancel: clock.after(holdMs, confirm) };
     };
+    /** Runs when the desired state has lasted long enough. */
     const confirm = (): void => {
       holdTimer = undefined;
       if (evaluate(observed) !== undefined) finish(resolve); // events may have arrived meanwhile

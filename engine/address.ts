@@ -14,13 +14,17 @@ const DEDICATED_FOLDER_SUFFIX = '.d';
 
 /**
  * Returns the socket where swarmd serves the Docker API: next to its control socket, unless `avoidEngineSocket` has
- * created a dedicated folder. This lets the CLI find the socket without knowing which engine the daemon uses.
+ * created a dedicated folder. The CLI only checks whether that folder exists, so it need not know which engine the
+ * daemon uses.
  */
 export function getDockerSocketPath(controlSocket: string): string {
   const [dedicated, usual] = listDockerSocketCandidates(controlSocket);
   return existsSync(dirname(dedicated)) ? dedicated : usual;
 }
-/** Returns both possible paths of that socket, for use on a remote host. The first applies if its folder exists. */
+/**
+ * Returns both possible paths of the Docker API socket: in the dedicated folder, and next to the control socket. It
+ * reads no files, so it also works for a remote host. The first path applies if its folder exists.
+ */
 export const listDockerSocketCandidates = (controlSocket: string): [own: string, usual: string] => [
   join(controlSocket + DEDICATED_FOLDER_SUFFIX, SOCKET_NAME),
   join(dirname(controlSocket), SOCKET_NAME),
@@ -51,6 +55,7 @@ export function findEngineInEnv(
   return !dockerHost || isOwnSocket(dockerHost, controlSocket) ? undefined : dockerHost;
 }
 
+/** Whether the address is one of the two sockets on which swarmd serves the Docker API. */
 function isOwnSocket(addr: string, controlSocket: string): boolean {
   const path = addr.replace(/^unix:\/\//, '');
   const ownSockets = [getDockerSocketPath(controlSocket), getReadOnlySocketPath(controlSocket)];

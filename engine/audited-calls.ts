@@ -1,3 +1,5 @@
+/** Lists the Docker API requests on containers that swarmd records in its audit log. */
+
 /**
  * The last path segment of a port-forward request. Engines do not offer port forwarding, so the node connects to the
  * container's port itself (agent/server/port.ts).

@@ -16,7 +16,10 @@ export interface ContainerLocation {
   closed?: string;
 }
 
-/** `name`: the node's name, if the request is for the whole node. */
+/**
+ * The destination of a request: a container and its node. `name` is the node's name, if the request is for the whole
+ * node.
+ */
 export type ContainerAddress = Pick<ContainerLocation, 'id' | 'nodeId'> & { node?: string; name?: string };
 
 /**

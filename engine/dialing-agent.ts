@@ -6,7 +6,10 @@ import { NO_SERVER_NAME, type EngineTransport } from './client.js';
 
 const IDLE_TIMEOUT: Millis = 10_000;
 
-/** Returns the transport to an engine behind a tunnel, without `addr`. `dial` opens the tunnel. */
+/**
+ * Returns the HTTP settings for requests to a container engine that is reached through a tunnel instead of a socket
+ * address. `dial` opens the tunnel. The caller adds `addr`, which names the engine in errors.
+ */
 export const createTunnelTransport = (
   dial: () => Promise<Duplex>,
   keepAlive = true,

@@ -55,7 +55,7 @@ export interface SocketPlan {
   folders: ContainerMount[];
 }
 
-/** Returns which of swarmd's sockets a mount with this source stands for. `mainSocket` is the one with full access. */
+/** Returns which of swarmd's two sockets (full access or read-only) a mount with this source stands for, if any. */
 function findSwarmdSocket(source: string, mainSocket: string): string | undefined {
   const path = normalizeRunPath(source);
   if (isDefaultDockerSocket(path) || path === normalizeRunPath(mainSocket)) return mainSocket;
@@ -67,7 +67,10 @@ function findSwarmdSocket(source: string, mainSocket: string): string | undefine
 const toContainerPath = (folder: string, swarmdSocket: string, mainSocket: string): string =>
   `${folder}${swarmdSocket === mainSocket ? '' : '-read-only'}/${basename(swarmdSocket)}`;
 
-/** Returns the path of swarmd's current socket inside a container that keeps its mount with this source. */
+/**
+ * For a container that keeps its bind mount of `source`: returns the path, inside that container, of the socket on
+ * which swarmd listens now.
+ */
 export function findCurrentSocketPath(source: string, mainSocket: string): string | undefined {
   const swarmdSocket = findSwarmdSocket(source, mainSocket);
   return swarmdSocket && toContainerPath(MOUNTED_FOLDER, swarmdSocket, mainSocket);

@@ -6,8 +6,8 @@ import type { EngineClient } from './client.js';
 import { NETWORK_LABEL, NODE_LABEL, TASK_LABEL } from './labels.js';
 
 /**
- * The engine's name for the ingress network of the routing mesh, whatever users call it. An extension (a network that
- * adds addresses to it) appends a dot and its own name.
+ * The engine's name for the ingress network of the routing mesh, whatever users call it. A network that adds more
+ * addresses to the ingress network appends a dot and its own name.
  *
  * The engine sends a container's default route through the network whose name sorts first, and replies to external
  * clients must use the ingress network. So this name sorts before all other networks, which keep their users' names.
@@ -123,6 +123,7 @@ export function parseOverlay({ Id: engineId, Name, Labels, IPAM }: InspectedNetw
   return { engineId, engineName: Name, id, name: toClusterName(Name), isAttachable };
 }
 
+/** Returns the network's name in the cluster. Only ingress networks have a different name in the engine. */
 function toClusterName(engineName: string): string {
   if (!engineName.startsWith(INGRESS_ENGINE_NAME)) return engineName;
   return engineName.slice(`${INGRESS_ENGINE_NAME}.`.length) || INGRESS;

@@ -16,9 +16,13 @@ export type AnyContainer =
 /** A helper container that reveals the engine's default log options and ulimits. */
 export const LOG_PROBE_NAME = 'swarm-log-probe';
 
+/** The names of each kind of helper container. */
 const HELPER_NAME_PATTERNS = {
   probe: new RegExp(`^${LOG_PROBE_NAME}$`),
-  /** Mounts a volume during a copy. When the copy is complete, the container is renamed after the copy's volume. */
+  /**
+   * Never starts, and only mounts a volume while its data is copied. When the copy is complete, the container is
+   * renamed after the new volume.
+   */
   placeholder: /^(swarm-placeholder|copy)-[0-9a-z]{25}(-complete)?$/,
   restic: /^swarm-restic-\w+-\w+$/,
   loader: /^swarm-load-\w+$/,

@@ -12,6 +12,7 @@ import {
   formatApiVersion,
 } from './versions.js';
 
+/** Minor versions of the Docker API: 41 stands for 1.41. */
 interface VersionRange {
   oldest: number;
   newest: number;
@@ -53,7 +54,10 @@ export class VersionNegotiator implements ApiVersionSelector {
   static forClients(unversionedClient: EngineClient, clock: Clock): VersionNegotiator {
     return new VersionNegotiator({ fetchRange: () => fetchRangeByVersion(unversionedClient), clock });
   }
-  /** For a manager's requests through a tunnel. The node accepts all versions, and chooses again for its engine. */
+  /**
+   * For a manager's requests to another node's engine. That node accepts all versions, and converts them to one that
+   * its engine supports.
+   */
   static forTunnel(): VersionNegotiator {
     return new VersionNegotiator({
       fetchRange: () => Promise.resolve({ oldest: OLDEST_API_VERSION, newest: NEWEST_API_VERSION }),

@@ -1,6 +1,9 @@
 /**
- * Checks whether this host can run overlay networks, by trying their rules and devices in a scratch network namespace.
- * swarmd does not need this, since its agent reports the same.
+ * The part of `swarm check` that tests whether this host can run overlay networks, by trying their rules and devices in
+ * a scratch network namespace (the "trial"). swarmd does not need this, since its agent reports the same.
+ *
+ * Networks need the essential parts, and work without the optional parts. In a finding, `found` is the text for the
+ * user, and the level `poor` means that a part of the node does not work.
  */
 import type { HostCheckFinding, HostView } from './check-types.js';
 import { adviseModules, adviseTool } from './distributions.js';
@@ -21,7 +24,11 @@ const ESSENTIAL_CHECKS: Record<EssentialPartName, { subject: string; what: strin
   rules: { subject: 'nftables', what: 'the rules of overlay networks' },
   devices: { subject: 'vxlan', what: 'the devices of overlay networks' },
 };
-/** An optional part is reported only if the essential part `after` works. Otherwise its failure says nothing new. */
+/**
+ * An optional part is reported only if the essential part `after` works. Otherwise its failure says nothing new. The
+ * parts are short conntrack `timeouts`, the handling of DNS queries while swarmd is down (`names`), `resets` of
+ * connections to lost tasks, and the `tc` filters for path MTU discovery.
+ */
 const OPTIONAL_CHECKS: readonly { part: OptionalPartName; subject: string; after: EssentialPartName }[] = [
   { part: 'timeouts', subject: 'nftables: timeouts', after: 'rules' },
   { part: 'names', subject: 'nftables: names', after: 'rules' },
@@ -60,7 +67,7 @@ function toEssentialFinding(
   return { subject, level: 'unknown', found: `cannot try ${what}: ${reason}` };
 }
 
-/** A host without an optional part passes. */
+/** A host without an optional part passes. `loss` says what does not work without the part. */
 function toOptionalFindings(
   { packaging }: HostView,
   part: OptionalPartName,
@@ -74,7 +81,10 @@ function toOptionalFindings(
   return [{ subject, level: 'good', found: `networks work without it, but ${loss}`, fix }];
 }
 
-/** The kernel does not load this module on demand, and accepts a bridge's settings without it. */
+/**
+ * Checks for the module br_netfilter. The trial cannot: the kernel does not load this module on demand, and accepts a
+ * bridge's settings without it.
+ */
 async function checkBridgeFilter(view: HostView): Promise<HostCheckFinding> {
   const subject = 'br_netfilter';
   if (view.read('/proc/sys/net/bridge/bridge-nf-call-iptables') !== undefined) {

@@ -1,6 +1,9 @@
 /**
- * Checks whether this host has what a node needs. The trial of overlay networks is separate, in check-networks.ts.
- * Changes nothing.
+ * Checks whether this host has what a node needs, for `swarm check`. Overlay networks are tested separately, in
+ * check-networks.ts. Changes nothing.
+ *
+ * In a finding, `found` is the text for the user. The level `bad` means that a node cannot work here, `poor` that a
+ * part of the node does not work, and `unknown` that the check could not be made.
  */
 import { getErrorMessage } from '../lib/errors.js';
 import { getImagesFolder, type EngineStorage } from '../engine/images/folder.js';
@@ -65,6 +68,7 @@ const END_OF_LIFE_RELEASES = [20, 21, 23, 25];
 export function checkNodejs({ version, path, hasSharedOpenssl }: NodejsInfo): HostCheckFinding {
   const subject = 'node.js';
   const found = `Node.js ${version}`;
+  /** `isOurRuntime` is true if this Node.js came with swarm-ts, and is not the host's own. */
   const fix = isOurRuntime(path)
     ? `name an archive of Node.js ${RECOMMENDED_NODEJS} in $SWARM_NODEJS when you upgrade swarm-ts`
     : `install Node.js ${RECOMMENDED_NODEJS} for the whole system, then install swarm-ts again`;
@@ -245,7 +249,7 @@ async function checkWireguard(view: HostView): Promise<HostCheckFinding> {
   return { subject, level: 'good', found };
 }
 
-/** How a trial creates its WireGuard device, and the namespaces with which the device disappears. */
+/** How the WireGuard test creates its device, and the namespaces with which the device disappears. */
 interface TrialDevice {
   namespaces: readonly string[];
   create: string;
@@ -257,8 +261,8 @@ const GO_DEVICE: TrialDevice = {
   create: 'mount -n -t tmpfs tmpfs /run && wireguard-go swarm-check </dev/null >/dev/null 2>&1',
 };
 /**
- * This key protects nothing. It was chosen because WireGuard would change the first and last bits of most other keys
- * (RFC 7748, section 5).
+ * This key protects nothing. WireGuard leaves it as it is, whereas it would change the first and last bits of most
+ * other keys (RFC 7748, section 5).
  */
 const TRIAL_KEY = Buffer.alloc(32, 0x40).toString('base64');
 /** An exit code that neither unshare nor a shell uses. */

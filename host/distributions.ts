@@ -42,9 +42,9 @@ export interface EnginePackages {
 export interface DistributionFamily {
   /** If unset, the user must install what is missing. */
   manager?: PackageManager;
-  /** For a family whose package manager we do not drive. */
+  /** For a family whose package manager we do not run ourselves. */
   packaging?: DistributionPackaging;
-  /** Unset if the distribution has no engine package, or we do not drive its package manager. */
+  /** Unset if the distribution has no engine package, or we do not run its package manager ourselves. */
   engine?: EnginePackages;
   /** How to install the engine by hand. */
   advice: string;

@@ -7,7 +7,7 @@
 export const RECOMMENDED_NODEJS = '24 or 26';
 /** The oldest version that package.json allows. */
 export const OLDEST_NODEJS = [20, 19] as const;
-/** Release 21, and 22 before this version, lack `zlib.crc32`. */
+/** The oldest supported version of release 22. Release 21, and 22 before this version, lack `zlib.crc32`. */
 const OLDEST_AFTER_GAP = [22, 2] as const;
 export const SUPPORTED_NODEJS = `${OLDEST_NODEJS.join('.')} or a later ${OLDEST_NODEJS[0]}, or ${OLDEST_AFTER_GAP.join('.')} or later`;
 

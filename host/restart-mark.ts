@@ -1,7 +1,7 @@
 /**
  * Tells a swarmd that is being stopped whether it will be started again at once, on hosts where systemd cannot provide
- * that information. The mark is a file beside swarmd's control socket. It contains the process id, so a leftover mark
- * has no effect on a later process.
+ * that information. Whoever restarts swarmd first writes a "mark": a file beside swarmd's control socket. It contains
+ * the process id, so a leftover mark has no effect on a later process.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { trySystemCall } from '../lib/system-errors.js';

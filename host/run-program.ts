@@ -1,3 +1,4 @@
+/** Runs an external program, with a timeout and a limit on its output. */
 import { execFile } from 'node:child_process';
 import type { Millis } from '../lib/clock.js';
 

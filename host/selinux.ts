@@ -1,4 +1,7 @@
-/** What swarmd needs to run as a systemd service under SELinux. */
+/**
+ * What swarmd needs to run as a systemd service under SELinux, and the check for that in `swarm check`. In a finding,
+ * `found` is the text for the user, and the level `poor` marks a problem.
+ */
 import type { HostCheckFinding, HostView } from './check-types.js';
 
 /**
@@ -18,7 +21,10 @@ export async function checkSelinux(view: HostView): Promise<HostCheckFinding[]> 
   return [...labels, ...checkExecmem(view)];
 }
 
-/** The user's own units, and those of versions before 0.14.0, start other programs than a new unit would. */
+/**
+ * Returns the programs that swarmd's systemd units start. The user's own units, and those of versions before 0.14.0,
+ * start other programs than a new unit would.
+ */
 async function listServicePrograms(view: HostView): Promise<string[]> {
   const { output } = await view.run('systemctl', [
     'show',
@@ -26,7 +32,7 @@ async function listServicePrograms(view: HostView): Promise<string[]> {
     'swarmd.service',
     'swarmd-*.service',
   ]);
-  // The pattern also matches the transient unit with which swarmd watches the engine.
+  // The pattern also matches the transient unit with which swarmd watches the engine, so that unit is filtered out.
   const daemons = output.split('\n').filter((line) => /\/node\/main\.js|swarmd/.test(line));
   const paths = daemons.flatMap((line) => /^ExecStart=\{ path=(.+?) ; /.exec(line)?.[1] ?? []);
   return paths.length > 0 ? [...new Set(paths)] : [SERVICE_LAUNCHER];

@@ -10,7 +10,10 @@ export const OOM_SCORE = -500;
 
 interface Setting {
   line: string;
-  /** The keys whose values the line would replace, or make systemd ignore. */
+  /**
+   * The keys whose values the line would replace, or make systemd ignore. If a unit sets one of them, the line is not
+   * added.
+   */
   overrides: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Splits advice text into sentences and steps, so that long advice can be shown as a list. Alerts and JSON output keep
- * it as one string.
+ * Splits advice (the text of an alert or error that tells the user what to do) into sentences and steps, so that long
+ * advice can be shown as a list. Alerts and JSON output keep it as one string.
  */
 
 export interface AdviceSentence {
@@ -22,6 +22,10 @@ export function splitAdvice(advice: string): AdviceSentence[] | undefined {
   return isLong ? list : undefined;
 }
 
+/**
+ * Splits "If X, run A, or run B, then run C" into the introduction "If X:" and its steps. Only a sentence with a
+ * command, and with several steps or many alternatives, is split.
+ */
 function splitSentence(sentence: string): AdviceSentence {
   const [first = '', ...rest] = splitOutsideQuotes(sentence, [', ']);
   const condition = CONDITION_PATTERN.test(first) && rest.length > 0 ? first : '';

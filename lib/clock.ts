@@ -12,8 +12,8 @@ export type Nanos = number;
 export type Cancel = () => void;
 
 /**
- * An injectable source of time. All code except e2e/, bench/ and the outermost main files gets a Clock as an argument,
- * so that a test or the simulator controls the time.
+ * An injectable source of time. All code except end-to-end tests, benchmarks and the programs' entry points gets a
+ * Clock as an argument, so that a test or the simulator controls the time.
  */
 export interface Clock {
   /** Wall clock time. It may jump, so use it only for timestamps that people read. */

@@ -17,7 +17,10 @@ export interface SwarmErrorOptions extends ErrorOptions {
   leader?: string;
 }
 
-/** An expected error. Its row in the error table has a gRPC status, and says whether a retry may help. */
+/**
+ * An expected error. The row of its code in the table of all errors has a message template and a gRPC status, and says
+ * whether a retry may help.
+ */
 export class SwarmError extends Error {
   override readonly name = 'SwarmError';
   readonly code: ErrorCode;
@@ -42,7 +45,10 @@ export class SwarmError extends Error {
   }
 }
 
-/** Creates the error `code`. The message contains `params`, and ends with `suggestion` (lib/suggestion.ts). */
+/**
+ * Creates the error `code`. The message contains `params`, and ends with `suggestion`, a hint such as the name that the
+ * user probably meant.
+ */
 export function swarmError<C extends ErrorCode>(
   code: C,
   params: ErrorParams<C>,

@@ -1,6 +1,6 @@
 /**
- * Formats sizes, durations and counts for people. `units.ts` has the exact notation that can be parsed again, and
- * `human.ts` the formats of Docker's lists.
+ * Formats sizes, durations and counts for people. The results are rounded, and are not meant to be parsed again. A span
+ * is a duration.
  */
 import { DAY, HOUR, MINUTE, SECOND, type Millis } from './clock.js';
 
@@ -31,6 +31,10 @@ export function formatBytes(bytes: number, style: BytesStyle = {}): string {
   return `${round(value, getUnit(power))}${space}${getUnit(power)}`;
 }
 
+/**
+ * A unit of time. `from` is the smallest count of it that is shown: with 2, one and a half days are shown as "36
+ * hours".
+ */
 type SpanUnit = readonly [name: string, length: Millis, from: number];
 
 interface SpanStyle {

@@ -15,6 +15,7 @@ export function generateId(random: Random): string {
   return generateBase36(random, ID_LENGTH);
 }
 
+/** Returns the secret part of a join token. */
 export function generateTokenSecret(random: Random): string {
   return generateBase36(random, SECRET_LENGTH);
 }

@@ -1,7 +1,7 @@
 /** Checks and compacts the files of a LevelDB database, and classifies its errors. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ClassicLevel } from 'classic-level'; // `level` on Node.js; its own types also cover browsers
+import type { ClassicLevel } from 'classic-level'; // The class behind `level` on Node.js. The types of `level` lack its extra methods.
 import type { Level } from 'level';
 import { getErrorMessage } from './errors.js';
 import { findDamagedTable } from './level-tables.js';

@@ -15,7 +15,10 @@ export function stripTitlePrefix(title: string, text: string): string {
     .replace(/^ \((.*)\)(?=$|\. )/, '$1');
 }
 
-/** Returns "for 5 minutes", or "for 70 seconds, until 2 minutes ago". `since` must not be empty. */
+/**
+ * Returns "for 5 minutes", or "for 70 seconds, until 2 minutes ago". Both times are in RFC 3339. `until` is empty while
+ * the problem lasts, and `since` must not be empty.
+ */
 export function describeProblemDuration(
   { since, until }: { since: string; until: string },
   now: Millis,

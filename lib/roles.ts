@@ -1,6 +1,6 @@
 /**
- * The roles of users. Each role has all permissions of the roles before it. model/access/table.ts lists the
- * permissions.
+ * The roles of users. Each role has all permissions of the roles before it. `view` may read, `deploy` may also deploy
+ * stacks, and `admin` may do everything.
  */
 export const ROLES = ['view', 'deploy', 'admin'] as const;
 

@@ -1,5 +1,6 @@
 /**
- * Matches stack names against an access grant, which lists stacks by name or by a prefix pattern such as "pr-*". Pure.
+ * Matches stack names against a user's access grant, which lists the stacks that the user (its holder) may change, by
+ * name or by a prefix pattern such as "pr-*". Pure.
  */
 
 /**

@@ -27,8 +27,8 @@ export function findNearestWords(word: string, known: Iterable<string>): string[
 }
 
 /**
- * Suggests names of objects. People often omit the stack's name before "_", or the version at the end. Of several
- * versions, it suggests the latest.
+ * Suggests names of objects. People often omit the stack's name before "_", or the version of a secret or config at the
+ * end ("shop_key.v2"). Of several versions, it suggests the latest.
  */
 export function suggestName(ref: string, names: Iterable<string>): string {
   const known = [...collectCandidates(names)];

@@ -13,7 +13,8 @@ export const formatBuildVersion = (commit: string): string => (commit === '' ? V
 export const BUILD = formatBuildVersion(typeof COMMIT === 'string' ? COMMIT : '');
 
 /**
- * The highest level in model/features/table.ts that this version can use. Nodes and callers report it. Versions that
+ * The feature level of this version: a number that rises when a version adds options that older versions do not know.
+ * Nodes and clients report their level, so that a cluster uses an option only when it is understood. Versions that
  * report none have level 0.
  */
 export const FEATURE_LEVEL = 21;

@@ -60,7 +60,10 @@ function parseRule(text: string): TimeZone | undefined {
   };
 }
 
-/** "M10.5.0/3" is 3:00 on the last (5) Sunday (0) of October. */
+/**
+ * Returns the local time of a change to or from summer time, encoded as if it were UTC. "M10.5.0/3" is 3:00 on the last
+ * (5) Sunday (0) of October.
+ */
 function computeChangeTime(change: string, year: number): Millis {
   const [date = '', time = '2'] = change.slice(1).split('/');
   const [month = 1, week = 1, weekday = 0] = date.split('.').map(Number);

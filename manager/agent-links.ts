@@ -1,7 +1,8 @@
 /**
  * Connects the two components that serve agents: the sessions of the agents that are connected to this manager, and the
- * dispatcher, which runs only while this manager is the leader. Sessions relay their agents' messages to the leader's
- * dispatcher over a link, which is in-process if this manager leads.
+ * dispatcher, which runs only while this manager is the leader. The dispatcher tracks the nodes' heartbeats and task
+ * statuses. Sessions relay their agents' messages to the leader's dispatcher over a link, which is in-process if this
+ * manager leads.
  */
 import type { ManagerMessageInput } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { Dispatcher, type DispatcherOptions } from './cluster/dispatcher/dispatcher.js';
@@ -9,6 +10,10 @@ import { createInProcessDialer, type RelayLinkDialer } from './cluster/sessions/
 import { SessionServer, type SessionServerOptions } from './cluster/sessions/sessions.js';
 import type { LeaderRoute } from './cluster/sessions/uplink.js';
 
+/**
+ * `source` names the raft group and this manager's version. An agent that reconnects can resume its stream of network
+ * records only from the same source.
+ */
 export type AgentLinksOptions = Omit<DispatcherOptions, 'projection' | 'period' | 'onStart'> &
   Pick<SessionServerOptions, 'getManagerAddrs' | 'source'> & {
     /** Opens links to the leader at host:port. */
@@ -38,6 +43,10 @@ export function createAgentLinks(options: AgentLinksOptions): AgentLinks {
     return dispatcher.isRunning ? localRoute : undefined;
   };
   const sessions = new SessionServer({ ...options, leader: findLeaderRoute });
+  /**
+   * The dispatcher gets two values from this manager's sessions: `projection`, the network records that nodes need, and
+   * `period`, the longest heartbeat period that an agent may have.
+   */
   const dispatcher: Dispatcher = new Dispatcher({
     ...options,
     projection: () => sessions.projection,

@@ -1,4 +1,7 @@
-/** The parts of a manager that agents talk to: their sessions, their task logs, and tunnels to their nodes. */
+/**
+ * The parts of a manager that agents talk to: their sessions, their task logs, and tunnels (connections that a node
+ * opens on request, through which a manager reaches its containers, images and volumes).
+ */
 import { BUILD } from '../lib/version.js';
 import type { TaskContainerAccess } from '../model/cluster-api.js';
 import { Dispatcher as DispatcherService, Relay, Tunnels as TunnelsService } from '../proto/load.js';
@@ -39,7 +42,10 @@ export interface AgentServices {
   close: () => void;
 }
 
-/** Creates the components, and adds their gRPC services to the server. */
+/**
+ * Creates the components, and adds their gRPC services to the server. The store in `leaderLoopOptions` accepts writes
+ * only while this manager is the leader.
+ */
 export function serveAgents(
   options: ManagerOptions,
   foundation: ManagerFoundation,
@@ -54,6 +60,11 @@ export function serveAgents(
     clocks: new NodeClockTracker(identity.current.nodeId, clock),
   });
   recentUse.onMinute((minute) => void usage.record(minute));
+  /**
+   * `source` tells a reconnecting agent whether it can resume its stream of network records. `delay` is how late the
+   * managers' timers are, and `getRaftSilence` is for how long raft has not heard from a manager. Failure detection
+   * uses both.
+   */
   const links = createAgentLinks({
     ...asLeader,
     self: { nodeId: identity.current.nodeId, addr: advertiseAddr },

@@ -24,8 +24,11 @@ import type { Store } from './store/types.js';
 export interface ManagerFoundation extends OpenedGroup {
   store: MemoryStore;
   server: ClusterServer;
+  /** Asks the other managers to admit this one to the raft group. */
   admission: RaftJoinClient;
+  /** The cluster's event history and audit log. */
   timeline: Timeline;
+  /** The history of the resource usage of nodes and tasks. */
   usage: UsageHistory;
   /** Aborted when the manager stops. */
   stopping: AbortController;
@@ -39,7 +42,11 @@ export interface ManagerFoundation extends OpenedGroup {
   leaderAddr: () => string | undefined;
 }
 
-/** Throws the errors of `openGroup`, after closing everything that was opened. */
+/**
+ * Opens the store, the histories and the raft member. `start.kind` is `found` if this manager founds a new cluster;
+ * otherwise `start.via` returns the managers to contact. Throws the errors of `openGroup`, after closing everything
+ * that was opened.
+ */
 export async function openFoundation(options: ManagerOptions): Promise<ManagerFoundation> {
   const { disk, transport: dialer, start, advertiseAddr, clock, random, log, onFatal, signal } = options;
   const store = new MemoryStore({ clock, check: createWriteCheck(knownFeatures) });

@@ -53,9 +53,12 @@ interface LeaderLoopDependencies {
   /** Options whose store accepts writes only while `term` is current. */
   asLeader: LoopOptions;
   term: LeaderTerm;
+  /** Makes a remote call to a node's agent. */
   callNode: CallNode;
   images: ImageComponents;
+  /** Pulls images on nodes, and copies them from other nodes if the registry fails. */
   pulls: { engines: PullEngines; sources: ImageSources };
+  /** Replicates the project files that deploys upload to the other managers. */
   filesets: FilesetReplicator;
   /** Knows when this manager last had a leader, which dates an outage of the cluster. */
   contact: LeaderContactTracker;
@@ -65,7 +68,10 @@ interface LeaderLoopDependencies {
   backup: () => Promise<Pieces>;
 }
 
-/** Creates all loops of the leader, in the order in which they start. */
+/**
+ * Creates all reconciliation loops of the leader, in the order in which they start. Several use `recentUse` (the nodes'
+ * recent resource usage and request counts), `dial` (opens a connection to a node) and `lines` (reads task logs).
+ */
 export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderLoopDependencies): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
   const { foundation, agents, asLeader, term, callNode, images, pulls, filesets, contact, seen, backup } = dependencies;

@@ -101,10 +101,11 @@ export class Manager {
   #stopOutageLog: Cancel = () => undefined;
 
   /**
-   * Starts a manager, and resolves when it serves. If it has a raft log, or creates a new cluster, it does not wait for
-   * other managers. Otherwise the leader must admit it first. If that takes more than a few seconds, the call rejects
-   * and may be retried. Throws MANAGER_UNREACHABLE, MANAGER_EXPELLED, ROLE_REFUSED, NODE_REMOVED, LIMIT_REACHED,
-   * UNREACHABLE, RAFT_*, ADDRESS_IN_USE; and CANCELLED if `signal` is aborted.
+   * Starts a manager, and resolves when it serves. If it has a raft log, or creates a new cluster (`start.kind` is
+   * `found`, as in "to found"), it does not wait for other managers. Otherwise the leader must admit it first. If that
+   * takes more than a few seconds, the call rejects and may be retried. Throws MANAGER_UNREACHABLE, MANAGER_EXPELLED,
+   * ROLE_REFUSED, NODE_REMOVED, LIMIT_REACHED, UNREACHABLE, RAFT_*, ADDRESS_IN_USE; and CANCELLED if `signal` is
+   * aborted.
    */
   static async open(options: ManagerOptions): Promise<Manager> {
     const { clock, start } = options;
@@ -136,6 +137,10 @@ export class Manager {
     const startDelay = (): Millis =>
       raft.status().membership.members.length > 1 ? POST_ELECTION_DELAY + computeReconnectWindow(view) : 0;
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
+    /**
+     * Besides the dispatcher, this provides `questions` (network diagnostics), `dial` (opens a connection to a node),
+     * `lines` (reads task logs) and `visits` (audit events for access to containers).
+     */
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
     const pacer = new TransferPacer(clock);
@@ -306,8 +311,8 @@ export class Manager {
 
   /**
    * Reports the root certificates from the store, since a manager needs them to verify its peers even while its agent
-   * has no session that would deliver them. Also stops a manager that was downgraded and finds a feature level above
-   * its own in the log.
+   * has no session that would deliver them. Also stops a manager that was downgraded and finds in the log a feature
+   * level (the number that says which options a version knows) above its own.
    */
   #watchCluster(): void {
     const { store } = this.#foundation;

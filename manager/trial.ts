@@ -1,6 +1,6 @@
 /**
- * A manager for dry runs of commands. It has the control API, the store and the allocator of a real manager, so it
- * rejects the same requests. But its state is only in memory, it runs no tasks, and it connects to nothing.
+ * A trial manager, for dry runs of commands. It has the control API, the store and the allocator of a real manager, so
+ * it rejects the same requests. But its state is only in memory, it runs no tasks, and it connects to nothing.
  */
 import { swarmError } from '../lib/errors.js';
 import { generateId } from '../lib/id.js';
@@ -52,6 +52,10 @@ export async function startTrialManager({
 
   const barrier = (): Promise<void> => Promise.resolve();
   const dialer = createTlsDialer(identity, clock);
+  /**
+   * Everything that needs nodes or registries throws: the event history (`timeline`), uploads of project files
+   * (`filesets`), audit events (`visits`) and network diagnostics (`questions`).
+   */
   const api = createClusterApi({
     ...options,
     store,

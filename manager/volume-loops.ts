@@ -23,11 +23,16 @@ import type { LeaderLoop } from './store/types.js';
 
 export interface VolumeLoopOptions extends ManagersBackupOptions, StandbyObserverOptions {
   callNode: CallNode;
+  /** Gets a service's image onto a node, from its registry or from another node. */
   pullOrCopy?: PullOrCopy;
+  /** Opens a connection to a node. */
   dial: TaskContainerAccess['dial'];
 }
 
-/** Creates the leader's loops for volumes that call the nodes: surveys, moves, backups, restores and standbys. */
+/**
+ * Creates the leader's loops for volumes that call the nodes: surveys (asking the nodes which volumes they have),
+ * moves, backups, restores, WAL archiving, and PostgreSQL standbys.
+ */
 export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
   const { view } = options.store;
   const getNodeTimeout = (): number => MANAGER_LOSS_PERIODS * computeHeartbeatPeriod(view);
@@ -36,6 +41,10 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     clock: options.clock,
     reconnectTimeout: getNodeTimeout,
   });
+  /**
+   * One procedure for each kind of operation on a volume. `test` is a restore test, and the `set` procedures are a
+   * volume's part in the backup or restore of a whole stack.
+   */
   const procedures: VolumeProcedures = {
     backup: createBackupProcedure(callNode),
     restore: createRestoreProcedure({ ...options, callNode }),

@@ -50,7 +50,10 @@ export interface ClusterCall {
   timeoutMs?: number;
   /** Whether another manager has forwarded the call on behalf of its own caller. */
   isForwarded?: boolean;
-  /** The feature level of the caller's version. Unset if the caller is a part of this daemon. */
+  /**
+   * The feature level of the caller's version: a number that says which options that version knows. Unset if the caller
+   * is a part of this daemon.
+   */
   featureLevel?: number;
   /** Who makes the call, as recorded in the history. Unset or "" if unknown. */
   author?: string;
@@ -105,17 +108,20 @@ export interface TaskContainerAccess {
    * Opens a tunnel to a node's HTTP server (agent/server/node-server.ts). Throws NODE_AWAY, QUORUM_LOST or CANCELLED.
    */
   dial(nodeId: string, signal: AbortSignal): Promise<Duplex>;
-  /** Reports a user's action in a container to the timeline, and to all other managers that are reachable. */
+  /**
+   * Reports a user's action in a container (a `Visit`) to the audit log, and to all other managers that are reachable.
+   */
   publishAuditEvent(visit: Visit): void;
   /** Subscribes to the audit events that other managers publish. */
   onAuditEvent(listener: (visit: Visit) => void): Cancel;
-  /** Adds an image load to the timeline, in the background. */
+  /** Adds an image load to the cluster's event history, in the background. */
   recordImageLoad(load: ImageLoad): void;
 }
 
 /**
  * The manager's side of the protocol for uploading images layer by layer (image/layers.ts). All methods throw
- * STACK_REFUSED or UNCONFINED if the caller may not use the image name.
+ * STACK_REFUSED or UNCONFINED (two kinds of "access denied" for users who are limited to their own stacks) if the
+ * caller may not use the image name.
  */
 export interface ImageUploads {
   listMissing(query: MissingLayersRequest, call: ClusterCall): Promise<string[]>;
@@ -132,9 +138,12 @@ export interface ImageUploads {
  * been granted access.
  */
 export interface AccessChecker {
-  /** Returns the holder of a certificate (in DER), or undefined if no grant has the certificate. */
+  /** Returns the holder of a certificate (in DER), or undefined if the certificate gives no access. */
   findByCertificate(certificate: Uint8Array): Promise<GrantHolder | undefined>;
-  /** Calls `listener` once when the grant ends for any reason, or immediately if it has already ended. */
+  /**
+   * Calls `listener` once when the access of the holder with this id ends for any reason, or immediately if it has
+   * already ended.
+   */
   onEnd(id: string, listener: () => void): Cancel;
   /** Throws STACK_REFUSED or UNCONFINED unless the holder may work in the container of this task. */
   checkTask(holder: GrantHolder, taskId: string): void;

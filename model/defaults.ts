@@ -10,7 +10,20 @@ export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18', '0.19', '0.21', '0.22'
 type DefaultsVersion = (typeof DEFAULTS_VERSIONS)[number];
 export const LATEST_DEFAULTS: DefaultsVersion = '0.22';
 
-/** The version that introduces each default. */
+/**
+ * The version that introduces each default:
+ * - `routed_start_first`: a stateless service with an HTTP route updates start-first.
+ * - `one_server_per_volume`: a deploy may not start a second server on another stack's volume.
+ * - `unset_variables_refused`: a deploy is refused if an unset variable would blank a running value.
+ * - `migration_tries_once`: a migration job gets one try.
+ * - `routes_await_release`: a deploy moves routes only once its new version runs.
+ * - `copies_count_as_servers`: a duplicate of a service counts as a second server on the same files.
+ * - `older_data_refused`: mounting older data than a service last wrote needs the user's consent.
+ * - `called_start_first`: a stateless service with a health check updates start-first if others call it.
+ * - `slots_are_members`: replicas that each have their own volume are stopped one at a time.
+ * - `shell_conflicts_refused`: a deploy is refused if the shell and the cluster have different values for a variable.
+ * - `networks_need_bridge_filter`: a node without `br_netfilter` gets no task in an overlay network.
+ */
 const INTRODUCED_IN = {
   routed_start_first: '0.17',
   one_server_per_volume: '0.18',

@@ -7,7 +7,10 @@
 export const STACK_LABEL = 'com.docker.stack.namespace';
 /** The image as the stack file names it. The service itself may name it with a digest. */
 export const STACK_IMAGE_LABEL = 'com.docker.stack.image';
-/** Marks the job that implements `x-pre-deploy`. The value is the name of the service that has this key. */
+/**
+ * Marks the job that implements the stack file key `x-pre-deploy`. The value is the name of the service that has this
+ * key.
+ */
 export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
 /** On a secret or config whose data has placeholders: the names of these stored variables, separated by commas. */
 export const VARIABLES_LABEL = 'swarm-ts.stack.variables';
@@ -23,7 +26,10 @@ export const COPY_LABEL = 'swarm-ts.stack.copy-of';
  * Gives a service routes, for clients that know only Docker's options. The value lists the routes in their short form.
  */
 export const ROUTE_LABEL = 'swarm-ts.route';
-/** Marks the service that receives a database's WAL, and its secret. The value is the id of the database's volume. */
+/**
+ * Marks the service that receives a PostgreSQL database's write-ahead log (WAL), and its secret. The value is the id of
+ * the database's volume.
+ */
 export const ARCHIVE_LABEL = 'swarm-ts.archive';
 /** On the service that runs a database's standby, and on its secret: the id of the volume. */
 export const STANDBY_LABEL = 'swarm-ts.standby';
@@ -45,7 +51,7 @@ export const EXEC_LABEL = 'swarm.exec';
 
 export const isExecOff = (labels: Record<string, string>): boolean => labels[EXEC_LABEL]?.toLowerCase() === 'off';
 
-/** With the value "off" on a service or on the swarm, the timeline keeps no log lines of failed tasks. */
+/** With the value "off" on a service or on the swarm, the event history keeps no log lines of failed tasks. */
 export const LAST_LINES_LABEL = 'swarm.last-lines';
 
 export const areLastLinesOff = (labels: Record<string, string>): boolean =>

@@ -1,7 +1,7 @@
 /**
- * The input that `swarm migrate save` sends, as one line of JSON, to the program that simulates the new swarm for a
- * trial run (node/trial.ts). The program responds with one line, the path of its control socket, and serves until its
- * input is closed.
+ * Before a migration from Docker Swarm, `swarm migrate save` does a trial run against a simulation of the new swarm.
+ * This is the input that it sends, as one line of JSON, to the simulating program (node/trial.ts). The program responds
+ * with one line, the path of its control socket, and serves until its input is closed.
  */
 import type { Cluster } from '../proto/types.js';
 

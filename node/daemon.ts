@@ -1,6 +1,6 @@
 /**
- * One host's daemon: its membership in a swarm, and the servers through which users reach it. Each of these is a Part,
- * a component with `start` and `stop` (parts.ts).
+ * swarmd on one host: its membership in a swarm (which runs the agent and, on a manager node, the manager), and the
+ * servers through which users reach it. Each of these is a part: a component with `start` and `stop`.
  *
  * Owns: the list of parts, and so the order in which they start and stop.
  * Never: stops containers when the daemon stops.
@@ -36,6 +36,10 @@ export class Daemon {
 
   private constructor(options: SwarmdOptions) {
     const { dockerApi, page, version, clock } = options;
+    /**
+     * Collects this daemon's lasting problems, such as a port that it cannot open. The agent sends them to the
+     * managers, which raise alerts.
+     */
     const faults = new FaultTracker({ clock, onChange: () => membership.member?.reportDescription() });
     const membership: HostMembership = new HostMembership({
       ...options,
@@ -59,7 +63,7 @@ export class Daemon {
       createSocketFoldersPart(options),
       { stop: () => controlSocket.close() }, // stops after the membership, so open streams get a reason
       membership,
-      { start: () => controlSocket.listen() }, // starts after it, so no command finds the host inactive
+      { start: () => controlSocket.listen() }, // starts after it, so no command sees "not in a swarm"
       createDockerApiPart(options, membership, localApi, controlSocket, faults),
       createMetricsPart(options, membership, faults),
       createWebUiPart(options, membership, faults),

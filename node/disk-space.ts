@@ -60,8 +60,8 @@ export class DiskSpaceMonitor {
     return `its disk has ${formatSize(this.#reportedFreeBytes)} free for ${this.#options.folder}: ${advised}`;
   }
   /**
-   * The error names what fills the disk, since this may be the only manager. It suggests only the remedy for logs,
-   * which alone works without a running manager.
+   * The error names what fills the disk, since this may be the only manager. The only remedy that it suggests is to
+   * clear task logs on this host ('self'), since the others need a running manager.
    */
   get diskFullError(): SwarmError {
     const fillers = this.#options.fillers?.().slice(0, 3) ?? [];

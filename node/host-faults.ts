@@ -1,6 +1,7 @@
 /**
- * Converts the findings of the host check to shortcomings (requirements that the host does not meet), and decides which
- * of them are also faults, which raise an alert.
+ * swarmd checks its host (engine, clock, disks, kernel and so on), and gets one finding for each subject. This file
+ * converts the findings that are problems to shortcomings: requirements that the host does not meet, each shown to
+ * users as one line. A serious shortcoming also gets a fault, which makes the managers raise an alert.
  */
 import { createRetryingFault, type FaultKind } from '../agent/faults.js';
 import type { HostShortcoming } from '../agent/shortcomings.js';
@@ -8,20 +9,25 @@ import { ENGINE_RULES_SUBJECT, formatFinding, isProblem } from '../host/check.js
 import type { HostCheckFinding } from '../host/check-types.js';
 import { RUN_CHECK_ADVICE, type KnownNodeFault } from '../model/node/faults.js';
 
-/** Findings on these subjects raise no alert, unless something is damaged. */
+/** Findings on these subjects raise no alert, unless they are about a damaged disk. */
 const NON_FAULT_SUBJECTS = new Set([
-  // The health rules `node_down`, `clock_wrong` and `disk_full` already alert on their effects.
+  // The alerts `node_down`, `clock_wrong` and `disk_full` already cover their effects.
   ...['engine', 'clock', 'disk: state', 'disk: images'],
-  // These break nothing while swarmd runs. During a migration, the engine is at first still in a Docker Swarm.
+  // These break nothing while swarmd runs. During a migration from Docker Swarm, the engine is at first still in swarm
+  // mode.
   ...['node.js', 'selinux', 'swarm mode'],
-  // Encryption is optional, and the data path may use another interface. Actual failures show in the network's notes
-  // and probes.
+  // Encryption is optional, and overlay traffic may use another interface than the checked one. The networks' own
+  // checks report actual failures.
   ...['wireguard', 'mtu'],
 ]);
 
 export const toShortcomings = (findings: readonly HostCheckFinding[]): HostShortcoming[] =>
   findings.filter(isProblem).map((finding) => ({ line: formatFinding(finding), fault: toFault(finding) }));
 
+/**
+ * `found` is what the check saw, and `fix` a command that repairs it. ENGINE_RULES_SUBJECT is the check of the engine's
+ * firewall rules.
+ */
 function toFault({ subject, found, fix, isDamaged }: HostCheckFinding): KnownNodeFault | undefined {
   if (NON_FAULT_SUBJECTS.has(subject) && !isDamaged) return undefined;
   const advice = fix === undefined ? RUN_CHECK_ADVICE : `Run "${fix}" on that host`;

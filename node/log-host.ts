@@ -1,4 +1,4 @@
-/** The file system access that the agent needs to store its tasks' log lines. */
+/** The file system access that the agent needs to keep its tasks' log lines in a database on this node. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -19,7 +19,8 @@ export function createLogHost(
     openDb: (onLost) => new SealedDb({ ...options, dir: getLogsFolder(stateDir), cipher: NO_ENCRYPTION, onLost }),
     getSize: (path) => tryRead(() => statSync(path).size),
     readFingerprint: (path) => tryRead(() => readFingerprint(path)),
-    // The path goes through "..", so that it also resolves from the chunks of the bundle.
+    // The program of the worker thread that searches logs. The path goes through "..", so that it also resolves in the
+    // bundled build.
     patternProgram: pathToFileURL(join(import.meta.dirname, '../node/pattern-thread.js')),
   };
 }

@@ -1,7 +1,9 @@
 /**
- * Everything that runs while this host is a member of a swarm: its identity and certificate renewal, the agent, and on
- * a manager node the manager. The manager can start and stop at run time, while the agent and its containers keep
- * running.
+ * Everything that runs while this host is a member of a swarm: its stored settings (node.json), its identity and
+ * certificate renewal, the agent, and on a manager node the manager. The manager can start and stop at run time, while
+ * the agent and its containers keep running. The role reconciler carries out such promotions and demotions, and its
+ * step is 'rest' when none is under way. The root reconciler follows a rotation of the root CA. The clone guard keeps a
+ * machine with a copied state directory from acting as the original node.
  *
  * Owns: the list of these parts, and how they are wired together.
  * Never: decides whether this host is a member; membership/ does.
@@ -108,7 +110,8 @@ export class SwarmMember {
     const renewer: CertificateRenewer = new CertificateRenewer({
       identity,
       save: (next) => identities.save(next),
-      // A manager signs its own certificate, since the old one may have expired. During a demotion, it asks the others.
+      // A manager signs its own certificate, since the old one may have expired. While its role changes, it asks the
+      // other managers.
       send: (csr, signal) =>
         manager.current && roles.step === 'rest'
           ? manager.current.renewCertificate(csr)
@@ -210,10 +213,11 @@ export class SwarmMember {
   get measured(): NodeUsageSample | undefined {
     return this.#agentHost.agent.latestUsage;
   }
-  /** Sends the node's description to the managers again, e.g. because its faults have changed. */
+  /** Sends the node's description to the managers again, e.g. because the problems that it reports have changed. */
   reportDescription(): void {
     this.#agentHost.agent.sendDescription();
   }
+  /** Whether a service publishes this port on this host. */
   isPublished(at: HostPortBinding): boolean {
     return this.#agentHost.agent.isPublished(at);
   }

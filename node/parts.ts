@@ -1,4 +1,7 @@
-/** A component that can be started and stopped. The daemon and a SwarmMember are each a list of such parts. */
+/**
+ * A component that can be started and stopped. The daemon is built from a list of such parts, such as its servers and
+ * its agent.
+ */
 import type { StopReason } from '../agent/agent.js';
 
 export interface LifecyclePart {

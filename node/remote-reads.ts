@@ -113,7 +113,10 @@ export class RemoteReader {
       ) as Promise<Result>;
   }
 
-  /** A list call is retried until its first slice has arrived. The other slices are fetched while the caller reads. */
+  /**
+   * A manager streams a long list in slices of several items. The call is retried until the first slice has arrived.
+   * The other slices are fetched while the caller reads.
+   */
   #createListMethod<Result>(name: ListMethod) {
     return (request: ListRequest, { signal }: ClusterCall): Promise<Result> =>
       this.#withRetries(signal, async () => {
@@ -205,7 +208,7 @@ export class RemoteReader {
 }
 
 async function* flattenSlices(first: object[], remaining: AsyncIterable<object[]>): AsyncGenerator<object> {
-  yield* first.splice(0); // or the slice would stay in memory until the list ends
+  yield* first.splice(0); // empties it, or it would stay in memory until the list ends
   for await (const slice of remaining) yield* slice;
 }
 

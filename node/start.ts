@@ -84,7 +84,10 @@ const command = new Command('swarmd')
   .action(run);
 for (const { flag, value, says } of Object.values(WEB_UI_FLAGS)) command.option(`${flag} <${value}>`, says);
 
-/** Exits with 0 after SIGTERM or SIGINT, and with 1 if it cannot start or continue. */
+/**
+ * Starts the daemon, and runs until a signal comes. Exits with 0 after SIGTERM or SIGINT, and with 1 if it cannot start
+ * or continue.
+ */
 async function run(flags: Flags): Promise<void> {
   checkApiName(flags.apiName?.join(), flags.api !== undefined);
   const page = parseWebUiFlags(flags);
@@ -190,7 +193,10 @@ async function detectStopReason(clock: Clock, socketPath: string): Promise<StopR
   return isSystemUp(state) ? 'restart' : undefined;
 }
 
-/** Returns undefined unless systemd runs this host, and the engine is at Docker's own socket. */
+/**
+ * Returns the engine's systemd unit, whose `guard` rejects requests to the engine while it is stopping or stopped.
+ * Returns undefined unless systemd runs this host, and the engine is at Docker's own socket.
+ */
 function findEngineUnit(addr: string, clock: Clock, log: Log): SystemdEngineUnit | undefined {
   if (!hasSystemd() || !isDefaultDockerSocket(addr.replace('unix://', ''))) return undefined;
   return new SystemdEngineUnit({ addr, folder: '/run', run: runHelper, clock, log });

@@ -1,6 +1,8 @@
 /**
- * A program that simulates the new swarm's manager for `swarm migrate save`. model/trial.ts describes its input and
- * output.
+ * A small program that `swarm migrate save` runs before a migration from Docker Swarm, to try out whether the new swarm
+ * would accept the old one's objects. It runs a trial manager, which only simulates the new swarm. The program reads
+ * the address settings and the hosts from stdin, as one line of JSON. It then prints the path of a socket with the
+ * manager's API, and serves it until stdin closes.
  */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Builds the objects of access.proto from partial input, with defaults for all missing fields (as in objects.ts). */
+/**
+ * Builds a Grant (the stored name, role and expiry of a user's certificate or sign-in) from partial input, with
+ * defaults for all missing fields.
+ */
 import type { GrantInput } from './gen/swarm/v1/Grant.js';
 import { getCodec } from './messages.js';
 import type { Grant } from './types.js';

@@ -1,6 +1,6 @@
 /**
- * Builds the objects of alert.proto and channel.proto from partial input, with defaults for all missing fields (as in
- * objects.ts).
+ * Builds the stored objects of alerting (alert.proto, channel.proto) from partial input. `canonical` fills in the
+ * defaults of all missing fields.
  */
 import type { IncidentInput } from './gen/swarm/v1/Incident.js';
 import type { NoticeInput } from './gen/swarm/v1/Notice.js';

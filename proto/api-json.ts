@@ -48,12 +48,13 @@ const MAP_FIELDS = new Set([
 ]);
 /** Enumerations whose values contain dashes in the API. */
 const DASHED_ENUMS = new Set(['condition', 'order']);
+/** Fields whose values lose their ENUM_PREFIX in the API. */
 const ENUM_FIELDS = new Set(['mode', 'rebalance', ...DASHED_ENUMS]);
 /** Prefixes of our enumeration values. protobuf needs them to tell apart the values of one scope. */
 export const ENUM_PREFIX = /^(seccomp|apparmor|rebalance)_/;
 /**
- * Fields that are omitted even if they are zero, false or an empty map. Docker's API either omits them too, or lacks
- * them.
+ * Names of protobuf fields, from any message, that are omitted even if they are zero, false or an empty map. Docker's
+ * API either omits them too, or lacks them.
  */
 const OMITTED_AT_ZERO = new Set([
   'oom_score_adj',
@@ -104,6 +105,7 @@ const OMITTED_AT_ZERO = new Set([
   'retry',
   'oom_kills',
 ]);
+/** What counts as zero. The two strings are the default values of enumerations. */
 const ZERO_VALUES: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 
 /** Internal fields, which only our own code reads. Users see the status messages that are derived from them. */

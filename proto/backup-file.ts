@@ -3,7 +3,7 @@
  *
  *   swarm-ts backup 1 sha256:<64 hexadecimal digits>      the format, and the digest of everything after this line
  *   {"cluster":"…", …}                                    a description of the content, as JSON in one line
- *   the cluster's objects                                 a StoreSnapshot (store.proto), which may be sealed
+ *   the cluster's objects                                 a StoreSnapshot (store.proto), which may be encrypted
  *
  * So `tail -n +2 FILE | sha256sum` verifies the digest, and `head -n 2 FILE` shows what the file is.
  */
@@ -51,7 +51,10 @@ export interface ClusterBackupFile {
   readonly payload: Uint8Array;
 }
 
-/** Returns the bytes of a backup. `unlockKey` (32 bytes) seals the objects. Throws LIMIT_REACHED. */
+/**
+ * Returns the bytes of a backup. `Pieces` are bytes held as a list of buffers. `unlockKey` (32 bytes) seals (encrypts)
+ * the objects. Throws LIMIT_REACHED.
+ */
 export async function encodeBackup(
   facts: Omit<BackupHeader, 'sealed'>,
   objects: Pieces,
@@ -67,7 +70,7 @@ export async function encodeBackup(
 }
 
 /**
- * Checks the whole file. `path` names it in errors. Throws BACKUP_FOREIGN, BACKUP_FORMAT,
+ * Checks the whole file. `path` names it in errors. Throws BACKUP_FOREIGN (it is no backup), BACKUP_FORMAT,
  * BACKUP_DAMAGED, LIMIT_REACHED.
  */
 export function decodeBackup(file: Uint8Array, path: string): ClusterBackupFile {

@@ -1,4 +1,7 @@
-/** Factories for the parts of a specification. Missing fields get their defaults, as in decoded messages. */
+/**
+ * Factories for the protobuf messages that are nested in stored objects, such as a service's mounts. Missing fields get
+ * their defaults, as in decoded messages.
+ */
 import type { AcmeSettings, AcmeSettingsInput } from './gen/swarm/v1/AcmeSettings.js';
 import type { ArchiveStatus, ArchiveStatusInput } from './gen/swarm/v1/ArchiveStatus.js';
 import type { BackupChoice, BackupChoiceInput } from './gen/swarm/v1/BackupChoice.js';

@@ -104,6 +104,10 @@ export const wireguardKey = rule('a WireGuard key in base64', (text: string) =>
 
 /** An id in the cluster, or two with a separator between them. */
 export const id = rule('an id', (text: string) => /^[\w.-]{1,128}$/.test(text));
+/**
+ * The key of a record that managers send to nodes: two or three parts with slashes between them, such as
+ * "TASK/NETWORK".
+ */
 export const key = rule('a key', (text: string) => /^[\w.:-]{1,128}(?:\/[\w.:-]{1,128}){1,2}$/.test(text));
 /** A word without white space, such as a name that a DNS client looks up. */
 export const name = rule('a name without white space', (text: string) => /^[^\s\p{Cc}]{1,255}$/u.test(text));

@@ -99,6 +99,7 @@ export class MessageCodec implements ValueCodec {
   }
   #readFields(reader: ProtoReader, end: number): object {
     const message = this.#makeBlank() as PlainObject;
+    /** Reading `#fields` first builds `#byId`, if that has not happened yet. */
     const fieldsById = this.#fields && this.#byId;
     while (reader.pos < end) {
       const tag = reader.uint32();

@@ -1,4 +1,4 @@
-/** Builds the objects of dns.proto from partial input, with defaults for all missing fields (as in objects.ts). */
+/** Builds a DnsZone (dns.proto) from partial input. `canonical` fills in the defaults of all missing fields. */
 import { getCodec } from './messages.js';
 import type { DnsZoneInput } from './gen/swarm/v1/DnsZone.js';
 import type { DnsZone } from './types.js';

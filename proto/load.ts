@@ -1,4 +1,7 @@
-/** Client constructors and service definitions of the .proto files. */
+/**
+ * The gRPC services of the .proto files. Each export is a client constructor, whose `service` property is the
+ * definition for servers.
+ */
 import { makeClientConstructor, type MethodDefinition } from '@grpc/grpc-js';
 import type { ProtoGrpcType as CaTypes } from './gen/ca.js';
 import type { ProtoGrpcType as ChannelTypes } from './gen/channel.js';
@@ -27,6 +30,7 @@ type Services = CaTypes['swarm']['v1'] &
 
 export const Control = loadService('Control');
 export const Dispatcher = loadService('Dispatcher');
+/** Transfers the uploaded project files that tasks mount. */
 export const Filesets = loadService('Filesets');
 export const NodeCa = loadService('NodeCa');
 export const LocalNode = loadService('LocalNode');
@@ -34,8 +38,10 @@ export const Membership = loadService('Membership');
 export const Outages = loadService('Outages');
 export const Raft = loadService('Raft');
 export const Relay = loadService('Relay');
+/** Replicates the cluster's event history between managers. */
 export const TimelineCopies = loadService('TimelineCopies');
 export const Tunnels = loadService('Tunnels');
+/** Replicates the history of resource usage between managers. */
 export const UsageCopies = loadService('UsageCopies');
 
 function loadService<Name extends keyof Services>(name: Name): Services[Name] {

@@ -6,8 +6,9 @@ import { readValueEnd, LENGTH_DELIMITED } from './codec.js';
 const FIELD_HEAD_BYTES_MAX = 5 + 10;
 
 /**
- * Splits an encoded message between its fields, so that each part can be decoded as a message of the same type. A part
- * ends with the field that reaches `partBytes`. If the message is truncated, decoding its last part fails.
+ * Splits an encoded protobuf message, which is given as a list of buffers, between its fields, so that each part can be
+ * decoded as a message of the same type. A part ends with the field that reaches `partBytes`. If the message is
+ * truncated, decoding its last part fails.
  */
 export function* splitMessage(message: Pieces, partBytes: number): Generator<Buffer, void> {
   const size = countPiecesBytes(message);

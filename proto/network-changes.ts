@@ -1,4 +1,7 @@
-/** NetworkChanges are the updates and removals of network records that a manager sends to a node. */
+/**
+ * NetworkChanges are the updates and removals of network records that a manager sends to a node. Each kind of record
+ * has a list of each. An endpoint is a task in a network, and a peer is another node.
+ */
 import type { NetworkChanges } from './gen/swarm/v1/NetworkChanges.js';
 
 export const createEmptyNetworkChanges = (): NetworkChanges => ({

@@ -1,7 +1,7 @@
 /**
  * Validates the network records that managers send to nodes (dispatcher.proto, NetworkChanges). Managers check a record
  * before they send it, and nodes before they apply it, since its values end up in the kernel's tables and in DNS
- * responses.
+ * responses. The tables below name a check for every field of a record; `anything` accepts all values.
  */
 import { limits } from '../lib/limits.js';
 import {
@@ -29,6 +29,9 @@ import type { NetworkService } from './gen/swarm/v1/NetworkService.js';
 import type { NodeNetwork } from './gen/swarm/v1/NodeNetwork.js';
 import type { PublishedPort } from './gen/swarm/v1/PublishedPort.js';
 
+/**
+ * An endpoint is a task or container in an overlay network. A peer is another node, to which overlay traffic is sent.
+ */
 export interface NetworkRecordKinds {
   network: NodeNetwork;
   endpoint: NetworkEndpoint;

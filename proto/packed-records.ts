@@ -1,7 +1,8 @@
 /**
  * A dictionary compression that shrinks the network records of endpoints and peers to an eighth
- * (`Assignments.packed_records`). These records are most of what managers send. They consist mostly of ids as text, and
- * of fields that can be derived from others or that many records share.
+ * (`Assignments.packed_records`). An endpoint is a task in an overlay network, which is `serving` while it gets new
+ * connections. A peer is another node. These records are most of what managers send to agents. They consist mostly of
+ * ids as text, and of fields that can be derived from others or that many records share.
  *
  * The bytes are a series of items, each beginning with its tag. Shared values (node ids and patterns) are _words_ of
  * the dictionary: each is sent once in an agent's session, and records refer to it by number. A record's bytes are the
@@ -54,6 +55,10 @@ export class RecordPacker {
     if ([name, ...lasting_names].some((value) => PLACEHOLDERS.some((placeholder) => value.includes(placeholder))))
       return undefined;
 
+    /**
+     * The DNS label that tells this task from the others of its service. `lasting_names` are the names that stay when a
+     * task is replaced.
+     */
     const slotOrHost =
       lasting_names.at(-1)?.split('.')[0] ?? name.split('.').findLast((label) => SLOT.test(label)) ?? '';
     const insertPlaceholders = (text: string): string =>
@@ -136,6 +141,7 @@ export class RecordUnpacker {
   }
 }
 
+/** Clears the fields that differ between the tasks of a service, which leaves the pattern. */
 const BLANK_OWN_FIELDS = { key: '', task_id: '', node_id: '', addresses: [], mac: '', serving: false };
 /** In the DNS names of a pattern, these labels stand for the task's id, its node's id, and its slot or host. */
 const PLACEHOLDERS = ['\x01', '\x02', '\x03'];

@@ -1,5 +1,7 @@
 /**
- * Builds the objects of stack-backup.proto from partial input, with defaults for all missing fields (as in objects.ts).
+ * Builds the stored objects for backups of whole stacks (stack-backup.proto) from partial input. `canonical` fills in
+ * the defaults of all missing fields. A backup set is one backup of a stack, and an operation is a run that makes or
+ * restores one.
  */
 import type { BackupSetInput } from './gen/swarm/v1/BackupSet.js';
 import type { StackBackupInput } from './gen/swarm/v1/StackBackup.js';

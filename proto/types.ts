@@ -75,16 +75,20 @@ export type RemovedObject = Override<
   WithNonNull<RemovedObjectMessage, 'version'>,
   { service: Service | null; secret: Secret | null; config: Config | null; network: Network | null }
 >;
+/** A problem that the cluster's health monitoring has detected. */
 export type Incident = WithNonNull<IncidentMessage, 'version'>;
 export type Notice = WithNonNull<NoticeMessage, 'version'>;
 export type Silence = WithNonNull<SilenceMessage, 'version'>;
 export type AlertChannel = WithNonNull<AlertChannelMessage, 'version' | 'spec' | 'status'>;
+/** The name, role and expiry of a user's certificate or sign-in. */
 export type Grant = WithNonNull<GrantMessage, 'version'>;
 export type SiteCertificate = WithNonNull<SiteCertificateMessage, 'version'>;
 export type Issuer = WithNonNull<IssuerMessage, 'version'>;
 export type DnsZoneSpec = WithNonNull<DnsZoneSpecMessage, 'access'>;
 export type DnsZone = Override<WithNonNull<DnsZoneMessage, 'version' | 'status'>, { spec: DnsZoneSpec }>;
+/** A volume in a backup set, which is the backup of a whole stack. */
 export type SetVolume = WithNonNull<SetVolumeMessage, 'policy' | 'backup'>;
+/** A backup or restore of a whole stack. Its `set` is the backup set: the backup of a stack as of one moment. */
 export type StackOperation = Override<
   WithNonNull<StackOperationMessage, 'set'>,
   { services: Service[]; volumes: SetVolume[] }
@@ -99,6 +103,7 @@ export type { StoredVariable } from './gen/swarm/v1/StoredVariable.js';
 export type { VariableList } from './gen/swarm/v1/VariableList.js';
 export type { VariableReference } from './gen/swarm/v1/VariableReference.js';
 export type { VariableSetting } from './gen/swarm/v1/VariableSetting.js';
+/** The list of everything in a backup set. */
 export type SetManifest = Override<
   WithNonNull<SetManifestMessage, 'set'>,
   { services: Service[]; networks: Network[]; secrets: Secret[]; configs: Config[]; volumes: SetVolume[] }

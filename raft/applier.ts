@@ -3,7 +3,8 @@ import { TimeSlicer } from '../lib/slices.js';
 import type { RaftLogEntry } from './messages.js';
 
 /**
- * Longer than the time slices of other work, all of which waits for commits. Otherwise a busy member would fall behind.
+ * How long entries are applied before yielding. It is longer than the time slices of other work, since that work waits
+ * for commits, and a busy member would otherwise fall behind.
  */
 export const APPLY_SLICE: Millis = 25;
 

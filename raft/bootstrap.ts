@@ -4,8 +4,8 @@ import type { StoredRaftState } from './core.js';
 import type { RaftNodeOptions } from './node-options.js';
 
 /**
- * Returns the stored log of this member. Without one, it creates and stores the first state of a new group, or an empty
- * log if the member is to join a group.
+ * Returns the stored raft log of this member. Without one, it creates and stores the first state of a new group
+ * (`options.bootstrap` lists its members), or an empty log if the member is to join a group (`options.join`).
  */
 export async function loadOrBootstrap<R>(options: RaftNodeOptions<R>): Promise<StoredRaftState> {
   const { id, storage, bootstrap } = options;
@@ -24,8 +24,8 @@ export async function loadOrBootstrap<R>(options: RaftNodeOptions<R>): Promise<S
 }
 
 /**
- * Returns the member that the log belongs to. Logs of format 1 do not record an owner. Such a log counts as the
- * member's own if `id` is among its members.
+ * Returns the member that the log belongs to. Logs in the oldest storage format do not record an owner. Such a log
+ * counts as the member's own if `id` is among its members.
  */
 export function getLogOwner({ hardState, snapshot: { members } }: StoredRaftState, id: string): string {
   return hardState.owner ?? (members.includes(id) ? id : members.join(', '));
@@ -34,6 +34,10 @@ export function getLogOwner({ hardState, snapshot: { members } }: StoredRaftStat
 async function buildInitialState<R>(options: RaftNodeOptions<R>): Promise<StoredRaftState> {
   const { id, bootstrap, join, stateMachine } = options;
   const { dir } = options.storage;
+  /**
+   * The id of the raft group. It is stored with the log, and tells a group that was rebuilt after a disaster from the
+   * old one.
+   */
   const group = typeof options.group === 'function' ? await options.group() : options.group;
   const ownership = { owner: id, ...(group !== undefined && { group }) };
   if (join) {

@@ -13,8 +13,8 @@ type CompactorOptions = Pick<
 
 /**
  * Compacts the raft log: replaces its beginning with a snapshot of the state machine. The snapshot is encoded
- * concurrently with the driver's loop (node.ts), so that commits continue. The loop stores it between two of its own
- * writes.
+ * concurrently with the member's main loop, which writes the log (node.ts), so that commits continue. The loop stores
+ * it between two of its own writes.
  */
 export class Compactor {
   readonly #options: CompactorOptions;
@@ -66,7 +66,10 @@ export class Compactor {
   get isEncoded(): boolean {
     return this.#encoded !== undefined;
   }
-  /** Stores the encoded snapshot, unless a newer one has arrived from the leader. No Ready may be in progress. */
+  /**
+   * Stores the encoded snapshot, unless a newer one has arrived from the leader. The main loop must not be writing
+   * meanwhile.
+   */
   async store(): Promise<void> {
     const { storage, clock, log } = this.#options;
     const startedAt = must(this.#startedAt, 'a snapshot under way');

@@ -1,6 +1,7 @@
 /**
  * The consensus state of one member, without I/O. It takes messages, ticks and proposals, and returns a Ready that
- * lists what the driver must do. Modelled on etcd-io/raft. Section numbers refer to the raft paper, and "thesis" to
+ * lists what its driver, the code that does the I/O, must do. In an idle group, the leader announces a `rest`: extra
+ * ticks until its next heartbeat. Modelled on etcd-io/raft. Section numbers refer to the raft paper, and "thesis" to
  * Ongaro's dissertation.
  *
  * Owns: term, vote, role, the log in memory, and the progress of each follower.
@@ -254,7 +255,7 @@ export class RaftCore {
   }
   /**
    * Whether this member is the leader and the only voter. Then no other can have committed anything, so reads need no
-   * round.
+   * heartbeat round.
    */
   get leadsAlone(): boolean {
     const { role, log, term, config } = this.#state;

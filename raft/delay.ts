@@ -2,7 +2,7 @@
  * Adapts raft's timeouts to overloaded machines. Normally members wait `electionTicks` for each other. On a busy
  * machine, the messages of a live member are late, and an election would do more harm than good. So each member
  * measures the delay of its own ticks and reports it to the leader. The leader sends the longest delay to the group,
- * and all members wait that much longer (`getSilenceTimeout` in state.ts).
+ * and all members wait that much longer (`getSilenceTimeout` is `electionTicks` plus the delay).
  *
  * Longer timeouts are safe, since raft's safety does not depend on clocks. Read leases are short enough for
  * `electionTicks` alone.
@@ -12,7 +12,7 @@ import { getSilenceTimeout, type CoreState, type LeaderRole } from './state.js';
 /** Limits how long one member's report can leave the group without a leader. */
 export const DELAY_TICKS_MAX = 60;
 
-/** Sets the delay of this member's ticks, as measured by the driver. */
+/** Sets the delay of this member's ticks, as measured by the timer that delivers them. */
 export function setOwnDelay(state: CoreState, ticks: number): void {
   applyDelay(state, { ...state.delay, own: clampDelay(ticks) });
 }
@@ -23,8 +23,8 @@ export function setGroupDelay(state: CoreState, ticks = 0): void {
 }
 
 /**
- * Updates the group's longest delay from the followers' reports. Silent followers do not count, or the last report of a
- * dead one would hold forever.
+ * Updates the group's longest delay from the followers' reports. Followers that have stopped responding do not count,
+ * or the last report of a dead one would apply forever.
  */
 export function updateGroupDelay(state: CoreState, { progress }: LeaderRole): void {
   const responsive = [...progress.values()].filter(({ silentTicks }) => silentTicks < getSilenceTimeout(state));

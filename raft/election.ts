@@ -8,6 +8,7 @@ import { getVoters } from './membership.js';
 import { computeElectionResult } from './quorum.js';
 import { becomeFollower, enterTerm, getLeader, mayLead, resetElectionTimer, send, type CoreState } from './state.js';
 
+/** The longest wait before an election when the leader is probably gone, or the votes were split. */
 const FAST_ELECTION_TICKS = 3;
 /**
  * For how many ticks a pre-candidate repeats its requests. By then, members that got the same last heartbeat are ready
@@ -17,7 +18,8 @@ const PRE_VOTE_REPEATS = 2;
 
 /**
  * Stands for election. It does so first as a pre-candidate, which changes no member's term (thesis, 9.6). So a member
- * that was cut off does not depose a working leader when it returns.
+ * that was cut off does not depose a working leader when it returns. `transfer`: the leader has asked this member to
+ * take over.
  */
 export function campaign(state: CoreState, role: 'pre-candidate' | 'candidate', transfer = false): void {
   const { config, log } = state;
@@ -65,12 +67,12 @@ function shortenElectionTimeout(state: CoreState): void {
 
 /**
  * The connection to the leader broke, so its process may have exited, and this member stops following it. If the leader
- * is alive, its next heartbeat corrects that. If even that does not arrive, the other members still hear the leader and
- * refuse the pre-vote (thesis, 9.6).
+ * is alive, its next heartbeat makes this member follow it again. If that heartbeat does not arrive, the other members
+ * still hear the leader and refuse the pre-vote (thesis, 9.6).
  */
 export function onLeaderLost(state: CoreState): void {
   becomeFollower(state, state.term, undefined);
-  state.rested = undefined; // the idle period (rest.ts) did not delay this detection
+  state.rested = undefined; // the heartbeat pause of an idle group did not delay this detection
   shortenElectionTimeout(state);
 }
 

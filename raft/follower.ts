@@ -1,5 +1,9 @@
 /**
  * How a raft follower handles the leader's appends, heartbeats and snapshots. Section numbers refer to the raft paper.
+ *
+ * Heartbeats also adjust two timings, both in ticks. `delay` is how late an overloaded member's timers fire, and
+ * extends all timeouts. `rest` is the extra pause until the next heartbeat, which the leader announces while the group
+ * is idle. `state.rest` is what remains of that pause, and `state.rested` counts how much of it has passed.
  */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
@@ -38,7 +42,10 @@ export function onAppend(state: CoreState, message: AppendRequest): void {
   acknowledgeAppend(state, from, last);
 }
 
-/** Throws RAFT_LOG_OLD if this log lacks entries that it has acknowledged. */
+/**
+ * Replies with the heartbeat's round number, this member's own delay, and the longest pause that it accepts. Throws
+ * RAFT_LOG_OLD if this log lacks entries that it has acknowledged.
+ */
 export function onHeartbeat(state: CoreState, message: Heartbeat): void {
   followLeader(state, message.from);
   setGroupDelay(state, message.delay);

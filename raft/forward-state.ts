@@ -35,7 +35,7 @@ export class ForwardQueue {
   unansweredBytes = 0;
   /** The proposals without an outcome, by number, in ascending order. */
   readonly waiting = new Map<number, ForwardedProposal>();
-  /** New outcomes, for the next Ready. */
+  /** New outcomes, which have not been passed on to the waiting callers yet. */
   outcomes: ForwardOutcome[] = [];
 
   settle(outcome: ForwardOutcome): void {

@@ -2,6 +2,9 @@
  * Forwards proposals from other members to the leader. A proposal goes to one leader, in one term, and is retried until
  * it is answered. The leader accepts it only once. If the term ends without a reply, the outcome is unknown. The caller
  * then gets an error, because a retry could apply the command twice.
+ *
+ * `state.outbound` is the queue of this member's proposals. They are numbered within a session, which is a random id
+ * for each start of the member. The leader caches its replies by session and number in `role.inbound`.
  */
 import { assert } from '../lib/assert.js';
 import { SwarmError, swarmError } from '../lib/errors.js';
@@ -60,7 +63,7 @@ function shouldSendNow(state: CoreState, { sent, data }: ForwardedProposal): boo
   return outbound.unansweredBytes === 0 || outbound.unansweredBytes + data.length <= maxBytes;
 }
 
-/** Sends the due proposals, once for each Ready, so that they share a message. */
+/** Sends the due proposals. It runs once for each batch of raft output (a Ready), so that they share a message. */
 export function sendForwards(state: CoreState): void {
   if (!areForwardsDue(state)) return;
   const { outbound, role, term } = state;
@@ -78,7 +81,7 @@ export function sendForwards(state: CoreState): void {
       if (!sent) break; // proposals are sent in order
     } else if (sent) {
       proposal.sent = { term, repeats: sent.repeats + 1, ticks: 0 };
-      sendToLeader([{ number, data }]); // alone: an older leader drops a whole message for one unreadable command
+      sendToLeader([{ number, data }]); // sent alone: an older leader drops a whole message for one unknown command
     } else {
       proposal.sent = { term, repeats: 0, ticks: 0 };
       outbound.unansweredBytes += data.length;
@@ -113,7 +116,7 @@ function toOutcome(
 
 export function onForward(state: CoreState, { from, session, proposals }: ForwardRequest): void {
   const { role, term, config } = state;
-  if (role.name !== 'leader') return; // the sender learns the outcome from the next leader's term
+  if (role.name !== 'leader') return; // when the sender sees the next term, it reports an unknown outcome
   const answers: ForwardReply['answers'][number][] = [];
   for (const { number, data } of proposals) {
     const decide = (): number | ProposalRejection => {

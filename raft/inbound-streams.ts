@@ -1,9 +1,11 @@
 /**
- * The raft streams from other members. Each begins with a hello, whose sender must match the stream's certificate.
+ * The gRPC streams on which other raft members send their messages to this one. Each begins with a hello, whose sender
+ * must match the stream's certificate. The hello also has `life`, a random id of the sender's process (its
+ * incarnation).
  *
  * Messages are never accepted from two processes of a member at once: the hello of a new process closes the streams of
- * earlier ones, whose last messages may still be in flight. The member may have deliberately discarded the state behind
- * them: see docs/internals/raft.md, "Members that come back empty".
+ * earlier ones, whose last messages may still be in flight. The member may have restarted with an empty log on purpose,
+ * and its old votes and acknowledgements must then not count (docs/internals/raft.md, "Members that come back empty").
  */
 import { Metadata, type ServerReadableStream } from '@grpc/grpc-js';
 import { swarmError, type SwarmError } from '../lib/errors.js';
@@ -22,6 +24,7 @@ type InboundCall = ServerReadableStream<RaftBatch, RaftStreamEndInput>;
 
 export interface InboundStreamsOptions {
   readonly id: string;
+  /** Returns the id of this member's raft group. Streams from members of another group are rejected. */
   readonly group: () => string;
   readonly onHello: (from: string, addr: string) => void;
   readonly onMessage: (message: PeerMessage) => void;

@@ -56,6 +56,7 @@ export class KeyRing implements Cipher {
     if (!plaintext) throw createSealBrokenError(recordId, id);
     return plaintext;
   }
+  /** Like `seal`, for large data that is given as a list of buffers. */
   async sealPieces(recordId: string, plaintext: Pieces): Promise<Pieces> {
     const { id, key } = this.#currentKey;
     return [Buffer.from(id, 'hex'), ...(await sealPieces(key, recordId, plaintext))];
@@ -77,6 +78,10 @@ export class KeyRing implements Cipher {
     for (const reseal of this.#resealers) await reseal();
     await this.updateKeys((keys) => keys.filter(({ id }, i) => i === keys.length - 1 || !keyIds.includes(id)));
   }
+  /**
+   * Registers a function that encrypts the caller's own data again with the current key. It is called before old keys
+   * are removed.
+   */
   registerResealer(reseal: () => Promise<void>): Cancel {
     this.#resealers.add(reseal);
     return () => void this.#resealers.delete(reseal);

@@ -1,6 +1,10 @@
 /**
  * The raft leader's logic: appending, replicating and committing entries, membership changes and heartbeats. Section
  * numbers refer to the raft paper, and "thesis" to Ongaro's dissertation.
+ *
+ * Heartbeats and their replies also carry two timings, in ticks. `delay` is how late an overloaded member's timers
+ * fire, and extends the election timeout (`getSilenceTimeout`). `rest` is an extra pause until the next heartbeat while
+ * the group is idle, and `restMax` is the longest pause that a follower accepts.
  */
 import { swarmError } from '../lib/errors.js';
 import {
@@ -38,8 +42,8 @@ import {
 } from './state.js';
 
 /**
- * How many replies to forwarded proposals are cached for each member. A retry of an older proposal gets no reply, and
- * its caller learns that the outcome is unknown.
+ * How many replies to proposals that followers have forwarded are cached for each member. A retry of an older proposal
+ * gets no reply, and its caller learns that the outcome is unknown.
  */
 const FORWARD_REPLIES_MAX = 10_000;
 const DEFAULT_INFLIGHT_CHUNKS = 4;
@@ -153,8 +157,8 @@ export function isReplicationDue({ log }: CoreState, leader: LeaderRole): boolea
 }
 
 /**
- * Sends every follower the entries that it lacks, within the limits of flow control. It runs once for each Ready, not
- * for each proposal or reply, so that one append contains many small entries and commits.
+ * Sends every follower the entries that it lacks, within the limits of flow control. It runs once for each batch of
+ * raft output (a Ready), not for each proposal or reply, so that one append contains many small entries and commits.
  */
 export function replicate(state: CoreState, leader: LeaderRole): void {
   const { log } = state;
@@ -272,7 +276,8 @@ export function tickLeader(state: CoreState, leader: LeaderRole): void {
 
 /**
  * Sends a round of heartbeats. They announce the leader, check that members still follow it, and contain the commit
- * index as far as each follower's log is known to agree.
+ * index as far as each follower's log is known to agree. Rounds are numbered: once a majority has replied to one, the
+ * reads that waited for it are confirmed.
  */
 export function broadcastHeartbeat(state: CoreState, leader: LeaderRole): void {
   const { log, term } = state;

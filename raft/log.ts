@@ -12,7 +12,7 @@ import { getEntrySize } from './messages.js';
 export class RaftLog {
   /** The latest snapshot: of this member's state machine, or a leader's snapshot that was ahead of this log. */
   snapshot: RaftSnapshot;
-  /** A leader's snapshot that the driver has not stored yet. */
+  /** A leader's snapshot that has not been written to disk yet. */
   pendingSnapshot: RaftSnapshot | undefined;
   committed: number;
   applied: number;
@@ -183,8 +183,9 @@ interface Configuration {
 }
 
 /**
- * The group's configurations in one log: that of the snapshot, and those of the entries after it. A member uses the
- * latest one in its log, committed or not (4.1). If its entry is replaced, the previous one applies again.
+ * The configurations (sets of members) of a raft group in one member's log: that of the snapshot, and those of the
+ * entries after it. A member uses the latest one in its log, committed or not (Ongaro's thesis, 4.1). If its entry is
+ * replaced, the previous one applies again.
  */
 class MembershipHistory {
   /** Never empty. Sorted by index. */

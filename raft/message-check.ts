@@ -23,6 +23,10 @@ export function findMessageProblem(message: PeerMessage): string | undefined {
 const isValidNumber = (number: number): boolean =>
   Number.isInteger(number) && number >= 0 && number <= limits.raft_number_max;
 
+/**
+ * Returns the message's terms, indexes, sequence numbers and tick counts (`delay`, `rest`), none of which may be
+ * negative or huge.
+ */
 function listNumbers(message: PeerMessage): number[] {
   const { term } = message;
   switch (message.kind) {
@@ -59,8 +63,8 @@ function listAnswerNumbers({ number, answer }: { number: number; answer: unknown
 }
 
 /**
- * Checks the number of a read. The first number is random (`requestRead`), so any safe integer is valid. Only the
- * sender interprets it.
+ * Checks the sequence number of a linearizable read. A member starts its numbers at a large random value, so any safe
+ * integer is valid. Only the sender interprets it.
  */
 function findReadProblem({ kind, number }: ReadRequest | ReadReply): string | undefined {
   return Number.isSafeInteger(number) && number >= 0 ? undefined : `${kind}: ${number} is not a valid read number`;

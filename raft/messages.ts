@@ -29,11 +29,14 @@ export interface HardState {
    */
   readonly commit: number;
   /**
-   * The member that this log belongs to. The driver adds it, so that no member uses the votes of another. Logs of
-   * format 1 have none.
+   * The member that this log belongs to, so that no member uses the votes of another. Logs in the oldest storage format
+   * have none.
    */
   readonly owner?: string;
-  /** The id of the group's incarnation (see RaftNodeOptions.group). The driver adds it as well. */
+  /**
+   * The id of the raft group. A group that is rebuilt after a disaster gets a new one, which keeps members of the old
+   * group out.
+   */
   readonly group?: string;
 }
 
@@ -101,7 +104,7 @@ export interface HeartbeatReply extends Envelope<'heartbeat-reply'> {
   readonly round?: number;
   /** The sender's own scheduling delay, in ticks. */
   readonly delay?: number;
-  /** The highest `rest` that the sender accepts in a heartbeat, in ticks. Default: 0. */
+  /** The longest extra pause between heartbeats that the sender accepts, in ticks. Default: 0. */
   readonly rest?: number;
 }
 /** A follower requests the index at which its reads up to `number` may be answered (thesis, 6.4). */
@@ -131,7 +134,10 @@ export interface SnapshotReply extends Envelope<'snapshot-reply'> {
 /** The leader asks the receiver to stand for election at once (thesis, 3.10). */
 export type TimeoutNow = Envelope<'timeout-now'>;
 
-/** Forwards proposals from another member to the leader. Numbers are unique within the sender's session. */
+/**
+ * Forwards proposals from another member to the leader. Their numbers are unique within `session`, a random id for each
+ * start of the sender.
+ */
 export interface ForwardRequest extends Envelope<'forward'> {
   readonly session: number;
   readonly proposals: readonly { readonly number: number; readonly data: Uint8Array }[];

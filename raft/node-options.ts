@@ -1,3 +1,4 @@
+/** The options with which one raft member is opened, and the status that it reports. */
 import type { Clock, Millis } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
@@ -20,15 +21,15 @@ export interface RaftNodeOptions<Result> {
   /** Members of a new group, the same list on each of them. Rejected if the storage already contains a group. */
   readonly bootstrap?: readonly string[];
   /**
-   * Incarnation of the group that this log belongs to: any unique text, given with `bootstrap` and `join` and stored
-   * with the log. It separates a group that was rebuilt from one survivor from members of the old group. A stored value
-   * takes precedence. A stored log without one adopts the given one. A function is called only when a new log is
-   * created.
+   * The id of the raft group that this log belongs to: any unique text, given with `bootstrap` and `join` and stored
+   * with the log. A group that is rebuilt from one survivor gets a new id, which keeps members of the old group out. A
+   * stored value takes precedence. A stored log without one adopts the given one. A function is called only when a new
+   * log is created.
    */
   readonly group?: string | (() => Promise<string>);
   /**
-   * Called once with the group's id, before the transport knows any member. The transport may connect at once, and its
-   * hello contains the id.
+   * Called once with the group's id, before the transport knows any member. The transport may connect at once, and
+   * sends the id in its first message.
    */
   readonly onGroup?: (group: string) => void;
   /** Starts with an empty log if none is stored. The leader of a group that adds this member sends it everything. */

@@ -38,7 +38,7 @@ const COMMIT_GRACE_MS = 2 * ELECTION_TICKS * TICK_MS;
 export const CORE_CONFIG = {
   heartbeatTicks: 1,
   electionTicks: ELECTION_TICKS,
-  restTicks: 9, // two heartbeats a second
+  restTicks: 9, // while idle, only two heartbeats a second
   appendBytesMax: limits.raft_append_bytes_max,
   applyBytesMax: limits.raft_apply_bytes_max,
   inflightAppendsMax: limits.raft_inflight_appends_max,
@@ -66,7 +66,7 @@ export class RaftNode<Result> {
   readonly #leading = new ObservableValue(false);
   readonly #leader = new ObservableValue<string | undefined>(undefined);
   readonly #membership: ObservableValue<RaftMembership>;
-  /** The id of the group's incarnation (see RaftNodeOptions.group). Empty if none was ever given. */
+  /** The id of the raft group, which changes if it is rebuilt after a disaster. Empty if none was ever given. */
   readonly group: string;
   readonly #applier: EntryApplier;
   readonly #compactor: Compactor;

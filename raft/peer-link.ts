@@ -48,6 +48,7 @@ export type PeerLinkEnd =
 
 export interface PeerLinkOptions {
   readonly addr: string;
+  /** The first message of the stream, which names the sender, the receiver and their raft group. */
   readonly hello: RaftHelloInput & { readonly to: string };
   readonly dialer: ManagerDialer;
   readonly clock: Clock;

@@ -1,10 +1,10 @@
 /**
  * Sends raft messages to one other member.
  *
- * Owns: a queue of messages, the stream that carries them, and the backoff before the next attempt to connect.
- * Watches: that stream, the clock.
- * Never: keeps messages after a failed attempt, since raft resends them by the next one; lets the queue exceed its
- * limit.
+ * Owns: a queue of messages, the stream that carries them, and the backoff before the next attempt to connect. Watches:
+ * that stream, the clock.
+ * Never: lets the queue exceed its limit, or keeps messages after a failed connection attempt, since raft will send
+ * them again.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { SwarmError } from '../lib/errors.js';
@@ -31,6 +31,7 @@ const RETRY_RENEWAL_MS: Millis = 5_000;
 
 export interface RaftPeerOptions {
   readonly id: string;
+  /** Returns the first message of a stream: this member's id, its raft group and its address. */
   readonly hello: () => { from: string; group: string; addr: string };
   /** Possible addresses, the most likely one first. */
   readonly addresses: () => readonly string[];
@@ -103,7 +104,10 @@ export class RaftPeer {
     this.#staysConnected = staysConnected;
     if (staysConnected) this.#connect();
   }
-  /** Called when the peer has just connected to this member: it is alive, and at its first address. */
+  /**
+   * Called when the peer has just connected to this member: it is alive, and its current address is now first in
+   * `addresses`.
+   */
   handleHello(): void {
     const { addresses } = this.#options;
     if (this.#rejection || this.#closed) return;
@@ -192,7 +196,7 @@ export class RaftPeer {
       this.#cancelRenewal?.();
       if (!this.#closed) this.#cancelRenewal = this.#options.clock.after(RETRY_RENEWAL_MS, () => this.renew());
     }
-    if (link !== this.#link) return; // a successor that failed, or a stream that was already replaced
+    if (link !== this.#link) return; // a replacement that failed, or a stream that was already replaced
     this.#link = undefined;
     this.#onIdle();
     if (this.#closed) return;

@@ -7,7 +7,10 @@ export interface PeerStatus {
   readonly match: number;
   /** Whether one append is enough to send all committed entries that the follower lacks. */
   readonly isNear: boolean;
-  /** Ticks since the follower's last message, not counting idle periods in which none was expected (rest.ts). */
+  /**
+   * Ticks since the follower's last message, not counting the heartbeat pauses of an idle group, in which none was
+   * expected.
+   */
   readonly silentTicks: number;
 }
 
@@ -31,11 +34,11 @@ export class FollowerProgress {
   silentTicks = 0;
   /** The latest heartbeat round that the follower has replied to. */
   round = 0;
-  /** The scheduling delay that the follower reports, in ticks (delay.ts). */
+  /** How late the follower's timers fire because its machine is overloaded, in ticks, as it reports. */
   delay = 0;
   /**
-   * The longest extra heartbeat pause that the follower allows (rest.ts), in ticks. 0 until it has replied on its
-   * current connection.
+   * While the group is idle, the leader pauses longer between heartbeats. This is the longest extra pause that the
+   * follower accepts, in ticks. 0 until it has replied on its current connection.
    */
   restMax = 0;
   readonly #window: number;

@@ -11,9 +11,11 @@ export interface ConfirmedReads {
 
 /** The reads that were requested on this member. */
 export class ReadTracker {
+  /** The number of the latest read that was requested. */
   issued = 0;
+  /** All reads up to this number are confirmed. */
   confirmed = 0;
-  /** The latest confirmation, for the next Ready. */
+  /** The latest confirmation, until it is passed on to the waiting callers. */
   newlyConfirmed: ConfirmedReads | undefined;
   /** The latest request to a leader. */
   lastRequest = { term: 0, number: 0 };

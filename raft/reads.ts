@@ -1,7 +1,7 @@
 /**
- * Linearizable reads (thesis, 6.4). A read may be answered from the state machine when it has applied everything that
- * was committed at the time of the request. The leader knows that index for certain once a round of heartbeats shows
- * that a majority still follows it. Followers request the index from the leader.
+ * Raft's linearizable reads (Ongaro's thesis, 6.4). A read may be answered from the state machine when it has applied
+ * everything that was committed at the time of the request. The leader knows that index for certain once a round of
+ * heartbeats shows that a majority still follows it. Followers request the index from the leader.
  *
  * Each member numbers its reads. A confirmed number confirms all smaller ones, so one request covers many reads.
  */
@@ -35,8 +35,8 @@ function hasUnsentReads({ reads: { issued, confirmed, lastRequest }, term }: Cor
 }
 
 /**
- * Sends the pending reads to the leader, once for each Ready, so that they share one request. On a leader, it returns
- * true if the caller must start a round of heartbeats.
+ * Sends the pending reads to the leader, once for each batch of raft output (a Ready), so that they share one request.
+ * On a leader, it returns true if the caller must start a round of heartbeats.
  */
 export function sendReads(state: CoreState): boolean {
   if (!areReadsDue(state)) return false;
@@ -118,5 +118,5 @@ export function resendReads({ reads }: CoreState): void {
  */
 export function invalidateLease({ rounds }: LeaderRole): void {
   rounds.leaseFrom = undefined;
-  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // a transfer sets Infinity, which must remain
+  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // keeps the Infinity of a leadership transfer
 }

@@ -18,7 +18,7 @@ import type { RaftStorage } from './storage.js';
 export interface SingleMemberGroup {
   /** The only member. */
   readonly id: string;
-  /** The id of the group's new incarnation (see RaftNodeOptions.group). */
+  /** The new id of the raft group. */
   readonly group: string;
 }
 

@@ -2,14 +2,18 @@
  * Quiescence of an idle raft group. The leader sends heartbeats less often, and announces in each a "rest": the number
  * of extra ticks until the next one. Followers do not count these ticks toward their election timeout, unless they have
  * a write or a read that waits for the leader. So writes and reads detect a lost leader as fast as ever, and only an
- * unused group detects it later, by one rest at most.
+ * unused group detects it later, by one rest at most. Like any timeout, a rest affects when a member stands for
+ * election, and never who may win.
  *
- * Like any timeout, a rest affects when a member stands for election, and never who may win.
+ * `state.rest` is the number of ticks that remain of the current rest. On a follower, `state.rested` counts the ticks
+ * of rest that have passed since the leader's last message. The leader knows of each follower the longest rest that it
+ * accepts (`restMax`), the ticks since its last message (`silentTicks`), and the last heartbeat `round` that it has
+ * replied to.
  */
 import type { PeerMessage } from './messages.js';
 import type { CoreState, LeaderRole } from './state.js';
 
-/** A follower's driver sleeps for this much longer than the rest, so that the next heartbeat comes first. */
+/** A follower's timer sleeps for this much longer than the rest, so that the next heartbeat comes first. */
 const SLACK_TICKS = 2;
 
 /** Returns the `rest` field of a message. It is omitted if there is no rest. */
@@ -24,8 +28,8 @@ export function computeAllowedRest(state: CoreState, leader: LeaderRole): number
 }
 
 /**
- * Whether all members have the whole log, and respond. A follower that misses a heartbeat ends the rest well before it
- * stands for election, so the others still hear the leader and refuse their votes.
+ * Whether all members have the whole log, and respond. If a follower misses a heartbeat, the leader ends the rest well
+ * before that follower stands for election. So the others still hear the leader, and refuse their votes.
  */
 function isGroupIdle({ log, config }: CoreState, { progress, transfer }: LeaderRole): boolean {
   if (transfer || log.committed < log.lastIndex) return false;
@@ -46,8 +50,8 @@ function isResting(state: CoreState): boolean {
 }
 
 /**
- * Any message but the expected heartbeat reply ends a leader's rest, since the sender may be counting the leader's
- * silence.
+ * Call this for each incoming message. A leader ends its rest on any message but the reply to its latest heartbeat,
+ * since the sender's election timeout may be running.
  */
 export function updateRestOnMessage(state: CoreState, message: PeerMessage): void {
   const { role } = state;
@@ -57,7 +61,8 @@ export function updateRestOnMessage(state: CoreState, message: PeerMessage): voi
 }
 
 /**
- * A new leader counts the last rest as silence of the old leader, so that the rest does not delay declaring it failed.
+ * Call this on a new leader. It counts the rest that has passed as time in which the old leader did not respond, so
+ * that the rest does not delay declaring that member failed.
  */
 export function countRestAsSilence(state: CoreState, { progress }: LeaderRole): void {
   const { rested } = state;

@@ -18,8 +18,8 @@ export class SnapshotSender {
   #next = 0;
   #idleTicks = 0;
   /**
-   * Whether the follower's position must be queried. `isDue`: the next chunk is the query. Each transfer begins with
-   * one.
+   * The query for the follower's position is an ordinary chunk, whose reply is awaited. `due`: the next chunk is the
+   * query. Each transfer begins with one.
    */
   #positionQuery: 'none' | 'due' | 'sent' = 'due';
 

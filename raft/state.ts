@@ -1,6 +1,7 @@
 /**
- * The configuration and the mutable state of a raft member's core (core.ts), with basic state transitions. Section
- * numbers refer to the raft paper, and "thesis" to Ongaro's dissertation.
+ * The configuration and the mutable state of a raft member's core (core.ts), with basic state transitions. Time is
+ * counted in ticks. A Ready is one batch of the core's output: what to store, send and apply. Section numbers refer to
+ * the raft paper, and "thesis" to Ongaro's dissertation.
  */
 import type { Random } from '../lib/random.js';
 import type { ForwardReplyCache, ForwardQueue } from './forward-state.js';
@@ -18,7 +19,10 @@ export interface CoreConfig {
   /** Shortest election timeout of a follower. The longest is almost twice as long. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** The longest rest: by how many ticks an idle group's heartbeats may be further apart (rest.ts). Default: 0. */
+  /**
+   * While the group is idle, its leader may send heartbeats further apart by up to this many ticks (a "rest"). Default:
+   * 0.
+   */
   readonly restTicks?: number;
   /** Maximum bytes of entries in one append. */
   readonly appendBytesMax: number;
@@ -63,7 +67,9 @@ export type RaftRole =
   | {
       readonly name: 'leader';
       readonly progress: Map<string, FollowerProgress>;
+      /** The rounds of heartbeats that confirm linearizable reads. */
       readonly rounds: HeartbeatRounds;
+      /** The replies to proposals that followers have forwarded, cached for their retries. */
       readonly inbound: ForwardReplyCache;
       uncommittedBytes: number;
       /** The receiver of the leadership, and the ticks since the transfer began. */
@@ -76,6 +82,7 @@ export interface CoreState {
   readonly config: CoreConfig;
   readonly log: RaftLog;
   readonly reads: ReadTracker;
+  /** This member's proposals that are being forwarded to the leader. */
   readonly outbound: ForwardQueue;
   term: number;
   vote: string;
@@ -88,10 +95,11 @@ export interface CoreState {
    * Remaining ticks of the rest, the extra heartbeat pause that the leader of an idle group has announced (rest.ts).
    */
   rest: number;
-  /** The ticks of rest that have passed since the last message of the leader that announced it. */
+  /** On a follower: how many ticks of that pause have passed since the last message of the leader that announced it. */
   rested: { readonly leader: string; ticks: number } | undefined;
   /**
-   * Scheduling delays (delay.ts), in ticks: this member's own, and the longest in the group, as reported by the leader.
+   * How late timers fire on overloaded machines, in ticks: on this member, and the longest in the group, as reported by
+   * the leader.
    */
   delay: { readonly own: number; readonly group: number };
   /** Ticks since the last message from any leader, or since the start. */

@@ -38,7 +38,10 @@ export function parseEntryKey(key: string): number {
   return Number(key.slice(ENTRY_PREFIX.length));
 }
 
-/** Whether this record is sealed. Entries, hard state, snapshot and parts are; `format` and `seals` are not. */
+/**
+ * Whether this record is sealed. Entries, hard state, snapshot and parts are; `format` and `seals` (how many records
+ * the current key has encrypted) are not.
+ */
 export const isSealedKey = (key: string): boolean =>
   key === 'hard-state' || key === 'snapshot' || key.startsWith(ENTRY_PREFIX) || isPartKey(key);
 export const ENTRY_KEY_RANGE = { gte: ENTRY_PREFIX, lt: `${ENTRY_PREFIX}:` }; // ':' follows '9'
@@ -48,7 +51,8 @@ export const isPartKey = (key: string): boolean => key.startsWith(PART_PREFIX);
 export const PART_KEY_RANGE = { gte: PART_PREFIX, lt: `${PART_PREFIX}:` };
 
 /**
- * The parts of a snapshot. Each snapshot has a new generation, so the previous one stays intact until it is replaced.
+ * The parts in which a large snapshot is stored. Their keys contain a generation number that is new for each snapshot,
+ * so the previous one stays intact until it is replaced.
  */
 export interface SnapshotParts {
   generation: number;

@@ -50,7 +50,10 @@ type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'
 const put = (key: string, value: Uint8Array): Operation => ({ type: 'put', key, value });
 const deleteRun = (index: number): Operation => ({ type: 'del', key: toEntryKey(index) });
 
-/** How far the stored seal count is reserved ahead of the real one, as a share of the records that a key may seal. */
+/**
+ * A key may seal only a limited number of records, and is then rotated. The stored count runs ahead of the real one by
+ * this share of the limit.
+ */
 const SEAL_RESERVATION_SHARE = 1 / 1024;
 /** Bytes of entries in one record. One large entry may exceed it. */
 const RUN_BYTES = 1024 * 1024;
@@ -85,7 +88,10 @@ export class LevelStorage implements RaftStorage {
   readonly #cipher: Cipher;
   readonly #sealsPerKey: number;
   readonly #partBytes: number;
-  /** The generation of the snapshot parts that were stored last. */
+  /**
+   * A number in the keys of a large snapshot's parts. It rises with each snapshot, so that new parts never overwrite
+   * the old ones.
+   */
   #generation = 0;
   /** Created by `load`, because LevelDB opens and changes a directory as soon as the object exists. */
   #opened: Level<string, Uint8Array> | undefined;
@@ -212,7 +218,8 @@ export class LevelStorage implements RaftStorage {
   async reseal(): Promise<void> {
     const { previousKeyIds } = this.#cipher;
     if (previousKeyIds.length === 0) return;
-    // If a record and its successor were both only in LevelDB's log, the last compaction would write both into one file.
+    // Compact first. If a record and its resealed version were both only in LevelDB's log, the last compaction would
+    // write both into one file.
     await compactFiles(this.#db);
     for (let from: string | undefined = ''; from !== undefined;) {
       const after: string = from;

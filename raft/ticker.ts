@@ -14,9 +14,10 @@ export interface TickerOptions {
 }
 
 /**
- * Drives the ticks of a raft core. A timer wakeup costs far more than a tick, so the ticks of an idle group, which have
- * no visible effect (rest.ts), get no timer. They are delivered in a batch before the next input. Ticks that were
- * missed while the process was paused are dropped.
+ * Calls `tick` on a raft member's state machine (its core) every TICK_MS, and tells it how late the timer fires. A
+ * timer wakeup costs far more than a tick, so the ticks of an idle group, which only count down to its next heartbeat,
+ * get no timer. They are delivered in a batch before the next input. Ticks that were missed while the process was
+ * paused are dropped.
  */
 export class Ticker {
   readonly #options: TickerOptions;
@@ -49,7 +50,8 @@ export class Ticker {
     this.#idleTicks -= due;
     this.#tickedAt += due * TICK_MS;
     for (let i = 0; i < due; i++) core.tick();
-    // The process or machine was paused, and others may have elected a new leader meanwhile.
+    // The process or machine was paused, and others may have elected a new leader meanwhile. So a leader's read lease
+    // ends.
     if (now - this.#tickedAt > 2 * TICK_MS) core.invalidateLease();
     if (due === 0) return;
     core.setTickDelay(this.#delay.value / TICK_MS);

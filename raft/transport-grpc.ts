@@ -1,10 +1,11 @@
 /**
  * Carries raft's messages over the cluster port, with mutual TLS. Each pair of members has two streams, one in each
- * direction.
+ * direction. A stream begins with a hello message, which names the sender, its address, its raft group and its process
+ * (`life`).
  *
  * Owns: the streams to and from the other members; each member's latest known address.
- * Watches: this member's certificate (a new one is adopted without interruption); the members of the group.
- * Never: waits, inspects a message, or guarantees its delivery.
+ * Watches: this member's certificate (a new one is adopted without interruption); the members of the group. Never:
+ * waits, inspects a message, or guarantees its delivery.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { SwarmError } from '../lib/errors.js';
@@ -24,7 +25,10 @@ const CLOSE_GRACE_MS: Millis = 200;
 
 export interface GrpcRaftTransportOptions {
   readonly id: string;
-  /** This member's incarnation of the group. Members of other incarnations are rejected. */
+  /**
+   * Returns the id of this member's raft group, which changes if the group is rebuilt after a disaster. Members with
+   * another id are rejected.
+   */
   readonly group: () => string;
   readonly dialer: ManagerDialer;
   /** host:port where other members reach this one. */

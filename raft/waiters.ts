@@ -7,8 +7,8 @@ export interface Waiter<Result> {
 }
 
 /**
- * Callers that wait until a raft log entry is applied, by the entry's index. All entries are of one term, since a new
- * leader starts with none.
+ * Callers that wait until a raft log entry is applied, by the entry's index. The index is enough, since all waiters are
+ * rejected when the leadership ends.
  */
 export class IndexWaiters<Result> {
   readonly #waiting = new Map<number, Waiter<Result>>();
@@ -32,7 +32,7 @@ export class IndexWaiters<Result> {
 interface WaitingRead {
   readonly number: number;
   readonly deadline: Millis;
-  /** Set when the read is confirmed. */
+  /** The log index that must be applied before the read may be answered. Set when the leader has confirmed the read. */
   index: number | undefined;
   readonly waiter: Waiter<void>;
 }

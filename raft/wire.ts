@@ -145,6 +145,10 @@ function forwardReplyFromWire({ session, answers }: RaftForwardReply): Pick<Forw
   return { session, answers: answers.map(convertAnswer) };
 }
 
+/**
+ * The optional fields of heartbeats and their replies. `round` numbers the heartbeat. `delay` is how late an overloaded
+ * member's timers fire, and `rest` the extra pause between the heartbeats of an idle group, both in ticks.
+ */
 type Timing = Pick<HeartbeatReply, 'round' | 'delay' | 'rest'>;
 
 function pickTiming({ round, delay, rest }: Timing): Timing {

@@ -1,4 +1,7 @@
-/** Reads the `build` settings of a project's services, and gives the services the names of the built images. */
+/**
+ * Reads the `build` settings of the services in a Compose project, and gives the services the names of the built
+ * images.
+ */
 import { withTag } from '../model/image/reference.js';
 import { listRouteSecrets } from '../model/route/secrets.js';
 import { getClusterObjectName } from './convert/objects.js';
@@ -25,7 +28,10 @@ export interface NamedBuild {
   name: string;
 }
 
-/** Reads and validates the key `build` of all services. `tree`: the merged YAML that the project was read from. */
+/**
+ * Reads and validates the key `build` of all services. `tree`: the merged YAML that the project was read from. A build
+ * cannot use a sealed variable: a secret value that the cluster stores, and gives only to tasks.
+ */
 export function readBuilds(tree: StackNode, project: Project, context: ReadContext): ServiceBuild[] {
   return Object.entries(project.services).flatMap(([service, { build, platform, deploy }]) => {
     const node = findChild(findChild(findChild(tree, 'services'), service), 'build');

@@ -42,7 +42,8 @@ export type VariableLookup = (name: string) => string | undefined | { error: str
 export function createVariableLookup({ env, diagnostics, used }: VariableScope, warnings: Set<string>): VariableLookup {
   return (name) => {
     const value = getVariable(env, name);
-    // An env file may have computed the value from stored variables, whose placeholders then count as used too.
+    // An env file may have computed the value from variables that the cluster stores. The value then has placeholders
+    // for them, and they count as used too.
     for (const usedName of [name, ...listPlaceholderNames(value ?? '')]) used?.add(usedName);
     const diagnostic = diagnostics.get(name);
     if (diagnostic?.unreadable) return { error: diagnostic.message };

@@ -31,8 +31,8 @@ export interface Project {
 }
 
 /**
- * Where a project came from. The conversion uses this to read the content of secrets and configs, and to report the
- * positions of problems.
+ * Where a project came from. The conversion to specifications uses this to read the content of secrets and configs, and
+ * to report the positions of problems.
  */
 export interface ProjectSource {
   /** The project's folder, from which relative paths start. */
@@ -53,6 +53,7 @@ export interface ProjectSource {
   usedVariables: ReadonlySet<string>;
   /** The variables that the cluster stores for the stack. */
   stored: StoredVariables;
+  /** Where the files use variables: the missing ones, and how each service's environment is computed. */
   uses: VariableUses;
   /** Seccomp profiles, by absolute path. */
   seccompProfiles: ReadonlyMap<string, string>;

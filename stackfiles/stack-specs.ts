@@ -25,7 +25,8 @@ export interface StackSpecs {
   /** By service name: which of `update_config` and `rollback_config` have an explicit `order` in the files. */
   chosenOrders?: Record<string, RolloutField[]>;
   /**
-   * The values of the stack's plain (not secret) stored variables, for rules that inspect strings with placeholders.
+   * The values of the non-secret variables that the cluster stores for the stack. Specifications have only placeholders
+   * for them, but some rules need the values.
    */
   plainValues?: ReadonlyMap<string, string>;
   /** The settings for which a variable or an env file was missing. */

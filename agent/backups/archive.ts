@@ -1,6 +1,8 @@
 /**
  * Handles the managers' calls to this node about the WAL archive: the continuous backup of PostgreSQL's write-ahead log
- * in a restic repository. The calls are defined in model/volume/calls/archive.ts.
+ * in a restic repository. A WAL receiver streams the log into a volume (the "spool"), from which this node uploads
+ * ("ships") it as snapshots ("parts"). A "fingerprint" is a checksum of that WAL. The calls are defined in
+ * model/volume/calls/archive.ts.
  */
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { PooledRequest, ResticRepository } from '../../model/volume/calls/backup.js';

@@ -2,8 +2,9 @@
  * The entry point for backups on a node: provides the handlers for the managers' backup calls. Their code is imported
  * at the first call, since many nodes never get such a call.
  *
- * Owns: restic's containers, and loader containers (temporary copies of a service's container that load a backup).
- * Never: removes a container that a call or a container pool is using.
+ * This class also cleans up the helper containers of backups: those that run restic, and "loaders" (temporary copies of
+ * a service's container that load a backup). It never removes a container that is in use or kept for reuse. A
+ * "redactor" removes a container's secret values from text.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

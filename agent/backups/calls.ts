@@ -1,6 +1,8 @@
 /**
  * Handles the managers' backup and WAL archive calls to this node, which model/volume/calls/backup.ts and archive.ts
- * define. Calls that name the same `pool` share their restic containers.
+ * define. The calls run restic in a container, on a backup target (S3, SFTP or a folder). Calls that name the same
+ * `pool` share their containers. `backup-read` streams the archive of a backup set (the backup of a whole stack) to the
+ * caller.
  */
 import { formatRfc3339 } from '../../lib/clock.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';

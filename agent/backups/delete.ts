@@ -1,6 +1,7 @@
 /**
  * Deletes the backups in a restic repository. restic cannot remove the repository itself, so an empty repository
- * remains. The host name of a snapshot is used to store its status.
+ * remains. The cluster stores the status of a snapshot in its `hostname` field, and the name of its stack in the tag
+ * `set.stack`. A PostgreSQL volume has a second repository with its WAL archive, which is deleted too.
  */
 import { Readable } from 'node:stream';
 import { must } from '../../lib/assert.js';

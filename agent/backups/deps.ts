@@ -25,20 +25,26 @@ export const BACKUP_LABEL = 'com.docker.swarm.backup';
 export interface TaskRuntime {
   nodeId: string;
   engine: Engine;
-  /** Pulls images. Default: `engine`. */
+  /** Pulls images. Defaults to `engine`. */
   puller?: ImagePuller;
-  /** Value of swarmd --allow. */
+  /**
+   * The value of `swarmd --allow`: the privileges that this node's administrator allows tasks beyond a plain container.
+   */
   allowed: readonly string[];
+  /** Holds the files that are mounted into containers, such as secrets and configs. */
   taskFiles: TaskFileStore;
-  /** Returns a function that removes the container's sealed (secret) variable values from a text. */
+  /** Returns a function that removes the container's secret variable values from a text. */
   findRedactor: (containerId: string) => TextRedactor;
 }
 
 export interface BackupServiceOptions extends TaskRuntime {
   /** For the Docker API requests that `engine` has no method for. */
   client: EngineClient;
+  /** Checks the state of this node's volumes, and keeps operations on them from conflicting. */
   work: VolumeGuard;
+  /** Creates the temporary volumes that a restore fills before they replace the real ones. */
   staging: StagingVolumeManager;
+  /** Provides the files that were uploaded with a stack, for the containers that mount them. */
   projectMounts?: TaskProjectMounts;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;

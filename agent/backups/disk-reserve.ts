@@ -1,4 +1,7 @@
-/** Keeps a restore test from filling the disk on which the service runs. */
+/**
+ * Keeps a restore test from filling the disk on which the service runs. A restore test restores a backup into a
+ * temporary volume, only to prove that the backup is usable.
+ */
 import type { Clock } from '../../lib/clock.js';
 import type { DiskSpace } from '../../lib/disk.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';

@@ -1,6 +1,7 @@
 /**
  * Derives the configuration of a loader from a task. A loader is a temporary copy of the task's container that loads a
- * backup into a staging volume, and cannot affect the running service. Pure.
+ * backup into a staging volume (a new volume that can later replace the real one). It must not be able to affect the
+ * running service. No I/O.
  */
 import { posix } from 'node:path';
 import type { MountSettings } from 'dockerode';
@@ -15,8 +16,9 @@ import type { ContainerConfig } from '../engine/engine.js';
 import { BACKUP_LABEL } from './deps.js';
 
 /**
- * Returns the task without its networks and ports, and without the mounts through which it could change the host.
- * `volume` is the volume that receives the backup.
+ * Returns the task without its networks and ports, and without the mounts through which it could change the host. Files
+ * that were uploaded with the stack ("project" files) are mounted as read-only copies. `volume` is the volume that
+ * receives the backup.
  */
 export function createIsolatedTask(template: Task, id: string, volume = ''): Task {
   const task = makeTask({ ...template, id, networks: [], ports: [] });
@@ -39,7 +41,9 @@ export interface LoaderNames {
   /** The name of the container. */
   name: string;
   nodeId: string;
+  /** The service's volume that is being restored. */
   volume: string;
+  /** The staging volume that is mounted in its place. */
   staging: string;
 }
 
@@ -68,8 +72,8 @@ export function buildLoaderConfig(
   return {
     ...config,
     name,
-    // Without the service's labels, no proxy sends requests to the loader, and the agent does not mistake it for a
-    // task.
+    // Keep only the labels that mark secret ("sealed") variables. Without the service's labels, no proxy sends requests
+    // to the loader, and the agent does not mistake it for a task.
     Labels: { ...pickSealingLabels(config.Labels ?? {}), [BACKUP_LABEL]: nodeId },
     HostConfig: {
       ...config.HostConfig,

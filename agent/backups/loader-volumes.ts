@@ -1,7 +1,7 @@
 /**
  * Checks that a loader (a temporary copy of a service's container that loads a backup) writes its data to the staging
- * volume. Data in its anonymous volumes would be lost, since they are removed with the container. An anonymous volume
- * "shadows" the staging volume if it is mounted inside it.
+ * volume, which will replace the service's volume. Data in its anonymous volumes would be lost, since they are removed
+ * with the container. An anonymous volume "shadows" the staging volume if it is mounted inside it.
  */
 import { existsSync } from 'node:fs';
 import type { ContainerInspectInfo } from 'dockerode';
@@ -74,8 +74,8 @@ export async function checkDataLoaded(volumes: LoaderVolumes, signal: AbortSigna
 }
 
 /**
- * Whether a non-empty file has changed since `since`, so that files copied from the image do not count. Unlike
- * `measureWrites`, this check must never miss a file, so it uses ctime.
+ * Whether a non-empty file has changed since `since`, so that files copied from the image do not count. This check must
+ * never miss a file, so it uses ctime.
  */
 async function hasNewData(folder: string, since: Millis, signal: AbortSignal): Promise<boolean> {
   for await (const { stats } of walkTree(folder, signal))

@@ -1,6 +1,6 @@
 /**
  * Runs a loader: a temporary copy of a service's container that loads a backup. It has no network, and mounts a staging
- * volume in place of the service's volume.
+ * volume (a new volume that can later replace the real one) in place of the service's volume.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';
@@ -21,8 +21,7 @@ import { createNotLoadedError, type RestoreJob } from './restorer.js';
 export interface RunningLoader extends RestoreLoader {
   containerId: string;
   /**
-   * Use this engine for calls about the loader. It redacts the service's sealed (secret) values from what the engine
-   * returns.
+   * Use this engine for calls about the loader. It redacts the service's secret values from what the engine returns.
    */
   engine: Engine;
   config: ContainerConfig;
@@ -90,6 +89,7 @@ async function createLoaderContainer(
   config: ContainerConfig,
   signal: AbortSignal,
 ): Promise<string> {
+  /** Waits for `work`, and throws if the restore is cancelled first. */
   const whileWanted = (work: Promise<void>): Promise<boolean> => raceWithAbort(work, signal).then(() => true);
   const helpers = {
     engine,

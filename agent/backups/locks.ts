@@ -1,6 +1,7 @@
 /**
- * Decides which locks of a restic repository may be removed. A "run" is one restic container of the cluster. The host
- * name in a lock identifies the run that holds it. Pure.
+ * Decides which locks of a restic repository may be removed. The cluster runs restic in short-lived containers, each
+ * called a "run", and a run that crashes leaves its lock behind. The host name in a lock identifies the run that holds
+ * it, and its node. No I/O.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';

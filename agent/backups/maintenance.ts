@@ -1,6 +1,8 @@
 /**
  * Maintains a restic repository: confirms a snapshot so that it counts as a backup, applies the retention policy, and
- * checks for damage.
+ * checks for damage. The `hostname` field of a snapshot stores its status: unconfirmed, confirmed, or suspect (empty or
+ * shrunken). Retention spares the snapshots of a backup set (a backup of a whole stack) that still exists, and the base
+ * backups that start a "chain" (an unbroken history of PostgreSQL's WAL).
  */
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -60,7 +62,7 @@ interface RetentionPlan {
   newest: string;
 }
 
-/** Also removes unconfirmed snapshots. Returns restic's error output, or "". */
+/** Removes the expired and the unconfirmed snapshots, but never `newest`. Returns restic's error output, or "". */
 async function removeExpiredSnapshots(
   restic: Restic,
   snapshots: ResticSnapshot[],

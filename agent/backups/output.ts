@@ -1,6 +1,7 @@
 /**
- * Parses restic's output, and classifies the cause of a failure (see doc/075_scripting.rst in restic's repository).
- * Pure.
+ * Parses restic's output, and classifies the cause of a failure (see doc/075_scripting.rst in restic's repository). The
+ * "target" is the storage that holds the repository: S3, SFTP or a folder. The cause 'silent' means that the target did
+ * not respond in time. No I/O.
  */
 import type { Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
@@ -66,6 +67,7 @@ export function isSupportedResticVersion(versionOutput: string): boolean {
 /** restic's lines about a request to the target, such as "Save(<data/2fcdf7299e>) failed: …". */
 const REQUEST_FAILED = /^(?<request>\w+\(.*?\)) (?:returned error, retrying after \S+|failed): (?<reason>.*)/;
 const REQUEST_SUCCEEDED = /^(?<request>\w+\(.*?\)) operation successful/;
+/** The request with which restic opens a repository. It has its own timeout. */
 const FIRST_REQUEST = 'Stat(<config/>)';
 const RESTIC_OWN_FILE = / \/(tmp|cache)\//;
 const VANISHED = /: no such file or directory$/;

@@ -1,9 +1,9 @@
 /**
- * Pools of restic containers. The calls of one operation name the same pool and reuse its containers, since starting a
- * container takes as long as a short command.
+ * Pools of restic containers. The calls that a manager sends for one backup or restore name the same pool and reuse its
+ * containers, since starting a container takes as long as a short command.
  *
- * Never: gives a container to two calls at once, or to another pool; keeps a container whose call has failed, or that
- * can write to a volume.
+ * A container is never given to two calls at once, or to another pool. It is not kept for reuse if its call has failed,
+ * or if it can write to a volume.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cancel, Clock } from '../../lib/clock.js';

@@ -89,8 +89,8 @@ export class Restic {
   }
 
   /**
-   * Takes no lock by default, so that it also works with a dead run's lock, and with a target that is full or
-   * read-only.
+   * Takes no lock by default, so that it also works with the lock of a restic that has crashed, and with a target that
+   * is full or read-only.
    */
   async listSnapshots({ lock = false } = {}): Promise<ResticSnapshot[]> {
     return this.#cacheSnapshots(
@@ -108,8 +108,8 @@ export class Restic {
   }
 
   /**
-   * The snapshots that an earlier call in the same container pool has listed. Snapshots may have been added or removed
-   * since, but they never change.
+   * The snapshots that an earlier command of the same backup or restore has listed. Snapshots may have been added or
+   * removed since, but they never change.
    */
   get cachedSnapshots(): ResticSnapshot[] | undefined {
     return this.container.snapshotCache.get(this.address);

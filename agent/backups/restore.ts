@@ -1,6 +1,7 @@
 /**
  * Restores a backup into a staging volume, which can later replace the real volume. A restore takes no repository lock,
- * so it never waits for a lock, and can read from a full target.
+ * so it never waits for a lock, and can read from backup storage that is full. A restore also brings back the volume's
+ * "seed", the list of the files that a deploy copied into it.
  */
 import { existsSync } from 'node:fs';
 import { syncToDisk } from '../../engine/archives/volume-folder.js';
@@ -28,7 +29,7 @@ const restoreFiles: Restorer = async (job) => {
   return {};
 };
 
-/** The restorer for each kind of volume backup. */
+/** The restorer for each kind of volume backup: plain files, a database dump, or a PostgreSQL base backup. */
 const RESTORERS: Partial<Record<StoredBackup['kind'], Restorer>> = {
   files: restoreFiles,
   dump: loadDump,
@@ -41,8 +42,8 @@ export function restoreBackup(
   context: NodeCallContext,
 ): Promise<NodeCallResult<'backup-restore'>> {
   const { repository, pool, volume, staging } = request;
-  // Only restores of files mount the staging volume in restic's container. The other kinds are the output of a user's
-  // image, and that image runs on the staging volume.
+  // Only restores of files mount the staging volume in restic's container. The other kinds are loaded by a container of
+  // the user's own image, which mounts the staging volume itself.
   const mounts = request.backup.kind === 'files' ? [createStagingMount(staging)] : [];
   const restoreIntoStaging = (signal: AbortSignal): Promise<NodeCallResult<'backup-restore'>> =>
     deps.pools.use({ pool, target: repository.target, signal, mounts }, async (container) => {
@@ -65,6 +66,10 @@ export function restoreBackup(
   });
 }
 
+/**
+ * Finds the backup in the repository, and its restorer. A backup that is "suspect", because it was empty or had shrunk,
+ * can be restored too.
+ */
 async function findConfirmedBackup(
   restic: Restic,
   { snapshot, kind }: StoredBackup,

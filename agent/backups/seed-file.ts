@@ -1,6 +1,7 @@
 /**
- * Backs up and restores a volume's seed record: the list of the project files that were copied into the volume. The
- * snapshot stores the record as a file beside the volume's data.
+ * Backs up and restores a volume's seed record. A deploy can fill ("seed") a volume with files from the stack's project
+ * folder, and the record lists those files, so that later deploys can merge changes into the volume. The restic
+ * snapshot stores the record as a file beside the volume's data. A restore first fills a new "staging" volume.
  */
 import { Readable } from 'node:stream';
 import { getErrorMessage } from '../../lib/errors.js';

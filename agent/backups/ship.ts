@@ -36,6 +36,10 @@ export async function fingerprintSpool(
   });
 }
 
+/**
+ * Uploads the spool. An empty `request.chain` means that the receiver is gone, so the spool volume is removed
+ * afterwards.
+ */
 export async function shipWal(deps: BackupDeps, request: ShipRequest, signal: AbortSignal): Promise<ShipResult> {
   const { repository, create, spool: name } = request;
   const { target } = repository;
@@ -46,7 +50,7 @@ export async function shipWal(deps: BackupDeps, request: ShipRequest, signal: Ab
     const restic = new Restic(container, formatRepositoryFolder(repository));
     const snapshots = await ignoreMissingRepository(restic.listSnapshots());
     if (!snapshots && create) {
-      await listRepositories(container); // as in createRepository, but the index lists no WAL repositories
+      await listRepositories(container); // throws if the target is not initialized
       await restic.init();
     }
     return Sandbox.use(deps, { image: target.image, signal, mounts: [createSpoolMount(name)] }, (sandbox) =>
@@ -57,6 +61,11 @@ export async function shipWal(deps: BackupDeps, request: ShipRequest, signal: Ab
   return shipped;
 }
 
+/**
+ * Uploads one part for each chain in the spool, and deletes all chains except the current one. In the result, `next` is
+ * the segment at which the receiver continues, or "". `lacksArchived` means that the target has WAL of the current
+ * chain that the spool lacks, so that chain was not uploaded.
+ */
 async function storeChains(
   restic: Restic,
   spool: WalSpool,
@@ -83,8 +92,8 @@ async function storeChains(
 
 /**
  * Whether the segments contain the end of the archived WAL, or begin after it. After a whole host is reverted to a
- * snapshot, the database, the receiver and the leader all agree with each other, and only the target shows that they
- * went back in time.
+ * snapshot, the database, the receiver and the leader all agree with each other, and only the backup target shows that
+ * they went back in time.
  */
 async function continuesArchive(
   spool: WalSpool,
@@ -96,6 +105,10 @@ async function continuesArchive(
   return !end || first === undefined || end.segment < first || spool.contains(gathered, end);
 }
 
+/**
+ * Uploads the segments as one snapshot. Its tags say up to which time (`until`) and WAL position the archive is
+ * complete.
+ */
 async function storePart(
   restic: Restic,
   spool: WalSpool,

@@ -1,6 +1,8 @@
 /**
  * How the cluster's backups are stored as restic snapshots: the host name holds a snapshot's status, and tags hold its
- * metadata. docs/internals/volumes.md describes the format for users. Pure.
+ * metadata. A "backup set" is the backup of a whole stack, and its snapshots have `set.*` tags. A target's "index" is a
+ * repository whose snapshots name the other repositories. docs/internals/volumes.md describes the format for users.
+ * Pure.
  */
 import { parseTime, formatRfc3339 } from '../../lib/clock.js';
 import type { BaseBackup, RetainedBackupSets, BackupSetTags, StoredBackup } from '../../model/volume/calls/backup.js';
@@ -29,7 +31,10 @@ export const SUSPECT_HOST = 'suspect';
 /** A part of the WAL archive. Parts need no confirmation, since each must continue the previous parts. */
 export const ARCHIVE_HOST = 'archive';
 
-/** The path of the data in a snapshot, by the kind of backup. */
+/**
+ * The path of the data in a snapshot, by the kind of backup: a volume's files, a database dump, a PostgreSQL base
+ * backup, the managers' state (`upload`), or the archive of a backup set.
+ */
 export const SNAPSHOT_PATHS = {
   files: '/data',
   dump: '/dump',
@@ -59,6 +64,7 @@ export function toStoredBackups(snapshots: readonly ResticSnapshot[], { withSusp
     const suspect = withSuspect && snapshot.hostname === SUSPECT_HOST;
     if ((snapshot.hostname !== CONFIRMED_HOST && !suspect) || !isBackupKind(kind)) return [];
     const time = formatRfc3339(parseTime(snapshot.time));
+    /** The size of the list of deployed files, which is stored beside the volume's data. */
     const seedBytes = Number(getSnapshotTag(snapshot, 'project')) || 0;
     const bytes = (snapshot.summary?.total_bytes_processed ?? seedBytes) - seedBytes;
     const generation = Number(getSnapshotTag(snapshot, 'generation'));

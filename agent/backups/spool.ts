@@ -23,9 +23,9 @@ const OUTPUT_BYTES_MAX = 4 * 2 ** 20;
 const SEGMENT_BYTES_MAX = 2 ** 30;
 
 /**
- * Hard-links the files of chain $1 into one folder, since the open segment may be renamed before restic reads it.
- * Prints the chain's stored `ReceivedWal`, which a non-empty $2 replaces, and then each file name. The name of an empty
- * file is prefixed with "-".
+ * Hard-links the files of chain $1 into one folder, since the open segment may be renamed before restic reads it. A
+ * non-empty $2 is saved in the file `.until`, as the time and position that the receiver has reached. Prints that file,
+ * and then each file name. The name of an empty file is prefixed with "-".
  */
 const GATHER = `
 cd "${SPOOL_PATH}/$1"
@@ -72,8 +72,8 @@ export class WalSpool {
   }
 
   /**
-   * Fills PART_PATH with the chain's current segments. If `received` has no time, the value from the previous call is
-   * kept.
+   * Fills PART_PATH, the folder that restic uploads, with the chain's current segments. If `received` has no time, the
+   * value from the previous call is kept.
    */
   async gather(chain: string, received?: ReceivedWal): Promise<GatheredSegments> {
     const note = received?.until ? `${received.until} ${received.position}` : '';

@@ -3,7 +3,8 @@
  * only after the leader has confirmed it.
  *
  * With `onCue`, the node prepares the backup and then waits at a barrier until the leader releases it. That keeps short
- * the time for which tasks are paused.
+ * the time for which tasks are paused. `context.download` sends bytes to the leader, and `context.upload` receives
+ * them. The "seed" is the list of the files that a deploy copied into the volume, and is stored beside its data.
  */
 import type { MountSettings } from 'dockerode';
 import { must } from '../../lib/assert.js';
@@ -66,6 +67,7 @@ export async function storeBackup(
 async function storeSnapshot(deps: PoolDeps, request: StoreRequest, context: NodeCallContext): Promise<StoreResult> {
   const { repository, pool, source, before, onCue: usesBarrier } = request;
   const { signal } = context;
+  /** Checks the volume before the barrier, when its tasks may still be running. */
   const checkEarly = (): Promise<void> =>
     checkVolume(deps, usesBarrier && source.kind === 'files' ? { ...source, atRest: false } : source);
   await checkEarly();
@@ -83,8 +85,8 @@ async function storeSnapshot(deps: PoolDeps, request: StoreRequest, context: Nod
         await waitAtBarrier(deps, context);
         await checkVolume(deps, source);
       }
-      // Tasks are paused once the barrier is released, so rewrite the seed file only if a merge of project files has
-      // changed it.
+      // Tasks are paused once the barrier is released, so rewrite the seed file only if a deploy has changed the seed
+      // meanwhile.
       const seed = usesBarrier && initialSeed !== '' ? await readSeedJson(deps, source) : initialSeed;
       if (seed !== initialSeed) await writeSeedFile(restic, seed);
       const seedBytes = Buffer.byteLength(seed);
@@ -188,8 +190,9 @@ function createVolumeMount(volume: string): MountSettings {
 }
 
 /**
- * Checks that the volume exists and is the expected copy, and, if it must be at rest, that no container uses it. Throws
- * BACKUP_VOLUME_MISSING, VOLUME_MISSING or IN_USE. Also throws if an interrupted copy has left the volume incomplete.
+ * Checks that the volume exists and has the expected `mark`, a random id that tells it from other volumes of the same
+ * name. With `atRest`, also checks that no container uses it. Throws BACKUP_VOLUME_MISSING, VOLUME_MISSING or IN_USE.
+ * Also throws if an interrupted copy has left the volume incomplete.
  */
 async function checkVolume({ work }: BackupDeps, source: BackupSource): Promise<void> {
   if (source.kind !== 'files') return;

@@ -1,6 +1,6 @@
 /**
- * Operations on a whole backup target. A target holds one restic repository for each volume, and an index: a further
- * repository with one snapshot for each of the others.
+ * Operations on a whole backup target (an S3 bucket, an SFTP server or a folder). A target holds one restic repository
+ * for each volume, and an index: a further repository with one snapshot for each of the others.
  */
 import { Readable } from 'node:stream';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';

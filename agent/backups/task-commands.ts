@@ -13,6 +13,10 @@ import type { BackupDeps } from './deps.js';
 import { streamExec, runExec, type ExecRequest, type ByteSource } from '../exec/exec.js';
 import { interruptCommand } from '../exec/interrupt.js';
 
+/**
+ * What a command is for, as error messages name it. `base` prints a PostgreSQL base backup, `load` reads a dump, and
+ * `archive` serves the WAL archive.
+ */
 type CommandRole = 'before' | 'after' | 'dump' | 'load' | 'ready' | 'base' | 'archive';
 
 const createCommandError = (role: CommandRole, how: string): SwarmError =>

@@ -15,8 +15,9 @@ const LOCK_ID = /^[\da-f]{64}$/;
 const UNLOCK_ATTEMPTS_MAX = 3;
 
 /**
- * Runs `work`, and retries it after clearing a lock that blocked it. Throws REPOSITORY_LOCKED. Exclusive work does not
- * wait for a live run, since it is only cleanup that the next backup repeats.
+ * Runs `work`, and retries it after clearing a lock that blocked it. Throws REPOSITORY_LOCKED. Work that needs an
+ * exclusive lock fails at once if a live run holds a lock, since such work is only cleanup that the next backup
+ * repeats.
  */
 export async function withLockRecovery<Result>(
   restic: Restic,
@@ -33,6 +34,10 @@ export async function withLockRecovery<Result>(
   }
 }
 
+/**
+ * Removes the blocking locks of dead runs, and waits for those of runs that may be alive. Throws for a lock of a user's
+ * own restic (action 'refuse').
+ */
 async function clearLocks(restic: Restic, { exclusive }: { exclusive: boolean }): Promise<void> {
   const { deps, signal } = restic.container;
   const deadline = deps.clock.monotonic() + limits.restic_lock_dead_ms + limits.restic_lock_poll_ms;

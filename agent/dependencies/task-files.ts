@@ -1,6 +1,7 @@
 /**
- * Computes the secret and config files that a task's container gets, with their templates expanded and stored variables
- * filled in. Pure.
+ * Computes the secret and config files that a task's container gets, with their templates expanded and their
+ * placeholders replaced by the values of variables that the cluster stores for the stack. A "payload" is a secret or a
+ * config. No I/O.
  */
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';

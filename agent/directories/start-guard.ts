@@ -24,6 +24,7 @@ export async function checkNoForeignServer(
   const workload = toWorkload(task);
   if (!hasServerData(workload) || workload.server?.kind.mayBeCache) return;
   for (const container of await engine.listRunningContainers((id) => !isTaskContainer(id))) {
+    /** 'server' and 'copy' both mean that two servers would use the same data directory. */
     const overlap = findMountOverlaps(workload, describeContainer(container)).find(
       ({ verdict }) => verdict === 'server' || verdict === 'copy',
     );
@@ -40,8 +41,10 @@ function describeContainer({ name, image, command: words, env, mounts }: Running
 }
 
 /**
- * Throws OLDER_DATA if this node's write records show that the service has newer data elsewhere. That happens if the
- * managers assigned the task without knowing the records, e.g. after they were restored from a backup.
+ * Throws OLDER_DATA if the service has newer data elsewhere, according to this node's records of which services have
+ * had which writable directories. That happens if the managers assigned the task without knowing the records, e.g.
+ * after they were restored from a backup. A service's data epoch rises each time it gets different directories, so a
+ * higher epoch means newer data. A one-off task (`task.run`) is not checked.
  */
 export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]): void {
   if (task.run) return;

@@ -4,7 +4,8 @@
  * managers and a new swarm know them too. A record's `epoch` is the service's data epoch, which rises when the service
  * gets different directories.
  *
- * Never: keeps a task from running because the journal's disk fails, or touches a directory.
+ * A failure of the journal's disk never keeps a task from running, and the journal never touches the directories
+ * themselves.
  */
 import { parseTime, formatRfc3339, type Cancel, type Clock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -69,7 +70,10 @@ export class WriteJournal {
     await this.prune();
   }
 
-  /** Updates the records for a task. `isRunning` means that its container is running and ready. Idempotent. */
+  /**
+   * Updates the records for a task. `isRunning` means that its container is running and ready. One-off tasks
+   * (`task.run`) are not recorded. Idempotent.
+   */
   recordTask(task: Task, status: TaskStatus, isRunning: boolean): void {
     if (task.run || task.spec.container_spec.mounts.length === 0 || this.#isClosed) return;
     const previousKeys = this.#keysByRunningTask.get(task.id) ?? [];
@@ -168,6 +172,7 @@ export class WriteJournal {
   }
 }
 
+/** Only records of volumes are pruned. The record of a host folder has an empty `volume`. */
 const isPrunable = ({ volume, in_use }: WriteRecord): boolean => volume !== '' && !in_use;
 
 /** Validates each record, because managers reject a whole node description that contains an invalid record. */

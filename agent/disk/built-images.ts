@@ -1,8 +1,7 @@
 /**
- * Removes images built with `--build` that the cluster no longer needs, after a grace period.
- *
- * Owns: the time at which each built image was first seen or last requested. Never: removes an image that also has
- * another name, or removes a container.
+ * Removes images that a deploy with `--build` has built and uploaded to this node, once the cluster no longer needs
+ * them and a grace period is over. The period starts when the image is first seen, or was last requested. This class
+ * never removes an image that also has another name, nor any container.
  */
 import { removeImage, getImageTags, type NamedImage } from '../../engine/images/remove.js';
 import type { Clock, Millis } from '../../lib/clock.js';

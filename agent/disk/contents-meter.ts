@@ -2,7 +2,8 @@
  * Wraps a usage meter, and adds to its readings a breakdown of what takes up the disks' space (the "fillers": logs,
  * images, volumes and so on).
  *
- * Owns: the cached results, since measuring may take minutes. Never: delays a usage sample for long, or makes it fail.
+ * It covers two disks, which may be the same: the one with the engine's data, and the one with swarmd's state. Results
+ * are cached, since measuring may take minutes, so it never delays a usage sample for long or makes it fail.
  */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -37,7 +38,7 @@ const COOLDOWN_FACTOR = 20;
 export interface DiskContentsMeterOptions {
   meter: UsageMeter;
   engine: Pick<EngineClient, 'get' | 'find'>;
-  /** The folder of the logs that this node keeps. */
+  /** The folder in which this node retains the logs of its tasks, beyond the life of their containers. */
   keptLogs: string;
   clock: Clock;
   log: Log;
@@ -111,7 +112,7 @@ export class DiskContentsMeter implements UsageMeter {
     return { known: [...(logs ?? []), ...(usage ?? [])], isComplete: logs !== undefined && usage !== undefined };
   }
 
-  /** A log is flagged as unlimited only if it is also large and its task is running. */
+  /** A log is flagged as unlimited (it has no size limit) only if it is also large and its task is running. */
   async #measureContainerLogs(root: string, { total }: DiskFill): Promise<DiskFiller[]> {
     const { engine } = this.#options;
     const logs = await listContainerLogs(engine, root);

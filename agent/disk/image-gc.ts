@@ -2,9 +2,9 @@
  * Garbage-collects the images of earlier versions when the engine's disk is nearly full, because a full disk stops
  * every update.
  *
- * Watches: the free space, and pulls that fail for lack of space.
- * Never: removes an image that has a tag, because a user may have built or named it, or an image that a container uses.
- * That includes exited containers, so that a rollback finds its image.
+ * It runs when the free space falls below a reserve, and when a pull fails for lack of space.
+ * It never removes an image that has a tag, because a user may have built or named it, or an image that a container
+ * uses. That includes exited containers, so that a rollback finds its image.
  */
 import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import { isDiskFull, type DiskSpace } from '../../lib/disk.js';
@@ -35,6 +35,7 @@ const computeReserve = ({ size }: DiskSpace): number =>
   Math.min(limits.images_free_share * size, limits.images_free_bytes);
 
 export class ImageGarbageCollector {
+  /** Answers a manager's question whether an image of `bytes` fits on the disk without using up the reserve. */
   readonly calls: NodeCallHandlers<'image-room'> = {
     'image-room': ({ bytes }) => {
       const space = this.#getSpace?.();

@@ -40,7 +40,7 @@ export function createImageMatcher(pruneFilters: QueryFilters, now: Millis): (im
   };
 }
 
-/** `query` has `parseFilters` as in the Docker API, and a `keep` parameter for each name or id to spare. */
+/** `query` has `filters` as in the Docker API, and a `keep` parameter for each name or id to spare. */
 export async function pruneImages(
   engine: ImageEngine,
   query: URLSearchParams,

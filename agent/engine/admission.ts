@@ -10,7 +10,10 @@ import { isVersionAtLeast } from '../../engine/versions.js';
 import { fitsLegacyBind } from './config/mounts.js';
 
 export interface NodeCapabilities {
-  /** Value of swarmd --allow. */
+  /**
+   * The value of `swarmd --allow`: the privileges beyond a plain container that this node's administrator has opted in
+   * to.
+   */
   allowed: readonly string[];
   /** Version of the engine's API, such as "1.41". */
   apiVersion: string;
@@ -26,8 +29,8 @@ const someMount =
     spec.mounts.some((mount) => isUsed(mount) === true);
 
 /**
- * Whether a mount needs the engine's support for volume subpaths. The agent itself implements subpaths in a project's
- * volumes.
+ * Whether a mount needs the engine's support for volume subpaths. The agent itself implements subpaths in the volumes
+ * that hold files uploaded with a stack (`project_mounts`).
  */
 const needsEngineSubpath = ({ mounts, project_mounts }: ContainerSpec): boolean =>
   mounts.some(

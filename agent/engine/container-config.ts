@@ -34,11 +34,14 @@ export interface ContainerHostContext {
   apiVersion: string;
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string;
-  /** Default: the engine's own choice. */
+  /** Defaults to the engine's default network. */
   networking?: TaskNetworking;
 }
 
-/** The task's templates must already be expanded. */
+/**
+ * The task's templates must already be expanded. `task.run` is set for a one-off task, like `docker run`, whose
+ * standard input comes from a client.
+ */
 export function buildContainerConfig(task: Task, host: ContainerHostContext): ContainerConfig {
   const { container_spec: spec, log_driver: logDriver } = task.spec;
   const { nodeId, files, selinux, apiVersion, cpus } = host;

@@ -280,7 +280,10 @@ export function toNetworkContainers({
   }));
 }
 
-/** Returns undefined for other kinds of events. */
+/**
+ * Returns undefined for other kinds of events. The start of a container that belongs to no task is reported as
+ * `connect` with empty ids, which stand for any network.
+ */
 export function toNetworkEvent({ Type, Action, Actor }: RawEngineEvent): NetworkEvent | undefined {
   if (Type === 'container') {
     return Action === 'start' && !isTaskContainer({ name: Actor.Attributes['name'] ?? '', labels: Actor.Attributes })

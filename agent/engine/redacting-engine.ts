@@ -1,6 +1,7 @@
 /**
- * Wraps an engine for the work on one container, so that no text that it returns contains a sealed (secret) variable
- * value. Errors have already been classified from the engine's original message. The lines of `logs` pass unchanged.
+ * Wraps an engine for the work on one container, so that no text that it returns contains the value of one of its
+ * secret variables. Errors have already been classified from the engine's original message. The lines of `logs` pass
+ * unchanged.
  */
 import { EngineFailure } from '../../engine/client.js';
 import { SwarmError } from '../../lib/errors.js';

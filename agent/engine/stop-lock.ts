@@ -1,5 +1,6 @@
 /**
- * Makes systemd wait before it stops or restarts a unit.
+ * Makes systemd wait before it stops or restarts a unit. The agent uses this to take its tasks out of load balancing
+ * before the Docker engine stops.
  *
  * The lock is a transient service that is `PartOf` the unit and ordered after it, so systemd stops the lock first. The
  * service's standard input and output are a connection to this process. The service reports its SIGTERM on that

@@ -5,7 +5,7 @@
  * With docker.socket, systemd accepts connections while the engine does not. Such a connection waits while the engine
  * is stopping, and then starts it again. So only systemd can tell whether a request may be sent.
  *
- * Never: refuses a request because systemd does not answer.
+ * If systemd does not answer, requests are let through.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
@@ -45,7 +45,10 @@ export interface SystemdEngineUnitOptions {
 
 export class SystemdEngineUnit implements EngineUnit {
   readonly #options: SystemdEngineUnitOptions;
-  /** While a stop lock is held, systemd cannot stop the engine, so there is no need to query systemd. */
+  /**
+   * A stop lock makes systemd wait for this process before it stops the engine. While one is held, the engine cannot
+   * stop, so there is no need to query systemd.
+   */
   readonly #locks = new Set<StopLock>();
   #cachedStatus: { refusal: Promise<string | undefined>; until: Millis } | undefined;
 
@@ -53,10 +56,15 @@ export class SystemdEngineUnit implements EngineUnit {
     this.#options = options;
   }
 
+  /** Must resolve before each request to the engine. Rejects while the engine is stopping or stopped. */
   readonly guard = async (): Promise<void> => {
     if (this.#locks.size === 0) await this.#assertRunning();
   };
 
+  /**
+   * Makes the next stop or restart of the engine wait for `prepare`. `withHost` tells it whether the whole host is
+   * shutting down.
+   */
   async delayStop(prepare: (stop: EngineStop) => Promise<void>): Promise<Cancel> {
     const { folder, run, clock, log } = this.#options;
     const lock = await takeStopLock({ unit: SERVICE, folder, run, clock }).catch((error: unknown) => {

@@ -1,16 +1,10 @@
 /**
- * Watches the engine for the agent.
+ * Watches the engine for the agent: subscribes to the events of this node's containers, and reports when the engine
+ * comes up, changes, is about to stop or goes down. It never polls for containers. Instead, it lists them at the start
+ * of each subscription, which shows what has changed since the previous one.
  *
- * Owns: the subscription to the engine's events.
- * Watches: events of containers with the node's label.
- * Reports: `onUp` with the engine's info and a list of the containers, each time a subscription has started; `onInfo`
- * when the info changes; `onEvent` for container events; `onStopping` before an announced stop; `onDown` when the
- * subscription has ended, or the engine hangs or stops.
- * Never: polls for containers. The list at the start of a subscription shows what has changed since the previous
- * subscription.
- *
- * Not all changes of the info cause an event, so the info is polled every minute. An engine that hangs keeps its
- * streams open, so only an unanswered ping reveals the hang.
+ * Not all changes of the engine's info cause an event, so the info is polled every minute. An engine that hangs keeps
+ * its streams open, so only an unanswered ping reveals the hang.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
@@ -30,7 +24,7 @@ export interface EngineWatchOptions {
   clock: Clock;
   backoff: Backoff;
   log: Log;
-  /** The runtime monitor, which runs while the engine is up. */
+  /** Checks that containerd responds. It runs while the engine is up. */
   runtime?: Pick<RuntimeMonitor, 'watch'>;
   /** Runs before `onUp`. If it throws, the engine counts as down. */
   beforeUp?: (info: EngineInfo) => Promise<void>;

@@ -39,7 +39,10 @@ export class ExecOutput {
   #receivedBytes = 0;
   /** The last time at which the engine was certainly not about to drop output. */
   #lastSafeAt: Millis;
-  /** The number of bytes received at each point when `#lastSafeAt` was older than SAFE_WINDOW_MS. */
+  /**
+   * The values of `#receivedBytes` at the moments when the engine may have begun to drop output, because `#lastSafeAt`
+   * was older than SAFE_WINDOW_MS.
+   */
   #riskyOffsets: number[] = [];
   #hasPaused = false;
   #isPolling = false;

@@ -22,16 +22,16 @@ export type ByteSource = (signal: AbortSignal) => AsyncIterable<Buffer>;
 export interface ExecDeps {
   client: EngineClient;
   clock: Clock;
-  /** Returns a function that removes the container's sealed (secret) variable values from a text. */
+  /** Returns a function that removes the container's secret variable values from a text. */
   findRedactor: (containerId: string) => TextRedactor;
 }
 
 export interface ExecRequest {
   containerId: string;
   command: readonly string[];
-  /** Default: the container's user. */
+  /** Defaults to the container's user. */
   user?: string;
-  /** The command's name in error messages. Never a part of a user's command, which the role `view` must not see. */
+  /** The command's name in error messages. Never a part of a user's command, which read-only users must not see. */
   name: string;
   /** If the input fails, the command is interrupted, so that it does not mistake partial input for complete input. */
   input?: ByteSource | undefined;
@@ -61,8 +61,8 @@ const EXIT_POLL_MS = 50;
 /** A longer line is passed on in parts. */
 const LINE_CHARACTERS_MAX = 64 * 1024;
 /**
- * How much output is kept before redaction. It is more than an error message quotes, since a placeholder may be much
- * shorter than the value that it replaces.
+ * How much output is kept before redaction. It is more than an error message quotes, since a secret value may be much
+ * longer than the placeholder that replaces it.
  */
 const KEPT_CHARACTERS_MAX = 8 * limits.backup_detail_bytes_max;
 

@@ -1,4 +1,9 @@
-/** Handles the managers' calls that ask what exists on this host at the source paths of bind mounts. */
+/**
+ * Handles the managers' calls that ask what exists on this host at the source paths of bind mounts. For each path,
+ * `host-paths` returns its `content` (such as missing, empty or files), and whether it is on a file system that several
+ * hosts share, such as NFS. `host-sockets` sorts folders into those that contain a socket or named pipe ('special') and
+ * those that do not ('files').
+ */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Reads /proc/self/mountinfo (proc_pid_mountinfo(5)). Pure. */
+/**
+ * Parses /proc/self/mountinfo (proc_pid_mountinfo(5)), to tell whether a path is on a file system that several hosts
+ * share, and whether this process runs in a container. No I/O.
+ */
 import { isWithin } from '../../model/host-paths/binds.js';
 
 export interface MountEntry {

@@ -11,6 +11,10 @@ import { cleanPath } from '../../model/host-paths/entries.js';
 import type { HostPath } from '../../proto/types.js';
 
 export interface PathInspection {
+  /**
+   * What is at the path: `missing`, `empty` (a file or a folder), `file`, `files` (a folder with files), `special`
+   * (such as a socket or a device) or `unknown`.
+   */
   content: HostPath['content'];
   /** The path without symbolic links, as far as it exists. */
   real: string;

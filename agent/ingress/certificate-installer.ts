@@ -1,7 +1,7 @@
 /**
- * Installs the certificates that the managers have sent in the serving HAProxy worker. HAProxy validates them: a
- * certificate is listed in the configuration files only after a worker has accepted it, so an invalid certificate
- * cannot make a reload fail.
+ * Installs the TLS certificates that the managers have sent (`records`) in the HAProxy worker process that accepts new
+ * connections. HAProxy validates them: a certificate is listed in the configuration files only after a worker has
+ * accepted it, so an invalid certificate cannot make a reload fail.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { ProxyFolder } from './folder.js';
@@ -9,7 +9,7 @@ import type { ProxyRecords } from './records.js';
 import type { CertificateNames } from './setup-files.js';
 import type { WorkerCertificates } from './worker-certificates.js';
 
-/** Updates of servers wait behind a batch of certificates, so batches are small. */
+/** Changes to HAProxy's servers must wait until a batch of certificates is installed, so batches are small. */
 const BATCH_SIZE = 25;
 /** The cause of a rejection may be temporary, such as a worker that has just exited. */
 const RETRY_AFTER_REJECTION: Millis = 60_000;
@@ -54,8 +54,8 @@ export class CertificateInstaller {
   }
 
   /**
-   * Writes all certificates that were never rejected to files. For a start at which no worker runs that could validate
-   * them.
+   * Writes all certificates that were never rejected to files. It is used when HAProxy starts, and no worker runs yet
+   * that could validate them.
    */
   async writeUnverified(): Promise<CertificateNames> {
     const usable = this.#listUsable(-Infinity);

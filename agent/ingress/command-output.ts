@@ -6,7 +6,7 @@ const splitLines = (text: string): string[] => text.split('\n').filter((line) =>
 
 /**
  * Parses `show proc`. Returns the workers' pids, the newest worker (that with the fewest reloads) first. The headings
- * are ignored: after a failed reload, HAProxy 3.2 lists the serving worker among the old workers.
+ * are ignored: after a failed reload, HAProxy 3.2 lists the worker that accepts new connections among the old workers.
  */
 export function parseWorkerPids(text: string): number[] {
   return [...text.matchAll(/^(\d+)\s+worker\s+(\d+)/gm)]

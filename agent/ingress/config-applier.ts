@@ -1,6 +1,8 @@
 /**
- * Applies the managers' records (routes, their tasks and certificates) to the running HAProxy workers, by commands
- * where possible and otherwise by a reload. Its methods must be called one at a time.
+ * Applies the records that the managers send (routes, their tasks and certificates) to the running HAProxy worker
+ * processes, by runtime commands where possible and otherwise by a reload. Its methods must be called one at a time.
+ * The "serving" worker is the one that accepts new connections. A "setup" is a worker's backends, servers and routes.
+ * "Settings" are the rest of the configuration, which only a reload can change.
  *
  * It keeps the configuration files equal to what the serving worker has, so that a restart of HAProxy changes nothing.
  * It never calls the engine, and never leaves files that HAProxy has rejected.
@@ -44,6 +46,7 @@ export class ProxyConfigApplier {
   #reloadedAt: Millis = -Infinity;
   /** Why the last reload has failed, and for which configuration. */
   #reloadFailure: { reason: string; reloadKey: string } | undefined;
+  /** Whether the next start may load certificates that no running worker has validated. */
   #mayUseUnverified = true;
 
   constructor(records: ProxyRecords, folder: ProxyFolder, workers: WorkerRegistry, clock: Clock) {
@@ -59,7 +62,8 @@ export class ProxyConfigApplier {
   }
 
   /**
-   * Applies the changes that need no reload. Returns whether more may be pending. Throws if the serving worker fails.
+   * Applies the changes that need no reload. Returns whether more may be pending. Older workers are told to pass their
+   * requests to the serving worker. Throws if the serving worker fails.
    */
   async apply(): Promise<boolean> {
     const { serving } = this.#workers;
@@ -154,6 +158,10 @@ export class ProxyConfigApplier {
     return [this.#desired?.settings.digest, ...(this.#desired?.setup.backends.keys() ?? [])].join();
   }
 
+  /**
+   * Writes the files of `setup`. A worker cannot report the text of its backends' rules, so that comes from the desired
+   * configuration.
+   */
   async #writeFiles(setup: WorkerSetup, { rules }: ProxyPlan, certificates: CertificateNames): Promise<void> {
     if (this.#writtenSetup === setup) return;
     await this.#folder.write(buildSetupFiles({ ...setup, rules }, certificates));

@@ -1,6 +1,7 @@
 /**
- * Keeps one HAProxy container serving, with the desired image. It owns the containers with OWNER_LABEL. To "retire" a
- * container is to stop it gracefully.
+ * Keeps one container of the node's reverse proxy (HAProxy) serving, with the desired image. It owns the containers
+ * with OWNER_LABEL. A container is identified by a sequence number (`number`), and its `pin` is its image's reference
+ * by digest. To "retire" a container is to stop it gracefully.
  *
  * A serving container is never stopped before its successor serves, unless the container hangs or no proxy is desired.
  */
@@ -73,7 +74,10 @@ export class ProxyContainerManager {
     return this.#image;
   }
 
-  /** The signal `pulling` aborts the wait for an image, and `stop` aborts all waits. */
+  /**
+   * Makes sure that a container with the desired image serves. The signal `pulling` aborts the wait for an image, and
+   * `stop` aborts all waits.
+   */
   async ensureServing(desired: ProxyImage, signals: { pulling: AbortSignal; stop: AbortSignal }): Promise<void> {
     const containers = await listProxyContainers(this.#host);
     let serving = await this.#keepNewestServing(containers, signals.stop);
@@ -110,7 +114,7 @@ export class ProxyContainerManager {
     return containers.length === 0;
   }
 
-  /** A successor could not take over the ports of a hung container, so the hung container must be removed first. */
+  /** Removes a hung container at once. A successor could not take over its ports, so it must be removed first. */
   async kill(number: number): Promise<void> {
     const container = (await listProxyContainers(this.#host)).find((candidate) => candidate.number === number);
     if (container) await this.#remove(container);
@@ -157,6 +161,7 @@ export class ProxyContainerManager {
     }
   }
 
+  /** Returns false if the container exits (its pid is then 0), restarts, or does not serve in time. */
   async #waitUntilServing(
     { id, number }: ProxyContainer,
     isContainerServing: HaproxyControl['isContainerServing'],
@@ -236,7 +241,7 @@ function buildProxyContainerConfig(
       UsernsMode: 'host',
       RestartPolicy: { Name: 'unless-stopped' },
       Init: false,
-      // After a reboot the folder is gone, so the engine cannot start the container.
+      // The folder is on a tmpfs. After a reboot it is gone, so the engine cannot start the container.
       Mounts: [{ Type: 'bind', Source: getSharedFolder(proxyDir), Target: MOUNTED_AT }],
       ReadonlyRootfs: true,
       CapDrop: ['ALL'],

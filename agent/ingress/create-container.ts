@@ -1,4 +1,4 @@
-/** Creates a container of the proxy from the image that the node has or can pull. */
+/** Creates a container of the node's reverse proxy, from an image that the node has or can pull. */
 import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { isRateLimited } from '../../lib/registry-refusal.js';
 import { raceWithAbort } from '../../lib/timeout.js';
@@ -14,15 +14,18 @@ interface CreateContainerDependencies {
 }
 
 /**
- * A local image is preferred, since an administrator may have pushed it to the node. `pin` is the image's reference by
- * digest, or "". Throws IMAGE_NOT_FOUND with the registry's reason. The leader then sends a copy of the image
- * (manager/services/pulls/proxy-relay.ts).
+ * A local image is preferred, since an administrator may have pushed it to the node. `pinnedImage` is the image's
+ * reference by digest, or "" if the digest is not known.
+ *
+ * Throws IMAGE_NOT_FOUND with the registry's reason. The leader then transfers the image to this node
+ * (manager/services/pulls/proxy-relay.ts), where it gets the name that `toImageCopyName` returns.
  */
 export async function createProxyContainer(
   { engine, images, signal }: CreateContainerDependencies,
   config: ContainerConfig,
   pin: string,
 ): Promise<CreatedContainer> {
+  /** Pulls without registry credentials. */
   const pullAndCreate = async (Image: string): Promise<CreatedContainer> => {
     await raceWithAbort(images.pull(Image, ''), signal);
     return engine.createContainer({ ...config, Image });

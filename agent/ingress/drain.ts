@@ -1,6 +1,7 @@
 /**
  * Decides how to drain a closed server: an HAProxy server that gets no new requests, because its task is about to stop
- * or is lost. The task may stop once the server has no open requests, or has been released. Pure.
+ * or is lost (its node is down). The task may stop once the server has no open requests, or once the proxy has
+ * "released" the task, that is, no longer asks it to wait. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -31,7 +32,10 @@ export interface ClosedServer {
  * - `delete` removes the server from HAProxy.
  */
 export type DrainAction = 'wait' | 'release' | 'reset' | 'shutdown' | 'delete';
-/** `gaps` has the services that are waiting for a serving task, and `lost` the tasks whose nodes are down. */
+/**
+ * `gaps` has the ids of the services that have no serving task and are waiting for one. `lost` has the ids of the tasks
+ * whose nodes are down.
+ */
 export type DrainRecords = Pick<ProxyRecords, 'services' | 'gaps' | 'lost'>;
 
 /** The time that HAProxy has to move requests to other tasks, after their connections were reset. */
@@ -48,16 +52,18 @@ export function decideDrainAction(
   // The deletion is delayed so that the server's counters get into a metrics sample first.
   if (open === 0) return actAfter(closedAt, limits.route_drain_ms, 'delete');
   const { serviceId, protocol } = parseBackendName(closed.backend);
+  /** How long the service's tasks may work on their open requests. `drain: 0` selects the default. */
   const drainTimeout = decodeDrainTimeout(services.get(serviceId) ?? { drain: 0 });
   const isLost = lost.has(closed.server.taskId);
   // Some kernels cannot reset connections. A stopping task closes its connections within its grace period.
   if (resetAt !== undefined) return actAfter(resetAt, isLost ? LOST_TASK_GRACE : drainTimeout, 'shutdown');
   if (isLost) return 'reset';
-  // While the service has no serving task, all clients are waiting for this task to exit.
+  // While the service has no serving task, all its clients are waiting for this task to exit and be replaced.
   const serviceHasNoTask = gaps.has(serviceId);
   if (open <= (streams ?? 0)) return actAfter(closedAt, serviceHasNoTask ? 0 : limits.route_drain_ms, 'shutdown');
   if (!serviceHasNoTask || now >= closedAt + drainTimeout) return actAfter(closedAt, drainTimeout, 'reset');
-  // The task's program decides whether to spend its grace period on an open request, unless the request may never end.
+  // The task is released, so its program decides whether to spend its stop grace period on the open requests. Requests
+  // that may never end are reset instead.
   const mayBeEndless = protocol === 'h2c' || streams === undefined;
   return actAfter(closedAt, limits.route_drain_ms, mayBeEndless ? 'reset' : 'release');
 }

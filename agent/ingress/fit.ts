@@ -1,6 +1,9 @@
 /**
  * A running HAProxy worker can get new servers and routes, but new backends need a reload. This file computes how much
  * of a desired setup (backends, servers and routes) the worker can serve until then. Pure.
+ *
+ * A route's destination is a backend, or a fixed response of the proxy itself (`closed` is a 503). A setup's `holds`
+ * says until when each backend pauses requests, while its service has no task.
  */
 import type { Millis } from '../../lib/clock.js';
 import {
@@ -20,10 +23,11 @@ export const needsNewBackends = (current: WorkerSetup, desired: WorkerSetup): bo
 /**
  * A route that needs a new backend keeps its current backend. If the current backend is no longer desired, it gets the
  * servers of the new backend. So a route that has moved to another port or service is served until the reload. Routes
- * that shared a backend and move to different backends have no servers until then, and a route that becomes private is
- * closed.
+ * that shared a backend and move to different backends have no servers until then, and a route that becomes private
+ * (restricted by address or password) responds with 503.
  */
 export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup): WorkerSetup {
+  /** Maps each current backend to the new backend that its routes move to, or to "" if they move to several. */
   const successors = new Map<string, string>();
   const fitRoutes = (scheme: Scheme): Map<string, string> => {
     const routes = new Map<string, string>();
@@ -51,7 +55,7 @@ export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup
 }
 
 /**
- * The reload may fail. A private service (restricted by address or password) may keep its former access rules
+ * Returns a route's destination until the reload, which may fail. A private service may keep its former access rules
  * meanwhile, but must never be served without any.
  */
 function chooseInterimDestination(current: string | undefined, desired: string): string | undefined {

@@ -39,7 +39,10 @@ export class ProxyFolder {
     return join(this.#path, file);
   }
 
-  /** Call it before a container is created. Throws SECRETS_UNAVAILABLE. */
+  /**
+   * Mounts the tmpfs, and writes the fallback certificate, which is for hosts that have none. Call it before a
+   * container is created. Throws SECRETS_UNAVAILABLE.
+   */
   async prepare(createFallbackPem: () => Promise<string>): Promise<void> {
     await mkdir(this.#root, { recursive: true, mode: 0o700 });
     await systemTmpfs.ensure(this.#root, 2 * limits.routes_max * limits.proxy_pem_bytes_max);
@@ -72,7 +75,7 @@ export class ProxyFolder {
       if (file.endsWith('.pem') && !kept.has(basename(file, '.pem'))) await rm(this.getPath(file), { force: true });
   }
 
-  /** Returns the sockets of the containers' masters, the newest first. */
+  /** Returns the command sockets of the containers' HAProxy master processes, the newest first. */
   async listMasterSockets(): Promise<MasterSocketFile[]> {
     const found: MasterSocketFile[] = [];
     for (const file of await this.#listFiles()) {
@@ -83,7 +86,10 @@ export class ProxyFolder {
     }
     return found.sort((a, b) => b.number - a.number);
   }
-  /** Records that a container was told to stop, by renaming its socket. So the mark survives a restart of swarmd. */
+  /**
+   * Records that a container is retired (was told to stop), by renaming its socket. So this fact survives a restart of
+   * swarmd.
+   */
   async markRetired(number: number): Promise<void> {
     const path = this.getPath(formatMasterSocketFile({ number, isRetired: false }));
     if (existsSync(path)) await rename(path, this.getPath(formatMasterSocketFile({ number, isRetired: true })));

@@ -1,7 +1,10 @@
 /**
- * The node's reverse proxy. It runs two reconcile loops. The worker controller sends commands to HAProxy, and is fast.
- * The container loop calls the engine, and may wait minutes for an image. A watchdog detects a hung proxy, which is
- * then replaced.
+ * Runs the node's reverse proxy, HAProxy, as described by the records that the managers send: `records.proxy` has its
+ * settings, and is undefined if the node must run no proxy.
+ *
+ * There are two reconcile loops. The worker controller sends commands to HAProxy's worker processes, and is fast. The
+ * container loop calls the engine, and may wait minutes for an image. A watchdog detects a hung proxy, which is then
+ * replaced.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
@@ -57,6 +60,10 @@ export class Haproxy implements LoadedProxy {
   #lastSync = Promise.resolve();
   #wasServing = false;
   #containerError = '';
+  /**
+   * The firewall that blocks the proxy's ports, if any. `may_be_intended` means that some clients get through, so it
+   * does not count as a problem.
+   */
   #firewallObstacle: ProxyStatus['obstacle'] = null;
   #status: ProxyStatus | undefined;
   /** The last reported ids of the removed tasks that still have open requests. */
@@ -94,6 +101,7 @@ export class Haproxy implements LoadedProxy {
     });
   }
 
+  /** Applies the current records. Waits a few seconds at most for the workers to have them. */
   async sync(): Promise<void> {
     const { version, proxy } = this.#records;
     if (this.#desiredImage !== proxy?.image) {

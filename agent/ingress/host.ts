@@ -1,6 +1,6 @@
 /**
- * The proxy's resources on its host: containers and a folder. This file can find and remove them without loading the
- * rest of the proxy's code.
+ * The resources of the node's reverse proxy on its host: containers and a folder. This file can find and remove them
+ * without loading the rest of the proxy's code.
  */
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
@@ -32,7 +32,7 @@ export const PIN_LABEL = 'swarm-ts.proxy.pin';
 export interface ProxyImage {
   /** The image's name in the cluster's settings. Only a change of this name replaces a container. */
   image: string;
-  /** The image's reference by digest, or "". See `ProxyRecord.pinned_image`. */
+  /** The image's reference by digest, which a node pulls if it lacks `image`. "" if the digest is not known yet. */
   pin: string;
 }
 
@@ -59,7 +59,7 @@ export async function listProxyContainers({
     .sort((a, b) => b.number - a.number);
 }
 
-/** Open requests get a second to finish. Throws the errors of the engine. */
+/** Removes the proxy's containers and folder. Open requests get a second to finish. Throws the errors of the engine. */
 export async function removeProxy(host: Pick<ProxyHost, 'engine' | 'nodeId' | 'proxyDir'>): Promise<void> {
   const { engine, proxyDir } = host;
   for (const { id } of await listProxyContainers(host)) {

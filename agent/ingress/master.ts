@@ -1,6 +1,7 @@
 /**
  * A client of HAProxy's master process in one container. The master starts the worker processes, and forwards commands
- * to each of them, including old workers that are still draining.
+ * to each of them, including old workers that are still draining. The error PROXY_GONE means that nobody listens on the
+ * socket, and PROXY_SILENT that a response was late or incomplete.
  */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';

@@ -1,4 +1,7 @@
-/** Finds what keeps clients from reaching the proxy's ports on this host: another listening program, or a firewall. */
+/**
+ * Finds what keeps clients from reaching the reverse proxy's ports on this host: another listening program, or a
+ * firewall.
+ */
 import { swarmError } from '../../lib/errors.js';
 import {
   findBlockedPorts,
@@ -18,18 +21,21 @@ export const PROXY_PORTS = Object.values(LISTEN_PORTS).map((port) => `tcp/${port
 
 /** Call it while no proxy serves. Throws PROXY_PORT_TAKEN. */
 export async function assertPortsFree(commands: CommandRunner): Promise<void> {
-  const [taken] = await findPortListeners(commands, PROXY_PORTS).catch(() => []); // else HAProxy reports a conflict
+  const [taken] = await findPortListeners(commands, PROXY_PORTS).catch(() => []); // if this fails, HAProxy reports a conflict
   if (!taken) return;
   const program = taken.program === '' ? 'another program' : `the program "${taken.program}"`;
   throw swarmError('PROXY_PORT_TAKEN', { port: taken.port, program });
 }
 
-/** Returns null if no firewall that we recognize blocks the ports. Throws COMMAND_FAILED. */
+/**
+ * Returns the firewall that blocks the ports, with advice for the user, or null if no firewall that we recognize does.
+ * `routes` are the services' HTTP routes. Throws COMMAND_FAILED.
+ */
 export async function findFirewallObstacle(
   commands: CommandRunner,
   routes: readonly Route[],
 ): Promise<ProxyObstacle | null> {
-  // nft fails on a host without firewalld's table.
+  // Ignores the exit code, since nft fails on a host without firewalld's table.
   const runListing = async (name: keyof HostListings): Promise<string> =>
     (await commands.run(LISTING_COMMANDS[name])).stdout;
   const rules = { nft: await runListing('nft'), iptables: await runListing('iptables') };

@@ -1,6 +1,7 @@
 /**
- * Stores the managers' records for the proxy, and loads the proxy's code only when the node is told to run a proxy, or
- * finds a container that it must remove. Changes are ignored until a manager has sent a full set of records.
+ * Stores the records that the managers send for the node's reverse proxy (settings, routes, tasks and certificates). It
+ * loads the proxy's code only when the node is told to run a proxy, or finds a container that it must remove.
+ * Incremental changes are ignored until a manager has sent a full set of records.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import type { RequestTotals } from '../../model/route/calls.js';
@@ -35,6 +36,7 @@ export class ProxyOnDemand implements Proxy {
     if (this.#records.proxy || this.#loading) await this.#logErrors(this.#loadAndSync());
     else if (isFirstFullSet) void this.#logErrors(this.#removeLeftovers());
   }
+  /** Sets the tasks that this node cannot reach. They get requests only if no other task of their service can. */
   setAvoidedTasks(taskIds: ReadonlySet<string>): void {
     if (this.#records.setAvoidedTasks(taskIds) && this.#loading) void this.#logErrors(this.#loadAndSync());
   }
@@ -60,7 +62,10 @@ export class ProxyOnDemand implements Proxy {
     return removeProxy(this.#host);
   }
 
-  /** The last route may have been removed while swarmd was not running. */
+  /**
+   * Removes proxy containers that are no longer needed. The last route may have been removed while swarmd was not
+   * running.
+   */
   async #removeLeftovers(): Promise<void> {
     if ((await listProxyContainers(this.#host)).length > 0) await this.#loadAndSync();
   }

@@ -1,19 +1,26 @@
 /**
- * Counts, in HAProxy's stick tables, how requests fared while tasks were replaced. A request is "held" if it paused in
- * the waiting room until its service had a task again, and "lost" if the proxy itself responded with a server error.
- * Pure.
+ * Counts, in HAProxy's stick tables, what happened to requests while tasks were replaced. While a service has no task,
+ * its backend sends requests to the "waiting room": a backup server that leads back into the proxy, pauses each
+ * request, and then sends it to the backend a second time. A request is "held" if it was served after such a pause, and
+ * "lost" if the proxy itself responded with a server error. Pure.
  *
- * HAProxy's statistics cannot provide these counts: a held request enters its backend twice, and a failure may count on
- * either pass or on both. The tables are never cleared, so no request falls between a reading and a clearing.
+ * HAProxy's statistics cannot provide these counts, since a failure may count on either pass through the backend, or on
+ * both. The tables are never cleared, so no request falls between a reading and a clearing.
  */
 import type { DisruptionCounts } from '../../model/route/calls.js';
 import { formatCommonSection } from './syntax.js';
 
-/** Both stick tables are keyed by backend name. */
+/**
+ * Both stick tables are keyed by backend name. The first has running totals. The second tracks the requests that are in
+ * the waiting room.
+ */
 const [TOTALS_TABLE, UNANSWERED_TABLE] = ['outcomes', 'unanswered'];
 /** The indexes of the general purpose counters in TOTALS_TABLE. */
 const [SERVED_AFTER_HOLD, VISITOR_ERRORS, TASK_ERRORS] = [0, 1, 2];
-/** Requests in the waiting room are tracked a second time, under a key with this suffix, once they have a response. */
+/**
+ * Requests in the waiting room are tracked a second time, under a key with this suffix, once they have a response. The
+ * difference of the two counts is the number that still wait.
+ */
 const ANSWERED_SUFFIX = '/answered';
 
 export const OUTCOME_TABLES = [
@@ -28,8 +35,8 @@ const buildIncrement = (counter: number): string =>
   `set-var(txn.counted) be_name,table_inc_gpc(${counter},${TOTALS_TABLE})`;
 
 /**
- * Returns configuration lines for the backends of services. `waitingRoom` is the name of the backup server that is not
- * a task.
+ * Returns configuration lines for the backends of services. `waitingRoom` is the waiting room's server name. The
+ * waiting room sets `txn.visits`.
  */
 export const buildOutcomeRules = (waitingRoom: string): string[] => [
   'acl is_second_pass var(txn.visits) -m found',

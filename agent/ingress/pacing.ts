@@ -1,11 +1,12 @@
 /**
- * The HAProxy rules that release held requests (which have waited for their service to get a task) gradually, so that
- * they do not overflow the new task's listen queue. Pure.
+ * While a service has no task, the proxy pauses its requests in a "waiting room". Such a period is a "hold". These
+ * HAProxy rules release the requests gradually when the hold ends, so that they do not overflow the new task's listen
+ * queue. Pure.
  *
- * When the hold ends, each request draws a ticket number. A request is sent when all but a few of the earlier requests
- * have got their response headers. A task that accepts at once and responds slowly looks the same as a task that does
- * not accept, so each ticket also has a deadline. A server's `maxconn` would not work: it limits new requests too, and
- * a WebSocket occupies its place for good.
+ * Each request draws a ticket number, and is sent when all but a few of the earlier requests have got their response
+ * headers. A task that accepts at once and responds slowly looks the same as a task that does not accept, so each
+ * ticket also has a deadline. A server's `maxconn` would not work: it limits new requests too, and a WebSocket occupies
+ * its place for good.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -20,8 +21,8 @@ export const PACING_TABLE = formatCommonSection(`backend ${TABLE}`, [
 ]);
 
 /**
- * The number of tickets whose deadline has passed. It grows with the cube of the time: a cold task gets a few seconds,
- * and a full waiting room is empty after `route_release_ms`.
+ * An HAProxy expression for the number of tickets whose deadline has passed. It grows with the cube of the time: a task
+ * that has just started gets a few seconds to warm up, and a full waiting room is empty after `route_release_ms`.
  */
 const DUE_BY_TIME = [
   'date(0,ms),sub(txn.since),set-var(txn.elapsed),mul(txn.elapsed),mul(txn.elapsed)',
@@ -34,7 +35,11 @@ const AHEAD_PER_MS = 4;
 /** HAProxy's rules have no loops, so the pause rule is repeated. A request that has passed all repetitions is sent. */
 const PAUSE_RULES_MAX = 500;
 
-/** `condition` selects the requests to pace. The frontend must have set `txn.backend` and `txn.deadline`. */
+/**
+ * `condition` selects the requests to pace. The frontend must have set `txn.backend` and the hold's `txn.deadline`.
+ * `txn.turn` is the number of responses after which a request may be sent, and `txn.ahead` how many of them are still
+ * missing.
+ */
 export const buildPacingRules = (condition: string): string[] => [
   // Each hold has its own counters, so a request that never got a response does not slow down the next hold.
   `http-request set-var(txn.hold) var(txn.backend),concat(/,txn.deadline) if ${condition}`,

@@ -11,6 +11,7 @@ export const SETTINGS_FILE = 'settings.cfg';
 export const BACKENDS_FILE = 'backends.cfg';
 export const getRouteMapFile = (scheme: Scheme): string => `${scheme}.map`;
 
+/** Lists the backends that pause requests because their service has no task, each with its deadline. */
 export const HOLDS_FILE = 'holds.map';
 export const CERTIFICATES_FILE = 'certificates.list';
 export const getCertificateFile = (name: string): string => `${name}.pem`;

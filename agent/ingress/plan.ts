@@ -1,8 +1,10 @@
 /**
- * Computes HAProxy's desired backends, servers, rules and route maps from the managers' records. Pure.
+ * Computes HAProxy's desired backends, servers, rules and route maps from the records that the managers send. A route
+ * map leads from "host/path/" to a destination: a backend, or a fixed response of the proxy itself. Pure.
  *
  * In the records, `targets` are the serving tasks, `avoided` the tasks that this node cannot reach, and `gaps` says
- * since when a service has been waiting for a task. During a gap, its backends hold requests until a deadline.
+ * since when a service has been without a task. During a gap, the service's backends hold (pause) requests until a
+ * deadline, unless the route sets `hold_off`. A record's `key` is the id of its service or task.
  */
 import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -39,6 +41,7 @@ export function computeProxyPlan(
   const holds = new Map<string, Millis>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
   const targetsByService = groupBy(sortByKey(targets), (target) => target.service_id);
+  /** Until the cluster has an ACME account, challenges get `unknown`, which is a 404. */
   const challenge = proxy?.acme_thumbprint
     ? toFixedResponse('challenge', proxy.acme_thumbprint)
     : toFixedResponse('unknown');
@@ -66,7 +69,8 @@ export function computeProxyPlan(
     return name;
   };
 
-  // The routes of a host disagree while users change its `tls`, one service after the other.
+  // A host uses TLS if any of its routes does. They may disagree while a user changes `tls` in one service after the
+  // other.
   const allRoutes = [...services.values()].flatMap(({ routes }) => routes);
   const tlsHosts = new Set(allRoutes.flatMap(({ host, tls }) => (tls === 'none' ? [] : host)));
   const maintenancePages = new Map(proxy?.maintenance.map(({ host, page }) => [host, buildMaintenanceResponse(page)]));
@@ -82,7 +86,7 @@ export function computeProxyPlan(
       const page = maintenancePages.get(host);
       const [path, destination] = page === undefined ? [route.path, normalDestination] : ['', page];
       const overHttp = isPlain ? destination : toFixedResponse(certifiedHosts.has(host) ? 'to_https' : 'uncertified');
-      // Other paths of the host must not reach a wildcard's service.
+      // Paths of this host that have no route must not fall through to the route of a wildcard host.
       const root = `${host}/`;
       if (!http.has(root)) http.set(root, isPlain ? toFixedResponse('unknown') : overHttp);
       if (!https.has(root)) https.set(root, toFixedResponse('unknown'));
@@ -99,12 +103,16 @@ export function computeProxyPlan(
 const buildMaintenanceResponse = (page: string): string =>
   toFixedResponse('maintenance', Buffer.from(page || renderMaintenancePage()).toString('base64'));
 
-/** Rules are cached, since tasks change far more often than the records of their services. */
+/**
+ * Caches the rules of routes (access control, rate limits and so on), since tasks change far more often than the
+ * records of their services.
+ */
 const rulesCache = new WeakMap<RoutedService, ReadonlyMap<Route, BackendRules | undefined>>();
 
 function getRulesByRoute(service: RoutedService): ReadonlyMap<Route, BackendRules | undefined> {
   const cached = rulesCache.get(service);
   if (cached) return cached;
+  /** The routes that restrict access by address, password or rate. */
   const guarded = groupBy(service.routes.filter(isGuardedRoute), ({ host }) => host);
   const rules = new Map(
     service.routes.map((route) => [route, buildRouteRules(route, guarded.get(route.host) ?? [], service.user_lists)]),

@@ -1,4 +1,7 @@
-/** The agent's interface to the node's reverse proxy (HAProxy). */
+/**
+ * The agent's interface to the node's reverse proxy (HAProxy), which routes HTTP requests to tasks. The managers
+ * configure it with records: its settings, the routes, their tasks and the certificates.
+ */
 import type { RequestTotals } from '../../model/route/calls.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../proto/gen/swarm/v1/LogOrigin.js';
@@ -9,19 +12,20 @@ import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 
 export interface Proxy {
   /**
-   * Call it once the endpoints in `changes` are programmed in the kernel. Resolves when each removed task gets no new
-   * requests, or has been reported as having open requests. Never rejects, and never waits for a container or an image.
+   * Applies the records in `changes`. Call it once the kernel can reach the tasks that they name. Resolves when each
+   * removed task gets no new requests, or has been reported as having open requests. Never rejects, and never waits for
+   * a container or an image.
    */
   update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void>;
-  /** These tasks get new requests only if no other task of their service can. */
+  /** Sets the tasks that this node cannot reach. They get new requests only if no other task of their service can. */
   setAvoidedTasks(taskIds: ReadonlySet<string>): void;
   /** Undefined if the node runs no proxy. */
   readonly status: ProxyStatus | undefined;
-  /** Returns the request counts since the last call. */
+  /** Returns the request counts since the last call, as metrics samples. */
   takeSamples(): Promise<RequestSample[]>;
   /**
-   * Returns the request counts of these services, in the same order, since the sample before the last. Does not affect
-   * the samples.
+   * Returns the request counts of these services, in the same order. They cover the last metrics sample and the time
+   * since. Does not affect `takeSamples`.
    */
   getRecentTotals(serviceIds: readonly string[]): Promise<RequestTotals[]>;
   /** Whether this listening socket of the host belongs to the proxy. */

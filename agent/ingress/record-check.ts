@@ -1,6 +1,7 @@
 /**
- * Validates the records that the managers send for the proxy. Their values end up in HAProxy's files and commands, so
- * they must not contain characters that are syntax there. Pure.
+ * Validates the records that the managers send for the node's reverse proxy. Their values end up in HAProxy's files and
+ * commands, so they must not contain characters that are syntax there. A check returns the violation, or undefined if
+ * the value is valid. Pure.
  */
 import { limits } from '../../lib/limits.js';
 import { findHostProblem, findRouteProblem } from '../../model/route/check.js';
@@ -30,16 +31,21 @@ export const routeCheck: FieldCheck<Route> = (route, field) => {
     ? undefined
     : { field, value: formatForDisplay(route.host + route.path), expected: `valid: ${problem}` };
 };
+/** Checks a custom maintenance page. */
 export const pageCheck = textUpTo(limits.maintenance_page_bytes_max);
+/** Checks the thumbprint of the ACME account, with which the proxy answers HTTP-01 challenges. */
 export const thumbprintCheck = rule('a thumbprint in base64url', (text: string) => /^[\w-]{0,128}$/.test(text));
 
-/** The reported error contains no password hash. */
+/** Checks the users of a password-protected route. The reported error contains no password hash. */
 export const usersCheck: FieldCheck<UserList> = ({ secret_id, users }, field) =>
   users.every((user) => findUserProblem(user) === undefined)
     ? undefined
     : { field, value: formatForDisplay(secret_id), expected: 'a list of names with hashes' };
 
-/** The service's routes and user lists are checked separately, one by one. */
+/**
+ * The service's routes and user lists are checked separately, one by one. `guarded_id`, if it is set, has the service's
+ * id in place of `key`.
+ */
 export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   key: id,
   name: anything,
@@ -53,6 +59,7 @@ export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   canary_percent: optional(integerBetween(0, 100)),
 });
 
+/** Checks the record of a task that gets requests. */
 export const targetCheck = fields<RouteTarget>({
   key: id,
   service_id: id,
@@ -64,8 +71,8 @@ export const targetCheck = fields<RouteTarget>({
 const PEM_BLOCK = /-----BEGIN (CERTIFICATE|(?:RSA |EC )?PRIVATE KEY)-----([A-Za-z\d+/=\s]+)-----END \1-----/g;
 
 /**
- * Returns only the certificates and the key, in lines of equal length: an empty line would end the command that carries
- * them. Returns undefined if the key or a certificate is missing, or if they are too large for a command.
+ * Returns only the certificates and the key, in lines of equal length: an empty line would end the HAProxy command that
+ * carries them. Returns undefined if the key or a certificate is missing, or if they are too large for a command.
  */
 export function normalizePem(pem: string): string | undefined {
   const blocks = [...pem.matchAll(PEM_BLOCK)].map(([, label = '', body = '']) => {

@@ -1,7 +1,7 @@
 /**
- * The in-memory copy of the records that the managers send for this node's proxy: its settings, the services with
- * routes, their serving tasks ("targets") and the certificates. An invalid record is omitted, without affecting the
- * others.
+ * The in-memory copy of the records that the managers send for this node's reverse proxy: its settings, the services
+ * with routes, their serving tasks ("targets") and the certificates. An invalid record is omitted, without affecting
+ * the others.
  */
 import { createHash } from 'node:crypto';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -82,6 +82,7 @@ export class ProxyRecords {
 
   apply(changes: NetworkChanges, kind: 'full' | 'increment'): void {
     const source = stripPrefixLength(changes.update_networks.find(({ ingress }) => ingress)?.node_address ?? '');
+    /** `ipv4` is a check, which returns undefined if the address is valid. */
     const hasNewSource = source !== this.#source && !ipv4(source, '');
     if (hasNewSource) this.#source = source;
     const hasNewServices = this.#services.apply(changes.update_routes, changes.remove_routes, kind);
@@ -99,6 +100,10 @@ export class ProxyRecords {
     this.#gaps = this.#computeGaps();
   }
 
+  /**
+   * Returns since when each service that expects a task has had none. A canary that gets 0 percent of the requests does
+   * not count.
+   */
   #computeGaps(): Map<string, Millis> {
     const served = new Set<string>();
     for (const { service_id: id, canary } of this.#targets.values())
@@ -188,11 +193,15 @@ function validateProxy(record: ProxyRecord, accept: CheckReporter): ProxyRecord 
   };
 }
 
+/**
+ * The managers send a service with rules or in maintenance under a dummy `key`, with its real id in `guarded_id`. So
+ * older proxies, which would ignore the rules, find no tasks for it.
+ */
 function validateService(record: RoutedService, accept: CheckReporter): RoutedService | undefined {
   if (!accept(serviceCheck(record, ''))) return undefined;
   const invalidRoutes = new Set(record.routes.filter((route) => !accept(routeCheck(route, 'route'))));
-  // Without an invalid route that restricts access, the service's other routes would get that route's requests
-  // unchecked.
+  // If an invalid route restricts access, the whole service is omitted. Otherwise its other routes would get that
+  // route's requests, without the restriction.
   if ([...invalidRoutes].some(isGuardedRoute)) return undefined;
   return {
     ...record,

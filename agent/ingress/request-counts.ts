@@ -1,7 +1,10 @@
 /**
  * Sums up the request statistics of all HAProxy workers for each service, and for its canary tasks. A period is the
- * time between two metrics samples. A held request is one that paused in the waiting room while its service had no
- * task.
+ * time between two metrics samples. `records.targets` are the tasks that get requests.
+ *
+ * While a service has no task, its requests pause in the "waiting room", a backup server that leads back into the
+ * proxy. The "disruptions" of a service count the requests that were served after such a pause (`held`), that still
+ * pause (`waiting`), and that got a server error from the proxy itself (`lost`).
  */
 import type { Millis } from '../../lib/clock.js';
 import type { RequestTotals, DisruptionCounts } from '../../model/route/calls.js';
@@ -12,7 +15,10 @@ import type { ProxyRecords } from './records.js';
 import { parseBackendName, parseServerName } from './setup.js';
 import { WAITING_ROOM } from './waiting-room.js';
 
-/** What one worker has counted since it was last read. */
+/**
+ * What one worker has counted since it was last read. A row without a `server` has the totals of its backend. `answers`
+ * counts responses, `errors` those with a 5xx status, and `failures` the requests that got no valid response.
+ */
 export interface WorkerCounts {
   rows: readonly StatsRow[];
   /** The held and lost requests. Undefined if the worker's version or configuration is too old to count them. */
@@ -72,7 +78,7 @@ export class RequestCounter {
       this.#currentPeriod.set(serviceId, sums);
       const latencySums = { answers, totalLatency: answers * latency };
       if (server === undefined) addTo(sums.all, { requests: answers, errors });
-      // A held request enters its backend twice.
+      // A held request enters its backend twice, so one pass is subtracted.
       else if (server === WAITING_ROOM) addTo(sums.all, { requests: -answers, errors: -errors });
       else addTo(sums.all, latencySums);
       if (server !== undefined && this.#canaryServiceIds.has(parseServerName(server).taskId))
@@ -129,8 +135,8 @@ export class RequestCounter {
 }
 
 /**
- * For workers that do not count held and lost requests. The errors of a backend that none of its servers has sent come
- * from the proxy itself. A held request may fail twice.
+ * Estimates the held and lost requests for workers that do not count them. The errors of a backend that none of its
+ * servers has sent come from the proxy itself. A held request may be counted as failed twice.
  */
 function estimateOutcome({ backend, server, answers, errors }: StatsRow): [string, Required<DisruptionCounts>] {
   const held = server === WAITING_ROOM ? answers - errors : 0;

@@ -17,7 +17,10 @@ export const REPORT_BYTES_MAX = 2 * (METHOD_BYTES_MAX + HOST_BYTES_MAX + PATH_BY
 /** Takes one byte more than `maxBytes`, which reveals that the value was truncated. */
 const formatHexField = (sample: string, maxBytes: number): string => `%[${sample},bytes(0,${maxBytes + 1}),hex]`;
 
-/** HAProxy's `log-format`. The frontends in settings-file.ts set the variables. */
+/**
+ * HAProxy's `log-format`. The frontends in settings-file.ts set the variables. The third field of `txn.to` is the
+ * service's id.
+ */
 export const REPORT_FORMAT = [
   'request %[var(txn.to),field(3,|)] %[date(0,ms)] %ci',
   formatHexField('var(txn.method)', METHOD_BYTES_MAX),
@@ -45,7 +48,10 @@ export interface LoggedRequest {
   text: string;
 }
 
-/** Returns undefined for HAProxy's other messages. */
+/**
+ * Returns undefined for HAProxy's other messages. The line names the task that has responded: only the server names of
+ * tasks contain ":". It says "(held)" if the request has waited for its service to get a task.
+ */
 export function parseRequestReport(report: string): LoggedRequest | undefined {
   const [
     ,

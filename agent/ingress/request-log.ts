@@ -2,7 +2,8 @@
  * Receives the request logs of HAProxy's workers on a Unix socket, and passes the lines on to be stored. It listens
  * only while a route logs requests.
  *
- * It never delays a request: workers buffer their reports in a ring, and drop what does not fit.
+ * It never delays a request: workers buffer their reports (one message for each request) in a ring, and drop what does
+ * not fit.
  */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -35,6 +36,7 @@ export class RequestLogListener {
   readonly #options: RequestLogOptions;
   readonly #connections = new Set<Socket>();
   #server: Server | undefined;
+  /** Whether any route logs requests, cached for one version of the managers' records. */
   #desired = { version: -1, isOn: false };
   #problem = '';
   #lastStamp = FIRST_STAMP;
@@ -66,7 +68,7 @@ export class RequestLogListener {
       await rm(path, { force: true });
       this.#server = createServer((socket) => void this.#readReports(socket)).listen(path);
       await once(this.#server, 'listening');
-      await chmod(path, 0o666); // for the workers. No user of the host can enter the folder
+      await chmod(path, 0o666); // for the workers; the host's users cannot enter the folder
     } catch (error) {
       this.#problem = `requests cannot be logged: ${getErrorMessage(error)}`;
     }

@@ -19,7 +19,7 @@ type RuleFragment = Pick<BackendRules, 'lines'> & Partial<Pick<BackendRules, 'se
 
 /**
  * `guardedRoutes` are the routes of the same service and host that restrict access, by address, password or rate.
- * Returns undefined if the route needs no rules.
+ * `userLists` has the users of each password secret. Returns undefined if the route needs no rules.
  */
 export function buildRouteRules(
   route: Route,
@@ -36,7 +36,8 @@ export function buildRouteRules(
     strip_path && buildStripPathRules(path),
     siblingRoutes.length > 0 && buildAmbiguousPathRules(getBackendPath(route), siblingRoutes.map(getBackendPath)),
     retry && RETRY_RULES,
-    // Other routes to this port may hold requests while the service has no task, so this route needs its own backend.
+    // `hold_off` means that requests fail at once while the service has no task. Other routes to this port may pause
+    // them instead, so this comment line gives the route a backend of its own.
     hold_off && { lines: ['# holds no requests'] },
   ];
   const used = fragments.flatMap((fragment) => fragment || []);
@@ -46,7 +47,8 @@ export function buildRouteRules(
     used.flatMap((fragment) => fragment.sections ?? []),
   ];
   const name = formatRulesName(isPrivateRoute(route), computeDigest([...lines, ...sections]));
-  // With `retry`, a request that crashes its task would use all tries.
+  // `failsFast` turns off the extra retries that wait for a replacement task. With `retry`, a request that crashes its
+  // task would use them all.
   return { name, lines, sections, failsFast: retry || hold_off };
 }
 
@@ -144,8 +146,8 @@ const buildStripPathRules = (path: string): RuleFragment => ({
 const NORMALIZE_PATH = String.raw`url_dec,lower,regsub(";[^/]*",/,g),regsub("[/\x5c?#\x01-\x1f]+",/,g),concat(,,/)`;
 
 /**
- * The proxy chooses a route by the path as it is written. A client could bypass a guarded route with a path that only
- * the task normalizes to that route's path, so such paths are rejected.
+ * The proxy chooses a route by the path as it is written. A client could bypass a route that restricts access with a
+ * path that only the task normalizes to that route's path, so such paths are rejected.
  */
 function buildAmbiguousPathRules(ownPath: string, guardedPaths: readonly string[]): RuleFragment {
   const longerPaths = guardedPaths

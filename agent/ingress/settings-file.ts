@@ -2,8 +2,10 @@
  * Builds the part of HAProxy's configuration that changes only with a reload: global settings, defaults and frontends.
  * It is valid from HAProxy 2.6 on. Pure.
  *
- * A frontend looks up a request's route in a map, and stores the destination "backend|argument|service to log for" in
- * `txn.to`. After a reload, an old worker hands its requests over to the newest worker through a Unix socket.
+ * A frontend looks up a request's route in a map, and stores the destination in `txn.to`, as "backend|argument|id of
+ * the service, if it logs requests". The backend is that of a service, or one with a fixed response, such as a
+ * redirect. After a reload, an old worker hands its requests over to the newest worker through a Unix socket. While a
+ * service has no task, its requests are held (paused) by the rules from waiting-room.ts.
  */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
@@ -132,7 +134,8 @@ const buildLoggingRules = (condition = ''): string[] => [
 
 /** The defaults for the backends of services, which follow in the next configuration file. */
 const buildServiceDefaults = ({ source }: StaticProxySettings): string[] => [
-  // Every node has the same gateway address, so a task's response to that address would stay on the task's node.
+  // Connections to tasks come from the node's own address in the ingress network. The gateway address would not do:
+  // every node has the same, so a task's response would stay on the task's node.
   ...(source === '' ? [] : [`source ${source}`]),
   `http-error status 503 content-type text/plain string "${UNAVAILABLE_MESSAGE}\\n"`,
   // TCP keepalives end the wait for a task whose node has died, even if no manager reports that.
@@ -216,7 +219,8 @@ const buildRoutingRules = (scheme: Scheme, { trustedNetworks }: StaticProxySetti
 
 /**
  * While a request has not ended, as in a two-way stream, the client timeout applies. Only a frontend can set that
- * timeout, so the frontend reads the protocol and the timeout from the backend's name (see setup.ts).
+ * timeout, so the frontend reads the protocol and the timeout from the backend's name, which is
+ * "service:port:protocol:balancing:timeout".
  */
 const CLIENT_TIMEOUTS = guardByVersion('2.9', [
   `http-request set-timeout client ${limits.route_stream_idle_ms}ms if { var(txn.to),field(3,:) -m str h2c }`,

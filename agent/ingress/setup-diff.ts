@@ -1,6 +1,7 @@
 /**
- * Computes the commands of HAProxy's runtime API that take a running worker from one setup (its servers, route maps and
- * held backends) to another with the same backends. Pure.
+ * Computes the commands of HAProxy's runtime API that take a running worker from one setup to another with the same
+ * backends. A setup has the servers of each backend, the route maps, and the "holds": the backends that pause requests
+ * until a deadline, because their service has no task. Pure.
  */
 import { HOLDS_FILE, toContainerPath, getRouteMapFile } from './paths.js';
 import { formatServerOptions } from './setup-files.js';
@@ -18,7 +19,10 @@ export interface SetupDiff {
   closed: string[];
 }
 
-/** `isClosed` tells whether the worker still has a server, in maintenance mode, that is not in `current`. */
+/**
+ * `isClosed` tells whether a server that is not in `current` still exists in the worker, in maintenance mode. Such a
+ * server is enabled again instead of being added.
+ */
 export function diffSetups(current: WorkerSetup, next: WorkerSetup, isClosed: (path: string) => boolean): SetupDiff {
   const [addOrReweight, setWeightZero, opened, closed]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const [backend, desired] of next.backends) {

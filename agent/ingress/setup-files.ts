@@ -1,6 +1,7 @@
 /**
- * Renders backends, route maps, the deadlines of held requests and the list of certificates as the files that HAProxy
- * loads. Pure.
+ * Renders the files that HAProxy loads: its backends, route maps, list of certificates, and "holds" (until when each
+ * backend pauses requests, because its service has no task). The names of backends and servers encode their properties,
+ * so those are parsed from the names. Pure.
  */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
@@ -42,7 +43,10 @@ export function buildSetupFiles(
 export const formatCertificateLine = (host: string, name: string): string =>
   `${toContainerPath(getCertificateFile(name))} ${host}`;
 
-/** A backend whose rules are no longer known is left out. Requests for it get 404. */
+/**
+ * A backend's name refers to its rules (access control, rate limits and so on), or has "" if there are none. A backend
+ * whose rules are no longer in `rules` is left out. Requests for it get 404.
+ */
 function buildBackendsFile({ backends, rules, holds }: Omit<ProxyPlan, 'routes'>): string {
   const sections = [...backends].flatMap(([name, servers]) => {
     const rulesName = parseBackendName(name).rules;

@@ -68,8 +68,9 @@ export const UNAVAILABLE_MESSAGE = 'This site is not available at present.';
 export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 
 /**
- * The responses that the proxy generates itself. In a destination, `redirect`, `challenge` and `maintenance` are
- * followed by "|" and an argument.
+ * The responses that the proxy generates itself. `unknown` is a 404. `uncertified` (the host has no certificate yet)
+ * and `closed` are 503s. `challenge` answers an ACME challenge. In a destination, `redirect`, `challenge` and
+ * `maintenance` are followed by "|" and an argument.
  */
 export const FIXED_RESPONSES = [
   'unknown',
@@ -89,8 +90,9 @@ export const isFixedResponse = (destination: string): boolean =>
 export const parseDestinationBackend = (destination: string): string => destination.split('|')[0] ?? '';
 
 /**
- * Appends a third field: the service under which requests are logged. It is not part of the backend's name, since a
- * replaced backend would have to drain.
+ * Appends a third field to a destination: the id of the service under which requests are logged. It is not part of the
+ * backend's name, since turning logging on or off would then replace the backend, and the old backend would have to
+ * drain.
  */
 export function withRequestLogging(destination: string, serviceId: string): string {
   const [backend, argument = ''] = destination.split('|');
@@ -99,7 +101,7 @@ export function withRequestLogging(destination: string, serviceId: string): stri
 
 type Protocol = Route['protocol'];
 
-/** The tasks of a service, at one port. */
+/** A backend: the tasks of a service, at one port. */
 export interface ProxyBackend {
   serviceId: string;
   port: number;
@@ -110,6 +112,7 @@ export interface ProxyBackend {
   /** The name of the backend's rules, or "" if it has none. */
   rules: string;
 }
+/** Returns "service:port:protocol:balancing[:timeout[:rules]]". The balancing `turns` means round robin. */
 export function formatBackendName({ serviceId, port, protocol, isSticky, timeout, rules }: ProxyBackend): string {
   const optionalFields = rules === '' ? (timeout > 0 ? [timeout] : []) : [timeout, rules];
   return [serviceId, port, protocol, isSticky ? 'sticky' : 'turns', ...optionalFields].join(':');

@@ -16,8 +16,9 @@ export function createCommandSender(path: string, clock: Clock, timeout: Millis 
       let response = '';
       const socket = connect(path).setEncoding('utf8');
       socket.write(`${line}\n`);
-      // The master closes its side only after we close ours. It misses a close that arrives together with a command for
-      // a worker that has just exited, so we close when the response begins.
+      // HAProxy's master process closes its side of the connection only after we close ours. It does not notice our
+      // close if that arrives together with a command for a worker that has just exited. So we close only when the
+      // response begins.
       socket.once('data', () => socket.end());
       const cancel = clock.after(timeout, () => socket.destroy(new Error(`no answer for ${timeout / 1000} s`)));
       socket.on('data', (text: string) => (response += text));

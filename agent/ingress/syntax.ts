@@ -4,8 +4,8 @@ export const formatSection = (header: string, lines: readonly string[]): string 
   `${header}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 
 /**
- * A section of the settings file that inherits `defaults common`. HAProxy warns if some sections name their defaults
- * while others only follow them.
+ * Formats a section that names `defaults common` as its defaults. HAProxy warns if some sections name their defaults
+ * while others inherit them implicitly, by their position in the file.
  */
 export const formatCommonSection = (header: string, lines: readonly string[]): string =>
   formatSection(`${header} from common`, lines);

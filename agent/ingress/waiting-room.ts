@@ -1,10 +1,10 @@
 /**
- * The HAProxy configuration that holds requests while a service has no task. Pure.
+ * The HAProxy configuration that holds (pauses) requests while a service has no task. Such a period is a "hold". The
+ * agent lists the backends that are on hold, with their deadlines, in the map HOLDS_FILE. Pure.
  *
  * HAProxy queues nothing in a backend without a server, and cannot pause a request that is already trying to reach a
  * dead server. So each backend has a backup server, the "waiting room", which leads back into the proxy. There a
- * request pauses while the map of holds lists its backend, waits for its turn (pacing.ts), and then enters its backend
- * again.
+ * request pauses while the map lists its backend, waits for its turn (pacing.ts), and then enters its backend again.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -28,11 +28,15 @@ const PAUSE: Millis = 100;
  */
 const VISITS_MAX = 25;
 /**
- * At two retries a second, these outlast a leader election, plus the time until the leader declares a silent node down.
+ * The retries of a backend with only one task. At two a second, they outlast a leader election, plus the time until the
+ * leader declares an unresponsive node down.
  */
 const TRIES_OF_ONLY_TASK = 20;
 
-/** Custom fields (TLVs) of the PROXY protocol, which no client can set. */
+/**
+ * Custom fields (TLVs) of the PROXY protocol, which no client can set. They tell the waiting room a request's backend,
+ * and how often the request has entered the room.
+ */
 const [BACKEND_FIELD, VISITS_FIELD] = ['0xE0', '0xE1'];
 
 /** The options of a server that leads back into the proxy. */
@@ -54,7 +58,7 @@ const formatWaitingRoomServer = (backend: string): string =>
     CANCELLABLE_SERVER_OPTIONS,
   ].join(' ');
 
-/** Returns the lines that give a service's backend its waiting room. */
+/** Returns the lines that give a service's backend its waiting room. `failsFast` omits the extra retries. */
 export const buildHoldRules = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFast', boolean>): string[] =>
   guardIfSupported([
     ...(failsFast ? [] : [`http-request set-retries ${TRIES_OF_ONLY_TASK} if { nbsrv eq 1 }`]),
@@ -86,6 +90,10 @@ const DEADLINE = `var(txn.backend),map_str_int(${toContainerPath(HOLDS_FILE)})`;
 const FRONTEND_NAME = 'waiting';
 const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }';
 
+/**
+ * A request is refused, and gets a 503, if too many requests wait or the deadline has passed. `is_old` is true in a
+ * worker that a reload has replaced, which passes its requests to the waiting room of the newest worker.
+ */
 const FRONTEND = [
   `bind unix@${toContainerPath(WAITING_SOCKET)} mode 666 accept-proxy`,
   // The route's timeouts apply to the client's own connection.
@@ -102,7 +110,7 @@ const FRONTEND = [
   'http-request track-sc0 var(txn.backend)',
   'http-request track-sc2 str(all)',
   ...TRACK_UNANSWERED,
-  // A released request is still tracked, but no longer waits.
+  // A request that has left the room ("released") is still tracked, so it is subtracted from those that wait.
   `http-request set-var(txn.released) str(released),table_conn_cur(${FRONTEND_NAME})`,
   `acl is_too_much sc_conn_cur(0) gt ${limits.route_held_max}`,
   `acl is_too_much sc_conn_cur(2),sub(txn.released) gt ${limits.proxy_held_max}`,
@@ -128,8 +136,8 @@ const HANDOVER_BACKEND = [...LONGEST_TIMEOUTS, formatWaitingRoomServer('var(txn.
 
 /**
  * Only `abortonclose` makes HAProxy cancel a request whose client has closed its connection. In a service's backend, it
- * would also cut off clients that merely close their sending side, at all times. So only the requests that arrive during
- * a hold pass a backend with this option, and are then routed again.
+ * would also cut off clients that merely close their sending side, at all times. So only the requests that arrive
+ * during a hold pass through a backend with this option, which relays them to a frontend that routes them again.
  */
 const buildAbortOnCloseBackend = (scheme: Scheme): string[] => [
   'option abortonclose',

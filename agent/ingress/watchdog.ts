@@ -1,6 +1,6 @@
 /**
- * Detects HAProxy containers in which a process does not respond. The watchdog uses its own connections, since the
- * worker controller's loop would itself be blocked by such a process.
+ * Detects HAProxy containers in which a process does not respond. The watchdog uses its own connections, since the loop
+ * that configures HAProxy would itself be blocked by such a process.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -61,7 +61,10 @@ export class ProxyWatchdog {
     return sockets.length === 0 ? 'idle' : Math.max(0, startedAt + PROBE_INTERVAL - clock.monotonic());
   }
 
-  /** A process that has exited does not count: the engine restarts its container. */
+  /**
+   * Whether the container's master process or one of its workers fails to respond in time (PROXY_SILENT). A process
+   * that has exited does not count: the engine restarts its container.
+   */
   async #isUnresponsive({ path }: MasterSocketFile): Promise<boolean> {
     const send = createCommandSender(path, this.#options.clock, PROBE_INTERVAL);
     try {

@@ -5,9 +5,12 @@
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 
-/** HAProxy's limit. */
+/** The highest weight that HAProxy allows. */
 const WEIGHT_MAX = 256;
-/** A consistent hash spreads clients more evenly with higher weights, but they cost memory. */
+/**
+ * Multiplies the weights of a service with sticky sessions. Its consistent hash spreads clients more evenly with higher
+ * weights, but they cost memory.
+ */
 const STICKY_FACTOR = 16;
 
 type WeightedTarget = [target: RouteTarget, weight: number];

@@ -1,7 +1,10 @@
 /**
- * The reconcile loop for HAProxy's worker processes. It discovers the workers, applies the managers' records to them,
- * reloads HAProxy, drains removed tasks, and collects statistics. All of that holds one mutex, since HAProxy's master
- * process does not respond while it reloads.
+ * The reconcile loop for HAProxy's worker processes. It discovers the workers, applies the records that the managers
+ * send to them, reloads HAProxy, drains removed tasks, and collects statistics. All of that holds one mutex, since
+ * HAProxy's master process does not respond while it reloads.
+ *
+ * In the records, `proxy` is undefined if the node must run no proxy, `targets` are the tasks that should get requests,
+ * and `source` is the address from which the proxy connects to them. `number` is a container's sequence number.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { DAY, type Clock, type Millis } from '../../lib/clock.js';
@@ -25,7 +28,10 @@ import { RequestLogListener } from './request-log.js';
 import { whileConnected } from './socket.js';
 import { WorkerRegistry } from './worker-registry.js';
 
-/** These intervals determine how soon the agent notices the end of a task's last request, and an exit of the proxy. */
+/**
+ * The first interval determines how soon the agent notices the end of a task's last request, and the second how soon it
+ * notices an exit of the proxy.
+ */
 const DRAIN_POLL_INTERVAL: Millis = 100;
 const POLL_INTERVAL: Millis = 1_000;
 
@@ -112,6 +118,7 @@ export class WorkerController implements HaproxyControl {
   prepareFolder(): Promise<void> {
     return this.#mutex.run(() => this.#options.folder.prepare(() => createFallbackPem(this.#options.clock.now())));
   }
+  /** Writes the configuration files, and keeps them unchanged while `start` starts a new container. */
   async writeFilesAndStart(start: Parameters<HaproxyControl['writeFilesAndStart']>[0]): Promise<void> {
     await this.#mutex.run(async () => {
       await this.#refreshWorkers();

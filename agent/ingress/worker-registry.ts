@@ -1,6 +1,6 @@
 /**
- * Tracks the HAProxy workers of all proxy containers. It finds them through the masters' sockets in the proxy's folder,
- * so it does not need the engine.
+ * Tracks the HAProxy workers of all proxy containers. It finds them through the sockets of the containers' master
+ * processes in the proxy's folder, so it does not need the engine.
  */
 import type { Clock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';

@@ -3,7 +3,9 @@
  * connections.
  *
  * It caches the worker's setup (backends, servers and routes), which it reads from the worker at first and after each
- * failed command. A "closed" server is in maintenance mode: it gets no new requests, and is drained.
+ * failed command. A "closed" server is in maintenance mode: it gets no new requests, and is drained. A backend "holds"
+ * (pauses) requests in its backup server WAITING_ROOM while its service has no task. The error PROXY_GONE means that
+ * nobody listens, and PROXY_SILENT that a response was late or incomplete.
  */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
@@ -39,6 +41,7 @@ const [BACKENDS, SERVERS] = [2, 4];
 export class HaproxyWorker {
   readonly certificates: WorkerCertificates;
   readonly #sendToMaster: SendCommand;
+  /** Makes the master process forward a command to this worker. */
   readonly #prefix: string;
   readonly #clock: Clock;
   #digest = '';
@@ -46,7 +49,10 @@ export class HaproxyWorker {
   /** By "backend/server". */
   readonly #closedServers = new Map<string, ClosedServer>();
   #isHandedOver = false;
-  /** The last reading of held and lost requests. Undefined if this worker does not count them. */
+  /**
+   * The last reading of the counters of requests that were held, or that the proxy itself has failed. Undefined if this
+   * worker does not count them.
+   */
   #outcomes: BackendOutcomes | undefined;
   /**
    * The desired setup that was last applied. Undefined if the cached setup must be read again; null if it was read, and
@@ -77,7 +83,7 @@ export class HaproxyWorker {
     return this.#setup;
   }
 
-  /** Returns the ids of the tasks that may get requests, or still have open requests. */
+  /** Returns the ids of the tasks that may get requests, or whose stop must still wait for open requests. */
   *listTasksInUse(): Iterable<string> {
     for (const servers of this.#setup.backends.values())
       for (const server of servers.keys()) yield parseServerName(server).taskId;
@@ -123,7 +129,10 @@ export class HaproxyWorker {
     );
   }
 
-  /** Takes the next step of draining for each closed server. */
+  /**
+   * Takes the next step of draining for each closed server. `release` lets the server's task stop despite its open
+   * requests, `reset` also resets its connections in the kernel, and `shutdown` closes them in HAProxy.
+   */
   async drain(records: DrainRecords, reset: (connections: TaskConnection[]) => Promise<void>): Promise<void> {
     await this.#countOpenRequests();
     const now = this.#clock.monotonic();
@@ -169,6 +178,7 @@ export class HaproxyWorker {
     this.#lastDesired = desired;
   }
 
+  /** `openRequests` is Infinity until they have been counted. */
   #markClosed(path: string, open: number): void {
     const [backend = '', name = ''] = path.split('/');
     this.#closedServers.set(path, {
@@ -181,8 +191,8 @@ export class HaproxyWorker {
   }
 
   /**
-   * Open requests can only end, or become streams. Streams are counted last, so that no ordinary request is mistaken
-   * for a stream.
+   * Open requests can only end, or become streams (WebSockets or event streams). Streams are counted last, so that no
+   * ordinary request is mistaken for a stream.
    */
   async #countOpenRequests(): Promise<void> {
     const busy = [...this.#closedServers].filter(([, { open }]) => open > 0);
@@ -199,8 +209,8 @@ export class HaproxyWorker {
   }
 
   /**
-   * Selects all connections to lost tasks. Other tasks may still serve other backends on the same port, so their
-   * connections are selected individually.
+   * Selects all connections to lost tasks, whose nodes are down. Other tasks may still serve other backends on the same
+   * port, so their connections are selected individually.
    */
   async #listConnections(
     servers: ReadonlyMap<string, ClosedServer>,
@@ -236,8 +246,8 @@ export class HaproxyWorker {
   }
 
   /**
-   * Reads the deadlines until which backends hold requests. A hold that was only half begun or half ended gets the
-   * deadline 0, which differs from every desired deadline.
+   * Reads the deadlines until which backends hold requests. A backend that is in the map of holds while its waiting
+   * room is disabled, after an interrupted change, gets the deadline 0, which differs from every desired deadline.
    */
   async #readHolds(rows: readonly StatsRow[]): Promise<WorkerSetup['holds']> {
     const rooms = new Map(rows.filter(({ server }) => server === WAITING_ROOM).map((row) => [row.backend, row]));
@@ -248,6 +258,7 @@ export class HaproxyWorker {
     return new Map(entries.map(([name, deadline]) => [name, rooms.get(name)?.isClosed ? 0 : Number(deadline)]));
   }
 
+  /** The backend "-1" selects all backends. */
   async #readStats(backend: string, kinds: number, commandSuffix = ''): Promise<StatsRow[]> {
     const text = await this.#send(`show stat ${backend} ${kinds} -1${commandSuffix}`);
     if (!text.startsWith('# pxname')) throw swarmError('PROXY_SILENT', { detail: text.trim() });

@@ -1,10 +1,12 @@
 /**
- * The log lines that this node keeps for its tasks: those on disk (block-store.ts), and those buffered in memory until
- * the next write. The archive owns the database, and enforces the managers' rules for retention and purges. An origin
- * describes the task that wrote a line. A gap records a period whose lines were lost.
+ * The log lines that this node keeps for its tasks: those on disk, in compressed blocks, and those buffered in memory
+ * until the next write. The archive owns the database, and enforces the managers' rules: how long lines are kept, for
+ * which services, and purges (deletions of a service's lines up to a given time). An origin describes the task that
+ * wrote a line. A gap records a period whose lines were lost. A read position says how far a container's log has been
+ * read.
  *
- * No lines are written while the disk is short of space. They stay buffered, and a task whose buffer has reached the
- * size of a block is not read further.
+ * No lines are written while the disk is short of space (`db.room()` is the number of bytes by which the database may
+ * grow). They stay buffered, and a task whose buffer has reached the size of a block is not read further.
  */
 import { HOUR, type Cancel, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -43,7 +45,7 @@ interface TaskBuffer {
 export interface ArchiveMatches {
   pieces: LogPiece[];
   gaps: KeptLogGap[];
-  /** Why the lines on disk are missing from `pieces`. */
+  /** Why the lines on disk are missing from `pieces`, which are references to blocks of lines. */
   trouble?: string;
 }
 
@@ -65,7 +67,10 @@ export class LogArchive {
   #rules = DEFAULT_RULES;
   /** The block store and the rules that were last enforced on it. */
   #enforced: { store: BlockStore; rules: LogRules } | undefined;
-  /** A write that is in progress, or has failed and may still have reached the disk. */
+  /**
+   * A write that is in progress, or has failed and may still have reached the disk. It has done so if the store's write
+   * counter is above `serial`, and `confirm` then drops its lines from the buffers.
+   */
   #unconfirmedWrite: { serial: number; confirm: () => void } | undefined;
   #isBlocked = false;
   #isClosed = false;
@@ -78,6 +83,7 @@ export class LogArchive {
     this.#clock = options.clock;
     this.#log = options.log;
     this.#listOrigins = options.origins;
+    /** Called when the database was damaged or deleted. The gap concerns all services. */
     const onLost = (): void => {
       const anyOrigin = { service_name: '', stack: '', requests: false };
       this.#unconfirmedWrite = undefined;
@@ -266,7 +272,10 @@ export class LogArchive {
     confirm();
   }
 
-  /** The buffers of removed tasks would pile up in memory while the disk is full. */
+  /**
+   * Drops the oldest buffers of removed tasks, which would pile up in memory while the disk is full. The buffers of the
+   * proxy's request logs (`requests`) stay.
+   */
   #dropOrphanBuffers(): void {
     if (this.#unconfirmedWrite) return;
     const orphans = [...this.#buffers.values()].filter(({ position, origin }) => !position && !origin.requests);

@@ -1,10 +1,12 @@
 /**
  * Stores the log lines of tasks on disk, in compressed blocks, with an index in memory. A "head" is the index entry of
- * a block. The store also has the gaps (periods whose lines were lost), the retention rules, and the read position in
- * each task's log. A position is written atomically with the lines before it, so a crash neither duplicates nor loses a
- * line.
+ * a block, and its "origin" describes the task that wrote the lines. The store also has the gaps (periods whose lines
+ * were lost), the read position in each task's log, and the managers' rules: the retention, and purges, which delete a
+ * service's lines up to a given time. Timestamps are strings that sort by time; "" is before all of them, and "~"
+ * after.
  *
- * Calls must not overlap. After a failure, the store must be loaded again.
+ * A position is written atomically with the lines before it, so a crash neither duplicates nor loses a line. A write
+ * without a value deletes its key. Calls must not overlap. After a failure, the store must be loaded again.
  */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -57,6 +59,10 @@ const EVICTION_HEADROOM = 0.05;
 const encode = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 const decode = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes).toString());
 
+/**
+ * Describes the keys and the encoding of heads and blocks for `SegmentSeries`, which stores them and keeps the heads in
+ * memory.
+ */
 function createLayout(): SegmentLayout<BlockHead> {
   const origins = new Map<string, KeptLogOrigin>(); // a task's heads share one object
   const decodeHead = (bytes: Uint8Array): BlockHead => {
@@ -102,6 +108,7 @@ export class BlockStore {
     return this.#metadata;
   }
 
+  /** Returns references to the matching blocks, which a search can load. */
   listPieces(isMatch: (head: BlockHead) => boolean): LogPiece[] {
     return this.#blocks.heads.filter(isMatch).map((head) => ({ ...head, load: () => this.#readBlock(head) }));
   }
@@ -140,6 +147,7 @@ export class BlockStore {
     const purgeCutoffs = new Map(
       rules.purges.map(({ service_name: name }) => [name, findPurgeCutoff(rules.purges, name)]),
     );
+    /** Returns the time before which the block's lines must be deleted. */
     const getCutoff = (head: BlockHead): string =>
       shouldKeepLogs(rules, head.origin) ? (purgeCutoffs.get(head.origin.service_name) ?? '') : '~';
     const affected = this.#blocks.heads.filter((head) => head.first < getCutoff(head));
@@ -151,8 +159,8 @@ export class BlockStore {
       this.positions.delete(id),
     );
     if (forgotten.length > 0) await this.#db.write(forgotten.map((id) => [POSITION_PREFIX + id]));
-    // New purges are compacted even without affected blocks: an interrupted call may have deleted the blocks, but not
-    // compacted them.
+    // New purges cause a compaction of the database even without affected blocks: an interrupted call may have deleted
+    // the blocks, but left their bytes in the files.
     const newPurges = rules.purges.filter(({ service_name: name, until }) =>
       this.#metadata.rules.purges.every((known) => known.service_name !== name || known.until !== until),
     );
@@ -161,7 +169,7 @@ export class BlockStore {
     )) {
       const serviceHeads = affected.filter((head) => head.origin.service_name === name);
       // Compacts before the deletion too. A record and its deletion that are both only in LevelDB's log would end up
-      // together in one file.
+      // together in one file, and the record's bytes would stay on disk.
       if (serviceHeads.length > 0) await this.#compact(name);
       for (const head of serviceHeads)
         if (head.last >= getCutoff(head)) await this.#deleteLinesBefore(head, getCutoff(head));

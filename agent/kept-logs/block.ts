@@ -88,6 +88,7 @@ export class LogBlock {
     return Array.from({ length: this.count }, (_, i) => this.getLine(i));
   }
 
+  /** Column 0 has the seconds, column 1 the nanoseconds, and column 2 the lengths. */
   #readCell(column: number, line: number): number {
     return this.bytes.readUInt32LE(CELL_BYTES * (1 + column * this.count + line));
   }
@@ -100,7 +101,8 @@ export interface StampRange {
 }
 
 /**
- * `lines` must not be empty. Timestamps may be out of order: the engine reads two streams, and clocks can be set back.
+ * `lines` must not be empty. "~" sorts after every timestamp. Timestamps may be out of order: the engine reads two
+ * streams, and clocks can be set back.
  */
 export function computeStampRange(lines: readonly KeptLine[]): StampRange {
   let [first, last] = ['~', ''];

@@ -1,4 +1,7 @@
-/** Searches the engine's own log of a container, for lines that the node's archive does not keep. */
+/**
+ * Searches the engine's own log of a container. A log search uses this for lines that the node has not copied into its
+ * archive on disk, because they are too old or the service's logs are not kept.
+ */
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
 import { swarmError } from '../../lib/errors.js';
@@ -33,11 +36,18 @@ export class EngineLogSearch {
     this.#search = search;
   }
 
-  /** Throws LOG_MATCHES_TOO_MANY, and the errors of the engine. The matches found before an error stay in `pieces`. */
+  /**
+   * Searches one container, whose task `origin` describes. Throws LOG_MATCHES_TOO_MANY, and the errors of the engine.
+   * The matches found before an error stay in `pieces`.
+   */
   async read(origin: KeptLogOrigin, containerId: string, period: LogTimeRange): Promise<void> {
     const { request, clock, signal } = this.#search;
     const { pattern = '', stdout = true, stderr = true } = request.filter ?? {};
+    /** Whether the request simply asks for the last lines. `spans` is above 0 in a request for a histogram. */
     const isTail = request.newest_first && request.spans === 0 && pattern === '' && stdout && stderr;
+    /**
+     * `task_limit` limits the lines of each task, and `limit` all lines. 0 means no limit, which is -1 for the engine.
+     */
     const tailSize = isTail && period.until === LAST_STAMP ? request.task_limit || request.limit : 0;
     const query = { follow: false, tail: tailSize || -1, since: period.since, stdout, stderr };
     let lines: KeptLine[] = [];

@@ -1,6 +1,8 @@
 /**
  * Chooses the blocks of log lines to evict when the store exceeds its size limit, and merges gaps. A gap records a
- * period in which a service's lines were lost, and why. Pure.
+ * period in which a service's lines were lost, and why. `first` and `last` are the timestamps that bound a block or a
+ * gap. An origin describes the task that wrote a block, or has `requests` set if the lines are the proxy's request log.
+ * Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
@@ -58,7 +60,10 @@ export const createGap = (
   ...{ first, last, cause },
 });
 
-/** Gaps of one service and cause are merged when they overlap or become too many, so that no loss is forgotten. */
+/**
+ * Gaps of one service and cause are merged when they overlap or become too many, so that no loss is forgotten. Gaps
+ * from evictions are always merged.
+ */
 export function mergeGaps(gaps: readonly KeptLogGap[], added: readonly KeptLogGap[]): KeptLogGap[] {
   const groups = groupBy([...gaps, ...added], (gap) => [gap.service_name, gap.stack, gap.requests, gap.cause].join());
   const merged = [...groups.values()].flatMap((group) => {

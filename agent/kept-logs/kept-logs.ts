@@ -1,6 +1,7 @@
 /**
- * Copies the logs of this node's tasks into an archive on disk, and searches them for the managers. It runs one tailer
- * for each container whose lines the managers' rules say to keep.
+ * Copies the logs of this node's tasks into an archive on disk, and searches them for the managers. It runs one tailer,
+ * which follows the engine's log stream, for each container whose lines the managers' rules say to keep. An origin
+ * describes the task that wrote a line, and a gap records a period whose lines were lost.
  *
  * It never fails a task, and delays nothing but the removal of a container.
  */
@@ -38,17 +39,20 @@ export interface LogKeeperOptions
   log: Log;
 }
 
-/** The methods by which the agent's worker reports on its tasks. */
+/** The methods by which the agent reports changes of its tasks. */
 export type TaskLogs = Pick<LogKeeper, 'updateTask' | 'flushBeforeRemoval' | 'forgetTask'>;
 
-/** The proxy's request lines cannot be read a second time, so this many blocks of them may be buffered in memory. */
+/**
+ * The proxy's request lines cannot be read a second time, so this many blocks (the archive's unit of storage) of them
+ * may be buffered in memory.
+ */
 const REQUEST_BUFFER_BLOCKS = 8;
 
 export class LogKeeper {
   readonly #options: LogKeeperOptions;
   readonly #archive: LogArchive;
   readonly #searcher: LogSearcher;
-  /** By task id. */
+  /** The containers of this node's tasks, by task id. */
   readonly #sources = new Map<string, TaskLogSource>();
   #cancelCheck: Cancel | undefined;
   #isClosed = false;
@@ -60,6 +64,10 @@ export class LogKeeper {
     this.#searcher = new LogSearcher({ ...options, archive: this.#archive, sources: () => this.#sources.values() });
   }
 
+  /**
+   * Handles the managers' remote calls. `download` streams a response to the manager. A purge deletes a service's lines
+   * up to a given time.
+   */
   readonly calls: NodeCallHandlers<'logs-search' | 'logs-purge'> = {
     'logs-search': async (request, { signal, download }) => {
       for await (const response of this.#searcher.run(request, signal)) await download(encodeSearchFrame(response));
@@ -113,7 +121,10 @@ export class LogKeeper {
     await resolvesWithin(this.#options.clock, limits.log_last_lines_ms, this.#archive.flush());
   }
 
-  /** Call it when the task's container is gone. Its lines stay in the archive. */
+  /**
+   * Call it when the task's container is gone. Its lines stay in the archive. Adding no lines and no read position
+   * makes the archive delete the task's read position.
+   */
   forgetTask(taskId: string): void {
     const source = this.#sources.get(taskId);
     if (!source) return;
@@ -123,8 +134,8 @@ export class LogKeeper {
   }
 
   /**
-   * Stores lines of the proxy's request log for a service. It never waits: lines that do not fit are dropped, and
-   * recorded as a gap.
+   * Stores lines of the proxy's request log for a service, under a made-up task id. It never waits: lines that do not
+   * fit are dropped, and recorded as a gap.
    */
   addRequests(
     { service_id, service_name, stack }: Pick<KeptLogOrigin, 'service_id' | 'service_name' | 'stack'>,

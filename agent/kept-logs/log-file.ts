@@ -23,6 +23,7 @@ export class LogFileWatcher {
   #fingerprint: string | undefined;
   /** The oldest rotated file when the stream was opened. */
   #oldestRotatedFile: string | undefined;
+  /** The results of the last two calls of `hasChanged`. */
   #changed = { now: false, before: false };
 
   constructor(probe: LogFileProbe, path: string) {

@@ -1,6 +1,7 @@
 /**
  * Finds the lines of a block of logs that match a search pattern. Only short literal words are matched on the main
- * thread; other patterns run in a worker thread.
+ * thread; other patterns run in a worker thread. Patterns are matched against the "visible" text, which is the text
+ * without colour escape sequences.
  */
 import { once } from 'node:events';
 import { Worker, type MessagePort } from 'node:worker_threads';
@@ -40,7 +41,10 @@ function createExactFinder(word: Buffer): (block: LogBlock) => number[] {
   };
 }
 
-/** Returns a function that finds the lines with any of these ASCII words, ignoring case. */
+/**
+ * Returns a function that finds the lines with any of these ASCII words, ignoring case. The empty word matches every
+ * line.
+ */
 function createCaseInsensitiveFinder(words: readonly string[]): (block: LogBlock) => number[] {
   if (words.includes('')) return (block) => Array.from({ length: block.count }, (_, i) => i);
   const anyWord = new RegExp(words.map((word) => word.replace(/\W/g, '\\$&')).join('|'), 'gi');
@@ -65,8 +69,8 @@ function listLinesWithMatch(visible: VisibleText, find: (from: number) => number
 }
 
 /**
- * Even a linear-time match can take long, and only a thread can be stopped in the middle of a line. `program` must call
- * `serveMatchRequests`.
+ * Returns a matcher that runs in a worker thread. Even a linear-time match can take long, and only a thread can be
+ * stopped in the middle of a line. `program` must call `serveMatchRequests`.
  */
 export function createThreadMatcher(
   program: URL,
@@ -94,7 +98,8 @@ export function createThreadMatcher(
       throw failed.signal.reason;
     }
   };
-  // Copying a block to the thread costs more than checking here that it lacks all the words that the pattern requires.
+  // Every match contains one of these words. Checking here that a block has none of them is cheaper than copying the
+  // block to the thread.
   const words = findRequiredWords(text.pattern);
   const findCandidates = createCaseInsensitiveFinder(words.join('').length <= WORD_LENGTH_MAX ? words : ['']);
   return {

@@ -28,8 +28,9 @@ export async function* loadWithPrefetch<Item, Result>(
 }
 
 /**
- * Yields the lines of all pieces in order of time, in batches of at most `most`. Lines with equal timestamps keep the
- * order of `pieces` and of `load`, or the reverse of both with `newestFirst`.
+ * Yields the lines of all pieces in order of time, in batches of at most `most` lines. A piece's `first` and `last` are
+ * its earliest and latest timestamp. Lines with equal timestamps keep the order of `pieces` and of `load`, or the
+ * reverse of both with `newestFirst`.
  */
 export async function* mergeByTime<Piece extends StampRange, Line extends { timestamp: LogStamp }>(
   pieces: readonly Piece[],
@@ -53,7 +54,7 @@ export async function* mergeByTime<Piece extends StampRange, Line extends { time
       (compare(other.lines.at(-1)?.timestamp ?? '', stamp) || other.rank - run.rank) > 0;
     runs.splice(runs.findLastIndex(isAfter) + 1, 0, run);
   };
-  /** Takes the lines that come before `bound`. */
+  /** Takes the lines that come before `bound`, which is where the next piece begins. */
   const takeBatch = (bound: LogStamp | undefined): Line[] => {
     const batch: Line[] = [];
     for (let run = runs.at(-1); run && batch.length < most; run = runs.at(-1)) {

@@ -3,6 +3,7 @@
  * contain such a word. Pure.
  */
 
+/** Splits a pattern into escapes, character classes, counted repetitions, openings of groups, and single characters. */
 const TOKEN =
   /\\[pPx]\{[^}]*\}|\\[pP].|\\x..|\\\d+|\\.|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}|\((?:\?(?:P?<\w+>|[a-zA-Z-]*:))?|./gsu;
 const FLAGS = /\(\?[a-zA-Z-]*\)/;

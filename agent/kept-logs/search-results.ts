@@ -1,7 +1,11 @@
 /**
  * Scans the pieces (references to blocks of log lines) that a log search has selected, and produces the search's
  * responses: either the matching lines, or a histogram of their counts over time. A block that was evicted meanwhile is
- * reported as a gap.
+ * reported as a gap: a period whose lines are lost.
+ *
+ * In the request, `spans` is the number of the histogram's buckets (0 asks for lines), `limit` limits all lines, and
+ * `task_limit` the lines of each task (0 for no limit). A piece's origin describes the task that wrote it, or has
+ * `requests` set for the proxy's request log.
  */
 import { nextTurn, parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -100,6 +104,7 @@ export class SearchResults {
     const { period, clock, startedAt } = this.#search;
     const counts = this.#histogram;
     const since = parseTime(period.since);
+    /** A search without an end has LAST_STAMP as its `until`. */
     const duration = Math.max(1, (period.until === LAST_STAMP ? startedAt : parseTime(period.until)) - since);
     let sentAt = clock.monotonic();
     for await (const found of loadWithPrefetch(pieces, (piece) => this.#scan(piece))) {

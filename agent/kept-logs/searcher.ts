@@ -1,6 +1,10 @@
 /**
- * Runs a manager's log search on this node. It reads lines from the node's archive, or from the engine's own logs where
- * the archive does not keep them, and reports which lines were lost (gaps) or cannot be read.
+ * Runs a manager's log search on this node. It reads lines from the node's archive on disk, or from the engine's own
+ * logs where the archive does not keep them. It also reports gaps (periods whose lines were lost), and lines that exist
+ * but cannot be read.
+ *
+ * The archive returns "pieces", which are references to blocks of lines. An origin describes the task that wrote the
+ * lines, or has `requests` set for the proxy's request log. A purge has deleted a service's lines up to a given time.
  */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
@@ -120,12 +124,14 @@ export class LogSearcher {
       return retained;
     };
 
+    /** A gap with the cause `lost` means that the whole archive was lost, so it concerns every service. */
     const gaps = found.gaps.filter(
       (gap) =>
         overlaps(gap, getRetainedPeriod(gap.service_name)) &&
         (gap.cause === 'lost' || (gap.requests === requests && scopeIncludesService(scope, gap))),
     );
     const matchingSources = [...sources()].filter(({ origin }) => isInScope(origin));
+    /** A tailer has a `backlog` if it has failed or is far behind, so that the archive lacks the lines since then. */
     const missing = matchingSources.flatMap(({ origin, tailer }) => {
       const backlog = tailer?.backlog;
       return backlog && backlog.since < period.until ? this.#describeMissingLines(origin, backlog.why) : [];
@@ -140,6 +146,7 @@ export class LogSearcher {
       missing,
     };
 
+    /** Restricts each piece to the retained period, and omits the pieces that have no lines in that period. */
     const archived = found.pieces
       .map((piece) => ({ ...piece, ...getRetainedPeriod(piece.origin.service_name) }))
       .filter((piece) => overlaps(piece, piece) && shouldKeepLogs(rules, piece.origin));

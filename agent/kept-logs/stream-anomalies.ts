@@ -25,7 +25,8 @@ export function createAnomalyFinder(clock: Clock, isFileReadable: boolean): (lin
     lines.forEach((line, i) => {
       const written = parseTime(line.timestamp);
       const interval = written - previous.written;
-      // The engine skips files while its reader is behind.
+      // The engine skips files only while its reader is behind, that is, if this line was written before the previous
+      // one arrived.
       const mayHaveSkipped = isFileReadable
         ? interval > 0
         : interval >= SKIPPED_FILE_MIN_GAP && written < previous.arrived;

@@ -1,9 +1,11 @@
 /**
- * Copies one container's log from the engine into the node's archive, beginning at the stored read position.
+ * Copies one container's log from the engine into the node's archive on disk, beginning at the stored read position
+ * (the timestamps of the last lines that were read).
  *
  * The engine's log stream fails silently: it skips or repeats files when the log rotates, and stays empty after the
- * file was truncated. So in any doubt the tailer opens another stream, which must overlap the lines that were already
- * read. Without an overlap, the engine has dropped lines, and the tailer records a gap.
+ * file was truncated. So whenever that may have happened, the tailer opens another stream, which must overlap the lines
+ * that were already read. Without an overlap, the engine has dropped lines, and the tailer records a gap (a period of
+ * lost lines) with the cause `rotated`.
  */
 import type { EngineLogQuery } from '../../engine/streams/logs.js';
 import { parseTime, SECOND, sleep, type Clock, type Millis } from '../../lib/clock.js';
@@ -20,7 +22,7 @@ import { getLatestStamp, createNewLineFilter, type LogReadPosition } from './pos
 import { shouldKeepLogs, computeServiceCutoff } from './rules.js';
 import { createAnomalyFinder } from './stream-anomalies.js';
 
-/** A task's container. */
+/** A task's container. `origin` describes the task. */
 export interface TailedContainer {
   origin: KeptLogOrigin;
   containerId: string;
@@ -36,8 +38,11 @@ export interface TailerDependencies extends LogFileProbe {
 }
 
 /**
- * How a stream ended. `short`: it began after the read position. `doubt`: it may have skipped or repeated lines.
- * `blocked`: the archive accepts no more lines.
+ * How a stream ended.
+ * - `ended`: it has delivered all its lines.
+ * - `short`: it began after the read position, so a longer tail is needed.
+ * - `doubt`: it may have skipped or repeated lines, or was aborted.
+ * - `blocked`: the archive accepts no more lines.
  */
 type StreamResult = 'ended' | 'short' | 'doubt' | 'blocked';
 
@@ -80,7 +85,9 @@ export class Tailer {
   #hasDroppedLines = false;
   /** Whether lines have arrived since the last check. */
   #hasReceivedLines = false;
+  /** The age of the last line when it was read. */
   #lag: Millis = 0;
+  /** When the current throttle window began, and how many bytes were read in it. */
   #throttle = { since: -Infinity, weight: 0 };
   /** Resolves when all lines are read, or after `stop`. */
   readonly done: Promise<void>;
@@ -248,8 +255,9 @@ export class Tailer {
   }
 
   /**
-   * Adds lines to the archive, and may then sleep, for two reasons. A flood gets only a share of the CPU. And the
-   * engine sends each fresh line separately, which costs several times as much as a line in a batch.
+   * Adds lines to the archive, and may then sleep, for two reasons. First, a task that floods its log must get only a
+   * share of the CPU. Second, the engine sends each fresh line separately, which costs several times as much as a line
+   * in a batch.
    */
   async #addThrottled(lines: readonly KeptLine[]): Promise<void> {
     const { archive, clock } = this.#deps;
@@ -270,6 +278,7 @@ export class Tailer {
     this.#throttle = { since: clock.monotonic(), weight: 0 };
   }
 
+  /** Stores that the whole log has been read. */
   #finalize(): void {
     if (!this.#isStopped) this.#deps.archive.add(this.#origin, [], { ...this.#position, isFinal: true });
   }

@@ -1,10 +1,13 @@
 /**
- * Applies the managers' network records on this node: it writes the kernel's entries (nftables elements, neighbours,
- * forwarding entries), updates the DNS names, and ends connections that must move. Runs must not overlap. Each run
- * applies all records that have become dirty since the last run, and the work of a failed run stays pending.
+ * Applies the network records that the managers send (networks, endpoints, services, published ports and peer nodes) on
+ * this node: it writes the kernel's "entries" (nftables elements, neighbours, forwarding entries), updates the DNS
+ * names, and ends connections to containers that are gone. Each record, and a few other owners such as `host`, claims
+ * the entries that it needs; `touched` collects the keys of entries that may have changed. Faults are lasting problems
+ * that the node reports to the managers.
  *
- * After the devices have been reconciled (device-manager.ts), `syncFirewallAndDns` also updates the host's firewall and the
- * DNS listeners.
+ * Runs must not overlap. Each run applies all records that have become dirty since the last run, and the work of a
+ * failed run stays pending. After the devices have been reconciled, `syncFirewallAndDns` also updates the host's
+ * firewall and the DNS listeners.
  */
 import type { Clock } from '../../lib/clock.js';
 import { getErrorMessage, type SwarmError } from '../../lib/errors.js';
@@ -146,8 +149,8 @@ export class NetworkApplier {
     return this.#tableError ?? '';
   }
   /**
-   * Call it when a new trial (host/network/trial.ts) has tested the host. If the node has networks, the error stays
-   * until a run succeeds.
+   * Call it after the host's support for our table has been tested again, in a scratch namespace. If the node has
+   * networks, the error stays until a run succeeds.
    */
   clearTableError(): void {
     if (this.tableError !== '' && this.#options.records.networks.size === 0) this.#tableError = '';
@@ -193,8 +196,9 @@ export class NetworkApplier {
     this.#dirty = createDirtyRecords();
     this.#inProgress = dirty;
     if (devices?.devices) this.#devices = devices.devices;
-    // Before the devices are first listed, no extension of the ingress network counts as absent: the devices of an
-    // earlier process may exist and be in use.
+    // `records.mesh` has the ingress network and its extensions, which are networks that add addresses to it. Before
+    // the devices are first listed, no extension counts as absent: the devices of an earlier process may exist and be
+    // in use.
     const absent =
       this.#devices.length === 0
         ? []
@@ -240,7 +244,10 @@ export class NetworkApplier {
     );
     return errors;
   }
-  /** Updates the firewall and the name servers. Call it after the run that got `devices`. */
+  /**
+   * Updates the firewall and the name servers. Call it after the run that got `devices`. `ownEnd` is the state of this
+   * node's end of the WireGuard tunnels.
+   */
   async syncFirewallAndDns({ left, failures, ownEnd }: DevicesState): Promise<void> {
     const { tunnels, faults } = this.#options;
     const unusable = [...failures.values()].map(getErrorMessage);
@@ -249,7 +256,8 @@ export class NetworkApplier {
     const listenError = await this.#listenAtGateways();
     await collectError(problems, async () => faults.report('routes', await this.findDivertedRoutes()));
     this.#problems = listenError === '' ? problems : [...problems, listenError];
-    // Networks that are `left` only wait for their containers to exit, so they are not a fault.
+    // `left` has the networks that could not be removed yet. They only wait for their containers to exit, so they are
+    // not a fault.
     faults.reportError(DEVICES_FAULT, unusable.join('; '));
     faults.reportError(DNS_FAULT, listenError);
   }
@@ -257,6 +265,7 @@ export class NetworkApplier {
     return findDivertedRoutes(this.#options.commands, this.#listUpNetworks());
   }
 
+  /** Lets each container reach itself through its service's virtual IP. */
   enableHairpins(): Promise<void> {
     return enableHairpins(this.#options, this.#devices);
   }
@@ -268,8 +277,9 @@ export class NetworkApplier {
   }
 
   /**
-   * Only tasks of other nodes need TCP resets. This kernel closes the connections of its own containers, and the
-   * address of a standalone container may have a new owner before any record says so.
+   * Only tasks of other nodes need TCP resets (a standalone container has no `task_id`). This kernel closes the
+   * connections of its own containers, and the address of a standalone container may have a new owner before any record
+   * says so.
    */
   async #endConnections(goneEndpoints: ReadonlyMap<string, NetworkEndpoint>): Promise<void> {
     const remote = [...goneEndpoints].filter(
@@ -278,6 +288,7 @@ export class NetworkApplier {
     if (this.#resetter && remote.length > 0) await this.#resetter.reset(remote.map(([address]) => address));
     this.#conntrackCleaner.enqueue(goneEndpoints.keys());
   }
+  /** `replaced` has the devices that were created again or removed, and so have lost their entries. */
   #updateDevices({ networks, failures, replaced }: DevicesState, touched: Set<string>): void {
     const { kernel } = this.#options;
     this.#failures = failures;
@@ -314,6 +325,7 @@ export class NetworkApplier {
       await this.#repair(request);
     }
   }
+  /** Reads the kernel's entries, and corrects all differences from the desired entries. */
   async #repair(request: NetworkApplyRequest): Promise<void> {
     const { kernel, log, devices } = this.#options;
     this.#devices = await devices.listDevices(); // addresses may have changed since the last check
@@ -329,8 +341,9 @@ export class NetworkApplier {
     if (!kernel.isKnown) this.#staleFlows.markAllSuspect();
     const unexpected = await kernel.repair(this.#desired.toMap(), this.#devices);
     if (unexpected.length > 0) this.#staleFlows.markAllSuspect();
-    // This node changes its own devices, and with them their entries, concurrently with these runs. Such a change is
-    // ruled out only during a run for which the device reconciler waits.
+    // The device reconciler changes devices, and with them their entries, concurrently with these runs. So a changed
+    // entry of a device proves another program's work only in a run that the device reconciler has requested and waits
+    // for, and only if it has not rebuilt that device.
     const isUntouched = (device: string): boolean => request.devices !== undefined && !this.#rebuilt.has(device);
     const foreign = unexpected.filter((key) => parseEntryDevice(key) === '' || isUntouched(parseEntryDevice(key)));
     this.#rebuilt.clear();
@@ -353,14 +366,15 @@ export class NetworkApplier {
   }
 }
 
+/** Returns the device in an entry's key, or "" for an nftables entry. */
 const parseEntryDevice = (key: string): string => {
   const [, device = ''] = key.split(' ', 2);
   return isOwnDevice(device) ? device : '';
 };
 
 /**
- * Returns entries for the engine's other networks. Packets from those networks into the ingress network get this node's
- * address, like those from our networks.
+ * Returns the elements of the nftables sets `inside` and `inside6` for the engine's other networks. Packets from those
+ * networks into the ingress network get this node's address, like those from our networks.
  */
 function computeEngineSubnetEntries(
   networks: readonly EngineNetworkDetails[],

@@ -1,6 +1,8 @@
 /**
  * Converts changes of kernel entries into input for the programs that write them: `ip -batch`, `bridge -batch` and `nft
- * -f`. An entry's key begins with its kind, followed by its device or nftables set. Pure.
+ * -f`. An entry's key begins with its kind, followed by its device or nftables set. The kinds are a bridge's `address`,
+ * a `neighbour`, a MAC address in the forwarding database of a VXLAN device (`forward`) or of its bridge (`port`), and
+ * an nftables `chain` or `element`. `safeLine` and `toSafeWord` throw if a value is unsafe in a command. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { formatForDisplay } from '../../proto/check.js';
@@ -146,6 +148,7 @@ function appendToList(lists: Map<string, string[]>, key: string, item: string): 
 
 function formatElement(set: string, key: string, value: string): string {
   if (!isSetName(set)) throw swarmError('WORD_REFUSED', { word: formatForDisplay(set) });
+  /** The indexes of the key's parts that are interface names, which need quotes. */
   const interfaceParts: readonly number[] = SETS[set].names;
   const parts = key
     .split(' . ')

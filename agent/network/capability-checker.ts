@@ -1,6 +1,9 @@
 /**
  * Checks whether tasks in overlay networks can start on this host. Administrators may remove or install a required
  * program or kernel module at any time. While one is missing, managers place these tasks on other nodes.
+ *
+ * A "trial" tests the kernel by creating the rules and devices of a network in a scratch namespace. The applier is the
+ * component that sets up the real networks, and its `tableError` says why the kernel has rejected our nftables table.
  */
 import { adviseModules, adviseTool, type Tool } from '../../host/distributions.js';
 import {
@@ -77,8 +80,8 @@ export class NetworkCapabilityChecker {
     return missing.join('; ') || (applier.isWorking ? '' : this.#trialProblem) || applier.tableError;
   }
   /**
-   * A missing br_netfilter is reported as a fault, not as `problem`: tasks that use no virtual IP still work, so the
-   * managers decide whether the node gets tasks.
+   * A missing br_netfilter is reported to the managers as a fault of the node, not as `problem`, which would keep all
+   * these tasks away: tasks that use no virtual IP still work, so the managers decide whether the node gets tasks.
    */
   get faults(): KnownNodeFault[] {
     if (!this.#bridgeFilterError) return [];
@@ -87,10 +90,7 @@ export class NetworkCapabilityChecker {
     return [{ code: BRIDGE_FILTER_MISSING, text, detail: this.#bridgeFilterError, advice }];
   }
 
-  /**
-   * Tries to create the rules and devices of a network in a scratch namespace. Only an actual rejection counts against
-   * the host, not a trial that cannot run.
-   */
+  /** Runs a trial. Only an actual rejection counts against the host, not a trial that cannot run. */
   async runTrial(): Promise<void> {
     const { commands, applier } = this.#options;
     await collectError([], async () => {

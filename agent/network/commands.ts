@@ -97,7 +97,8 @@ const createCommandError = (argv: readonly string[], detail: string, cause?: unk
 
 const DETAIL_MAX = 1000;
 /**
- * The maximum number of idle launchers (shells that start programs). More are started while more programs run at once.
+ * Programs are started through long-lived shells ("launchers"), which is cheaper than forking this process. At most
+ * this many stay idle. More are started while more programs run at once.
  */
 const IDLE_LAUNCHERS_MAX = 3;
 

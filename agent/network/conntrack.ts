@@ -1,8 +1,11 @@
 /**
  * Deletes entries from the kernel's connection tracking (conntrack). Their packets would otherwise never reach the new
  * rules, because NAT is decided only for a connection's first packet.
- * - UDP flows are deleted if they lead somewhere else than a new flow would (stale-flows.ts). A change waits for that.
+ * - UDP flows are deleted if they lead somewhere else than a new flow would (stale-flows.ts). A change of the networks
+ *   counts as applied only after that.
  * - TCP and SCTP connections are deleted if they lead to a container that has exited. That happens in the background.
+ *
+ * A flow's `responder` is the address from which its replies come, which is the backend after NAT.
  */
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -55,8 +58,8 @@ export async function listEstablishedFlows(
 }
 
 /**
- * Deletes the UDP flows that changes have made stale. Flows that could not be deleted stay pending for the next call of
- * `deleteStale`.
+ * Deletes the UDP flows that changes of the managers' network records have made stale. Flows that could not be deleted
+ * stay pending for the next call of `deleteStale`.
  */
 export class StaleFlowCleaner {
   readonly #commands: CommandRunner;
@@ -77,8 +80,8 @@ export class StaleFlowCleaner {
     this.#detector.markAllSuspect();
   }
   /**
-   * Deletes the stale flows. `areEntriesCurrent` says that the kernel's entries are up to date, so that no new stale
-   * flows can appear. Throws COMMAND_FAILED, and LIMIT_REACHED if there were too many flows for one pass.
+   * Deletes the stale flows. `areEntriesCurrent` says that the kernel's load balancing rules are up to date, so that no
+   * new stale flows can appear. Throws COMMAND_FAILED, and LIMIT_REACHED if there were too many flows for one pass.
    */
   async deleteStale(
     devices: readonly HostDevice[],
@@ -121,8 +124,8 @@ async function deleteFlows(
 
 /**
  * Returns the options that select the flows which one command deletes. Each command reads all connections of the
- * kernel. For UDP, changes wait for that, so one command deletes the flows of all clients, which are equally stale. The
- * responder is included because a client may have reconnected to another backend meanwhile.
+ * kernel. Network changes wait for the deletion of UDP flows, so one command deletes the flows of all clients, which
+ * are equally stale. The responder is included because a client may have reconnected to another backend meanwhile.
  */
 function buildDeleteOptions(protocol: string, flow: ConntrackFlow): string[] {
   const { source, destination, sourcePort, destinationPort, responder } = flow;

@@ -39,9 +39,11 @@ export interface DevicesState {
   networks: EngineNetworkDetails[] | undefined;
   /** Why a network does not exist on this node, by network id. */
   failures: Map<string, SwarmError>;
-  /** Names of devices that were created again or removed. Their kernel entries are gone. */
+  /**
+   * Names of devices that were created again or removed. Their addresses, neighbours and forwarding entries are gone.
+   */
   replaced: Set<string>;
-  /** What could not be removed yet, as messages. */
+  /** What could not be removed yet, and other failures that concern no desired network, as messages. */
   left: string[];
   /** The state of this node's end of the WireGuard tunnels. Undefined if the check has failed. */
   ownEnd?: LocalTunnelStatus;
@@ -59,8 +61,8 @@ export interface DeviceManagerOptions {
 
 export interface DeviceReconcileOptions {
   /**
-   * Whether a manager has sent a full set of records since this process started. Otherwise, unknown networks and
-   * devices stay.
+   * Whether a manager has sent the full list of this node's networks since this process started. Otherwise, unknown
+   * networks and devices stay.
    */
   mayRemove: boolean;
   /** When aborted, no further changes begin. */
@@ -69,6 +71,7 @@ export interface DeviceReconcileOptions {
 
 export class DeviceManager {
   readonly #options: DeviceManagerOptions;
+  /** Sets up the devices and filters that path MTU discovery needs in overlay networks. */
   readonly #mtuErrorRelay: MtuErrorRelay;
   #engineInfo: Promise<EngineInfo> | undefined;
 
@@ -159,7 +162,10 @@ export class DeviceManager {
     return parseRoutes(await runForOutput(this.#options.commands, ['ip', family, '-json', 'route', 'show']));
   }
 
-  /** Creates the WireGuard device before the VXLAN devices that send through it. */
+  /**
+   * Creates the WireGuard device before the VXLAN devices that send through it. Returns this node's address in the
+   * tunnel, or why it has none ("" if no network needs the tunnel).
+   */
   async #ensureTunnel(
     desired: readonly NodeNetwork[],
     existing: readonly EngineNetworkDetails[],
@@ -182,6 +188,7 @@ export class DeviceManager {
     }
   }
 
+  /** `plan.make` has the steps for each network that must be created or repaired. */
   async #executePlan(
     plan: DevicePlan,
     networks: readonly EngineNetworkDetails[],
@@ -214,6 +221,10 @@ export class DeviceManager {
     }
   }
 
+  /**
+   * `evict` and `remove` are ids of the engine's networks. `clear` and `ip` are lines for `ip -batch`, which delete
+   * devices that are in the way, and configure the new ones.
+   */
   async #setUpNetwork(
     { evict, remove, clear, network, ip, sysctls }: NetworkSetupSteps,
     networks: readonly EngineNetworkDetails[],
@@ -251,7 +262,10 @@ export class DeviceManager {
     const name = networks.find((network) => network.id === id)?.name ?? id;
     this.#options.log.info({ network: name }, 'removed a network');
   }
-  /** Records a failure, and continues. */
+  /**
+   * Runs `action`, and records its failure in `state` instead of throwing. `network` is undefined for a step that
+   * concerns no desired network.
+   */
   async #runAndRecordFailure(
     state: DevicesState,
     network: { id: string; name: string } | undefined,

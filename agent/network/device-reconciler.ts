@@ -1,7 +1,8 @@
 /**
- * Compares the engine's networks and the VXLAN devices with the managers' records, and creates the missing ones. This
- * loop is separate from the record reconciler, which writes endpoints to the kernel: a busy engine takes seconds to
- * respond or to create a network, and the backends of names and ports keep changing meanwhile.
+ * Compares the engine's networks and the VXLAN devices with the network records that the managers have sent, and
+ * creates the missing ones. One pass is called a check. This loop is separate from the record reconciler, which writes
+ * endpoints to the kernel: a busy engine takes seconds to respond or to create a network, and the tasks behind DNS
+ * names and published ports keep changing meanwhile.
  */
 import { SingleFlight } from '../../lib/single-flight.js';
 import type { NetworkApplier } from './applier.js';
@@ -57,7 +58,10 @@ export class DeviceReconciler {
     this.#isFullCheckPending = true;
     return this.reconcile();
   }
-  /** Like `checkAll`, but repairs the kernel's table and entries first, without waiting for the engine. */
+  /**
+   * Like `checkAll`, but repairs our nftables table, neighbours and forwarding entries first, without waiting for the
+   * engine.
+   */
   async checkKernelFirst(): Promise<NetworkApplyResult> {
     await this.#options.recordReconciler.request({ isFullCheck: true });
     return this.reconcile();
@@ -70,6 +74,10 @@ export class DeviceReconciler {
     return this.#firewallAndDnsSync;
   }
 
+  /**
+   * Does nothing while `isIdle`, that is, while the node has no information about networks yet. `mayRemove` is true
+   * once a manager has sent all records.
+   */
   async #reconcile(): Promise<NetworkApplyResult> {
     const { devices, records, recordReconciler, applier, isIdle, mayRemove, onResult, signal } = this.#options;
     if (signal.aborted) return STOPPED_RESULT;

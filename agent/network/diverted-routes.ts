@@ -25,7 +25,10 @@ interface PolicyRule {
   table?: string;
 }
 
-/** Returns at most one fault for each IP version. The bridges of `networks` must exist. Throws COMMAND_FAILED. */
+/**
+ * Returns the faults to report to the managers, at most one for each IP version. The bridges of `networks` must exist.
+ * Throws COMMAND_FAILED.
+ */
 export async function findDivertedRoutes(
   commands: CommandRunner,
   networks: readonly NodeNetwork[],

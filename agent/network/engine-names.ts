@@ -9,7 +9,7 @@ import type { Log } from '../../lib/log.js';
 import type { Engine, EngineNetworkDetails, NetworkContainer } from '../engine/engine.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 
-/** As long as clients may cache our answers. */
+/** The names are cached for as long as clients may cache our answers. */
 const CACHE_TTL: Millis = 1000;
 /** The engine lists a container only a moment after its start. */
 const RETRY_DELAY: Millis = 100;

@@ -63,8 +63,9 @@ export function formatAppliedFacts(
   if ([...records.networks.values()].some(isEncrypted))
     applied.push(...tunnelPeers.map(({ addr, wireguard_key }) => createFact.tunnel(addr, wireguard_key)));
   // Managers do not know whether two nodes use WireGuard or plain VXLAN, so the peer is named by its host address in
-  // both cases.
+  // both cases. The set `members` also has these host addresses.
   const peerAddrByVtep = new Map(tunnelPeers.map((peer) => [getPeerTunnelAddress(peer), peer.addr]));
+  /** This node's own addresses in the ingress network. All other addresses in `entries` are virtual IPs. */
   const nodeAddresses = new Set<string>();
   for (const [key, value] of entries) if (/^element node_addresses6? /.test(key)) nodeAddresses.add(value);
   for (const [key, value] of entries) {
@@ -132,6 +133,10 @@ function listBackends(
   return Array.from({ length: count }, (_, i) => entries.get(getBackendKey(i))).flatMap((backend) => backend ?? []);
 }
 
+/**
+ * Returns the fact for a published port. The set `ports` has the ports with backends, and `idle` those without. The
+ * sets with `_at` have the ports that are published at one host address.
+ */
 function formatPortFacts(entries: KernelEntries, key: string): NetworkFact[] {
   const [, set, ...rest] = key.split(' ');
   const parts = rest.join(' ').split(' . ');

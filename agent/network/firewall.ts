@@ -2,8 +2,8 @@
  * Our rules in the host's own firewall (iptables, and the nftables chains of other programs). They let published ports
  * lead into the ingress network, because the engine drops forwarded packets by default. Since a firewall may drop all
  * incoming packets, they also accept DNS queries of containers, VXLAN packets from the WireGuard tunnel, and replies to
- * path probes (paths/). Our own nftables table decides which container may query which gateway. Each rule has a comment
- * by which we find it again.
+ * the probes by which this node tests its connectivity to other nodes. Our own nftables table decides which container
+ * may query which gateway. Each rule has a comment by which we find it again.
  *
  * Users save their firewall with `nft list ruleset`, and one rule that fails to load again costs them all the others.
  * So no rule may need a device to exist, or use a match that nft cannot translate, such as an ICMP code.
@@ -33,8 +33,8 @@ export interface IptablesRule {
 }
 
 /**
- * Returns the iptables rules that this host needs. `meshBridges` are the bridges of the ingress network and its
- * extensions. `hasNetworks` is whether this node has any overlay network.
+ * Returns the iptables rules that this host needs. `ingressBridges` are the bridges of the ingress network, and of the
+ * networks that extend it with more addresses. `hasNetworks` is whether this node has any overlay network.
  */
 export function buildIptablesRules(meshBridges: readonly string[], hasNetworks: boolean): IptablesRule[] {
   const comment = `-m comment --comment ${COMMENT}`;
@@ -162,7 +162,7 @@ export const listOpenings = (hasNetworks: boolean, port: number | undefined): Fi
   },
 ];
 
-/** Returns the openings for the ICMP replies to this node's path probes. */
+/** Returns the openings for the ICMP replies to this node's connectivity probes. */
 export const listProbeOpenings = (hasNetworks: boolean, port: number | undefined): FirewallOpening[] => [
   {
     family: 'ip',

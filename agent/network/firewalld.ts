@@ -1,7 +1,7 @@
 /**
- * Binds our devices to firewalld's zone `trusted`. From 2.2 on, firewalld lets no other program change its table. Our
- * own nftables table (host/network/table.ts) limits what comes from the tunnel and from internal networks: see its
- * chains `decrypted` and `sealed`.
+ * Opens firewalld for overlay networks, by binding our bridges and our WireGuard device to its zone `trusted`. Adding
+ * rules is not enough: from 2.2 on, firewalld lets no other program change its table. Our own nftables table
+ * (host/network/table.ts) still limits what comes from the WireGuard tunnel and from internal networks.
  */
 import { LISTING_COMMANDS } from '../../model/firewall/blocked-ports.js';
 import { parseZoneChain } from '../../model/firewall/firewalld.js';
@@ -12,9 +12,9 @@ import { isOwnDevice, WIREGUARD_DEVICE } from '../../host/network/device-names.j
 import type { HostDevice } from './readback.js';
 
 /**
- * The engine binds most bridges to its zone `docker`, which also accepts everything. The engine misses them if
- * firewalld starts later, and old engines miss those of internal networks. The engine fails for a bridge whose name is
- * already bound to a zone, but not if only a wildcard matches it.
+ * A wildcard for the names of all our bridges. The engine binds most bridges to its zone `docker`, which also accepts
+ * everything. But it misses them if firewalld starts later, and old engines miss those of internal networks. We bind a
+ * wildcard because the engine fails to create a bridge whose exact name is already bound to a zone.
  */
 const ALL_BRIDGES = `${BRIDGE_PREFIX}+`;
 
@@ -55,6 +55,7 @@ const buildZoneCommand = (verb: 'change' | 'remove', names: readonly string[]): 
   ...names.map((name) => `--${verb}-interface=${name}`),
 ];
 
+/** Describes the problem that the node reports if it cannot bind these interfaces. */
 export const createFirewalldFault = (names: readonly string[]): FaultKind => ({
   code: 'firewall_refused',
   text: 'firewalld blocks encrypted traffic from other nodes',

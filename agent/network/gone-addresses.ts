@@ -1,11 +1,11 @@
 /**
  * Tracks "gone" addresses: those whose containers have exited, or whose tasks were replaced on a lost node. They are
  * listed in an nftables set, so that connections to them are reset at the next packet instead of waiting for responses
- * that never come. An address stays gone until a record uses it again, its network is removed, or `network_gone_ms`
- * have passed.
+ * that never come. An address stays gone until the managers assign it to another container, its network is removed, or
+ * `network_gone_ms` have passed.
  *
- * The set's elements are part of the desired state, like all other kernel entries. So a failed run leaves none behind
- * that would reset connections of the next container with the address.
+ * The set's elements are part of the desired state, like all other entries that we write to the kernel. So a failed
+ * write leaves none behind that would reset connections of the next container with the address.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { canonicalizeAddress } from '../../lib/ip.js';
@@ -16,8 +16,8 @@ import { entryKey } from './kernel-entries.js';
 import type { DirtyRecords, NetworkRecordIndex, NetworkRecordId } from './records.js';
 
 /**
- * The owner of a desired kernel entry: a record, this node itself, the engine's other networks, the MSS clamps, or a
- * gone address.
+ * Who needs a desired kernel entry: a record from the managers, this node itself, the engine's other networks, the TCP
+ * MSS clamps, or a gone address.
  */
 export type EntryOwner = NetworkRecordId | 'host' | 'engine' | 'clamps' | `gone/${string}`;
 
@@ -45,8 +45,9 @@ export class GoneAddressTracker {
     return this.#addresses.has(address) && !this.#isAssigned(address);
   }
   /**
-   * Claims kernel entries in `desired` for the endpoints that are gone, and releases the expired ones. Adds to
-   * `touched` the keys whose value may have changed. Returns the newly gone addresses, each with its endpoint.
+   * Takes the changed endpoints (attachments of containers to networks). Adds the set's elements for their gone
+   * addresses to `desired`, and removes the expired ones by claiming nothing for them. Adds to `touched` the keys whose
+   * value may have changed. Returns the newly gone addresses, each with its endpoint.
    */
   update(
     { endpoints }: DirtyRecords,

@@ -16,6 +16,7 @@ export interface HairpinHost {
   devices: { listDevices(): Promise<HostDevice[]> };
 }
 
+/** Our own devices have a VNI in their name. All other ports of our bridges belong to containers. */
 const isContainerPort = (name: string): boolean => parseDeviceVni(name) === undefined;
 
 function isOwnBridge(name: string): boolean {

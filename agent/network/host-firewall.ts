@@ -1,4 +1,8 @@
-/** Keeps the host's own firewalls open for this node's networks, and reports those that reject our rules. */
+/**
+ * Keeps the host's own firewalls (iptables, firewalld, and other programs' nftables chains) open for this node's
+ * overlay networks. A firewall that rejects our rules is reported to the managers as a fault. `records.mesh` has the
+ * ingress network, and the networks that extend it with more addresses.
+ */
 import type { Log } from '../../lib/log.js';
 import { FIREWALLD_TABLE } from '../../model/firewall/firewalld.js';
 import { usesTunnel } from '../../model/network/encryption.js';
@@ -52,12 +56,17 @@ export class HostFirewall {
   async reconcile(devices: readonly HostDevice[]): Promise<string[]> {
     const { commands, records, faults } = this.#options;
     const hasNetworks = records.networks.size > 0;
+    /** The VXLAN port within the WireGuard tunnel. Undefined if no network is encrypted. */
     const port = [...records.networks.values()].find(usesTunnel)?.data_path_port;
     const errors = await this.#reconcileIptables(hasNetworks, port);
     const chains: NftChain[] = [];
     await collectError(errors, async () =>
       chains.push(...parseForeignInputChains(await runForOutput(commands, [...NFT_LIST, 'chains']))),
     );
+    /**
+     * The packets that other programs' input chains must accept: DNS queries, encrypted VXLAN, and replies to
+     * connectivity probes.
+     */
     const desired = [...listOpenings(hasNetworks, port), ...listProbeOpenings(hasNetworks, port)];
     const firewalldChains = chains.filter(({ table }) => table === FIREWALLD_TABLE);
     const otherChains = chains.filter((chain) => !firewalldChains.includes(chain));

@@ -1,4 +1,9 @@
-/** Finds the IPv4 subnets that this host uses outside the swarm, so that managers keep overlay networks out of them. */
+/**
+ * Finds the IPv4 subnets that this host uses outside the swarm, so that managers keep overlay networks out of them. A
+ * subnet is `connected` if the host has an address in it, `routed` if the host has a route to it, and `contacted` if
+ * the host has had a connection there through its default route. The kind `overlay` is one of our own networks, which
+ * is reported only if it conflicts with a route of the host.
+ */
 import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import {

@@ -1,10 +1,11 @@
 /**
- * Computes the kernel entries that the managers' network records need: elements of nftables sets and maps (described in
+ * Computes the kernel entries that the managers' network records need: elements of nftables sets and maps (declared in
  * host/network/table.ts), forwarding entries, neighbours, and addresses of bridges. Pure.
  *
- * Each record has its own entries, so the cost of a change depends only on its size. The first word of an entry's key
- * is its kind. batches.ts writes and removes entries, and readback.ts reads them. The "mesh" is the ingress network
- * with its extensions.
+ * A record describes a network, a peer (another node), an endpoint (a container in a network), a service or a published
+ * port. Each record has its own entries, so the cost of a change depends only on its size. The first word of an entry's
+ * key is its kind. The "mesh" is the ingress network, with the networks that extend it by more addresses. Sets whose
+ * names end in 6 are for IPv6.
  */
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
@@ -56,7 +57,7 @@ export function computeRecordEntries(
       ifDefined(records.networks.get(key), (network) => addNetworkEntries(entries, network));
       break;
     case 'pair':
-      break; // only affects the entries of its peer record
+      break; // a peer's tunnel state; it only affects that peer's entries
     case 'peer':
       ifDefined(records.peers.get(key), (peer) => addPeerEntries(entries, peer, records));
       break;
@@ -78,6 +79,11 @@ const ifDefined = <T>(record: T | undefined, add: (record: T) => void): void => 
 };
 const isIpv6 = (address: string): boolean => address.includes(':');
 
+/**
+ * `pairs` allows traffic within one bridge. `nets` has the subnets of overlay networks, and `inside` those of all the
+ * engine's networks. `ranges` has the addresses for standalone containers (`docker run`), and `nodes` the nodes'
+ * addresses in the ingress network.
+ */
 function addNetworkEntries(entries: KernelEntries, network: NodeNetwork): void {
   const { vni, ipam, ingress, internal, node_address, node_address6, data_path_port, range } = network;
   const bridge = getBridgeName(vni);
@@ -115,6 +121,10 @@ function addNetworkEntries(entries: KernelEntries, network: NodeNetwork): void {
   entries.set(entryKey.element('node_addresses6', bridge), ownAddress6);
 }
 
+/**
+ * `members` has the host addresses of other nodes, and `plain` those that may send unencrypted VXLAN. `marks` gives a
+ * connection the conntrack mark of the node through which it came in, and `back` sends its replies to that node.
+ */
 function addPeerEntries(entries: KernelEntries, peer: NetworkPeer, records: NetworkRecordIndex): void {
   const { mesh } = records;
   const { addr, ingress_address, ingress_address6, ingress_mac } = peer;
@@ -136,6 +146,10 @@ function addPeerEntries(entries: KernelEntries, peer: NetworkPeer, records: Netw
   entries.set(entryKey.element('back', mark), ingress_mac);
 }
 
+/**
+ * A local container goes into the set `self`, so that it can reach itself through a virtual IP. A remote container gets
+ * a neighbour and forwarding entries.
+ */
 function addEndpointEntries(
   entries: KernelEntries,
   endpoint: NetworkEndpoint,
@@ -179,6 +193,10 @@ function addRemoteEntries(
   for (const address of addresses) entries.set(entryKey.neighbour(device, canonicalizeAddress(address)), mac);
 }
 
+/**
+ * `vips` leads from a virtual IP to the chain that chooses a backend ('n' is the kind of such chains). `led_vips` lists
+ * the virtual IPs that have backends.
+ */
 function addServiceEntries(
   entries: KernelEntries,
   { key, network_id, virtual_ip, sticky }: NetworkService,
@@ -197,6 +215,10 @@ function addServiceEntries(
   for (const [i, backend] of backends.entries()) entries.set(entryKey.element('backends', virtual_ip, i), backend);
 }
 
+/**
+ * The set `idle` lists the published ports without backends, and `led` those with backends. Ports at a single host
+ * address use the sets with `_at`, and chains of the kind 'a' instead of 'p'.
+ */
 function addPortEntries(entries: KernelEntries, port: PublishedPort, records: NetworkRecordIndex): void {
   const { service_id, protocol, published_port: published, target_port, host_ip: hostIp, sticky } = port;
   if (records.mesh.length === 0 || isIpv6(hostIp)) return;

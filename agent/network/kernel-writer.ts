@@ -1,7 +1,8 @@
 /**
  * Reads and writes the kernel's network entries: the elements of our nftables table, neighbours, forwarding entries and
  * bridge addresses. It uses as few commands as possible. It caches what it has written, but reads the kernel again
- * after a failed command.
+ * after a failed command. Each entry is a string key, "kind device-or-set item", with a string value. In a change,
+ * `have` is the current value and `want` the desired one.
  */
 import { SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -113,7 +114,10 @@ export class KernelWriter {
     return this.#structure !== undefined;
   }
 
-  /** Why our table has no `ct timeout`; "" if it has one, or there is no table. */
+  /**
+   * Why our table lacks its short conntrack timeouts (`ct timeout`), which some kernels do not support; "" if it has
+   * them, or there is no table.
+   */
   get timeoutsError(): string {
     return this.hasTable ? this.#timeoutsError : '';
   }
@@ -131,7 +135,8 @@ export class KernelWriter {
   /** A new table is created with its elements in one transaction: without them, every connection would be refused. */
   async #createTable(elements: readonly string[]): Promise<void> {
     const failure = await catchCommandError(this.#runNft([buildTableScript(), ...elements]));
-    // nft's error does not distinguish a missing kernel feature from other failures, some of which are temporary.
+    // The kernel may lack `ct timeout`, so that is tested separately. nft's error does not distinguish a missing kernel
+    // feature from other failures, some of which are temporary.
     const timeoutsError =
       failure && (await catchCommandError(runForOutput(this.#commands, TIMEOUTS_PROBE.argv, TIMEOUTS_PROBE.input)));
     if (failure && !timeoutsError) throw failure;
@@ -152,6 +157,7 @@ export class KernelWriter {
   /**
    * Runs the commands for the changes, and updates the cache. A failed addition concerns only its own network, so the
    * other commands continue, and the error is thrown at the end. After a failure, the current entries are unknown.
+   * `refused` has the keys that are unsafe in a command.
    */
   async #applyChanges(
     changes: readonly EntryChange[],

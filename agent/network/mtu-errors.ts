@@ -42,6 +42,10 @@ const listAttachedVnis = (devices: readonly HostDevice[]): number[] =>
     return vni !== undefined && name === getVxlanName(vni) && master === getBridgeName(vni) ? [vni] : [];
   });
 
+/**
+ * Returns the `ip` commands that create or repair a network's veth pair. Its other end, besides the inlet, is a port of
+ * the bridge.
+ */
 function planVethPair(vni: number, devices: ReadonlyMap<string, HostDevice>): string[] {
   const [port, inlet, bridge] = [getErrorPortName(vni), getErrorInletName(vni), getBridgeName(vni)];
   const found = devices.get(port);
@@ -60,7 +64,10 @@ function planRouteMtuLock(
   return [safeLine`route change ${subnet} dev ${device} proto kernel scope link src ${source} mtu lock ${bridge.mtu}`];
 }
 
-/** `listing` is the output of `tc filter show`. A filter whose inlet was deleted names no device there. */
+/**
+ * Returns the `tc` commands for a network, unless all its filters exist. `listing` is the output of `tc filter show`. A
+ * filter whose inlet was deleted names no device there.
+ */
 function planFilters(vni: number, listing: string): string[] {
   if (listing.split(`to device ${getErrorInletName(vni)})`).length - 1 === TOO_BIG_MATCHES.length) return [];
   return buildErrorFilterLines(vni);
@@ -69,6 +76,7 @@ function planFilters(vni: number, listing: string): string[] {
 export class MtuErrorRelay {
   readonly #commands: CommandRunner;
   readonly #faults: FaultTracker;
+  /** Its message, `loss`, says what does not work without the filters. */
   readonly #warning: DedupedWarning;
   #mayHaveLegacyTable = true;
 

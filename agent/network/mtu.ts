@@ -86,7 +86,10 @@ export function computeTunnelMtu(
   return Math.max(computeMinTunnelMtu(underlay), ...needed);
 }
 
-/** Returns the nftables entries that clamp the MSS in the networks that use the tunnel. */
+/**
+ * Returns the nftables chain that clamps the MSS, and the elements of the map `clamps` that apply it to the bridges of
+ * the networks that use the tunnel.
+ */
 export function computeMssClampEntries(networks: Iterable<NodeNetwork>, underlay: Underlay): KernelEntries {
   const chain = formatClampChainName(computeTunnelPacketMax(underlay.mtu) - VXLAN_BYTES.ipv6);
   const entries: KernelEntries = new Map();

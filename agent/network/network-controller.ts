@@ -1,6 +1,7 @@
 /**
  * The overlay networks of one node. This class takes the managers' records (networks, endpoints, services, published
- * ports and peer nodes), and connects the components that apply them.
+ * ports and peer nodes), and connects the components that apply them. `paths` probes the connectivity to other nodes,
+ * and `faults` are lasting problems that the node reports to the managers.
  *
  * Owns: the engine's networks with our label and their devices, the nftables table `inet swarm`, our rules in the
  * host's firewall, the DNS listeners on the gateways, and the copy of the records on disk.
@@ -214,8 +215,8 @@ export class NodeNetworkController {
       this.#readStore(),
       this.#capabilities.check(),
     ]);
-    // Applying stored networks tests the host as well as a trial does, and a trial would delay the session after a
-    // crash.
+    // Applying stored networks tests the host as well as a trial in a scratch namespace, which would delay the session
+    // after a crash.
     const trial = this.#records.networks.size === 0 ? this.#capabilities.runTrial() : undefined;
     await Promise.all([trial, this.hostSubnets.refresh()]);
     this.#watching = [

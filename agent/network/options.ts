@@ -15,7 +15,7 @@ export interface NetworksOptions extends PathProbeOptions {
   nodeId: string;
   engine: Engine;
   commands: CommandRunner;
-  /** Undefined for simulated hosts, which have no connections to reset. */
+  /** Used to reset TCP connections. Undefined for simulated hosts, which have none. */
   sendSyn?: SendSyn | undefined;
   /** The records are stored in `<stateDir>/networks`. */
   stateDir: string;

@@ -6,7 +6,10 @@ import { listensOnWorkers } from '../../model/node/listeners.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { entryKey, type KernelEntries } from './kernel-entries.js';
 
-/** `managerPort` is undefined on a worker. */
+/**
+ * `managerPort` is undefined on a worker. `listeners` are swarmd's other ports, where the address "" means all
+ * addresses. The elements of a set have no value, hence "".
+ */
 export function computeOwnPortEntries(
   managerPort: number | undefined,
   listeners: readonly OwnListener[],

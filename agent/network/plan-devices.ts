@@ -3,7 +3,7 @@
  *
  * Each overlay network is one of the engine's bridge networks, with the same gateway on every node, and a VXLAN device
  * that is one more port of its bridge. Neither the device nor its port learns addresses from packets. While the swarm
- * encrypts all networks, a second VXLAN device leads into the WireGuard tunnel.
+ * encrypts all networks (`hasBothTransports`), a second VXLAN device leads into the WireGuard tunnel.
  */
 import { hasBothTransports, isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';

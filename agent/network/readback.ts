@@ -1,6 +1,7 @@
 /**
- * Parses the JSON output of ip, bridge and nft into the host's devices and the kernel's current entries. The entries
- * have the same keys as the desired entries in kernel-entries.ts. Pure.
+ * Parses the JSON output of ip, bridge and nft into the host's devices and the kernel's current entries. An entry is a
+ * bridge address, a neighbour, a forwarding entry, or an nftables chain or set element, as a string key with a string
+ * value. So they can be compared with the desired entries (kernel-entries.ts). Pure.
  */
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { canonicalizeAddress } from '../../lib/ip.js';
@@ -170,6 +171,10 @@ export function parseNftTable(json: string): ParsedNftTable {
   return parseToolOutput('nft list table', json, { nftables: [] }, toParsedTable);
 }
 
+/**
+ * The chains that we add and remove at runtime (`isOwnChain`) are entries, and not part of the structure. Such a chain
+ * has the value "" if it has the right number of rules.
+ */
 function toParsedTable({ nftables }: { nftables: NftObject[] }): ParsedNftTable {
   const entries: KernelEntries = new Map();
   const structure: string[] = [];
@@ -196,7 +201,7 @@ function addElement(entries: KernelEntries, set: SetName, element: NftElement): 
   entries.set(entryKey.element(set, hasBackendIndex(set) ? text.replace(/[^ ]+$/, parseBackendIndex) : text), value);
 }
 
-/** For the sets whose keys contain a protocol, the index of the protocol in the key. */
+/** For our nftables sets of published ports, whose keys contain a protocol, the index of the protocol in the key. */
 const PROTOCOL_PART: Partial<Record<SetName, number>> = {
   ports: 0,
   port_targets: 0,

@@ -1,6 +1,6 @@
 /**
- * Validates the network records from managers and from disk. An invalid record is skipped without affecting the others,
- * and is reported by `facts`.
+ * Validates the network records (networks, endpoints, services, published ports and peer nodes) from managers and from
+ * disk. An invalid record is skipped without affecting the others.
  */
 import type { Log } from '../../lib/log.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';

@@ -1,6 +1,7 @@
 /**
- * The loop that applies the managers' network records to the kernel and the DNS server. It runs the applier
- * (applier.ts), one run at a time. All requests that arrive during a run are merged into the next run.
+ * The loop that applies the network records from the managers (endpoints, services, published ports and so on) to the
+ * kernel and the DNS server. It runs the applier (applier.ts), one run at a time. All requests that arrive during a run
+ * are merged into the next run.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { NetworkApplier, NetworkApplyRequest } from './applier.js';
@@ -53,8 +54,9 @@ export class RecordReconciler {
   }
 
   /**
-   * Requests a run. Resolves when everything that is pending at this call is applied, or has failed and will be
-   * retried.
+   * Requests a run. `devices` passes on the new state of the network devices, and `isFullCheck` makes the run also read
+   * the kernel and repair it. Resolves when everything that is pending at this call is applied, or has failed and will
+   * be retried.
    */
   request({ devices, isFullCheck = false }: Partial<NetworkApplyRequest> = {}): Promise<NetworkApplyResult> {
     if (this.#options.signal.aborted) return Promise.resolve(STOPPED_RESULT);

@@ -3,8 +3,9 @@
  * swarmd keeps all networks and names while no manager responds.
  *
  * Changes are batched while a write is in progress. Writes are not synced, because a manager sends all records again.
- * The exception is the stage of each node pair (whether it uses WireGuard or plain VXLAN), which only this node knows.
- * A full disk must not stop the network: a failed write is retried with the next change.
+ * The exception are the records of the kind `pair`, which only this node knows. Each has the "stage" of the connection
+ * with one peer: whether it uses WireGuard or plain VXLAN. The initial stage, `new`, is not stored. A full disk must
+ * not stop the network: a failed write is retried with the next change.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -31,6 +32,7 @@ const codecs = {
   peer: getCodec<NetworkPeerInput, NetworkPeer>('NetworkPeer'),
 };
 
+/** The database key of the id of the node that the records belong to. */
 const NODE_KEY = 'node';
 
 export class NetworkRecordStore {

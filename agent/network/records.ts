@@ -1,10 +1,12 @@
 /**
  * The network records that managers have sent to this node: networks, endpoints (a task's addresses in one network),
- * services, published ports and peer nodes. Indexes keep the cost of a change proportional to its size. Each change
- * marks as dirty the records whose kernel entries and DNS names must be computed again.
+ * services, published ports and peer nodes. An endpoint is `serving` if it gets new connections. Indexes keep the cost
+ * of a change proportional to its size. Each change marks as dirty the records whose kernel entries and DNS names must
+ * be computed again.
  *
- * The records of the kind `pair` are this node's own: they say whether traffic with a peer uses WireGuard or plain
- * VXLAN (tunnels/pair.ts).
+ * The records of the kind `pair` are this node's own. Each has the "stage" of the connection with one peer: `new`
+ * (nothing is decided), `plain` (VXLAN without encryption), `switching` (this node sends through WireGuard, but still
+ * accepts plain VXLAN) or `encrypted`.
  */
 import { must } from '../../lib/assert.js';
 import { canonicalizeAddress, type IpFamily } from '../../lib/ip.js';
@@ -45,7 +47,7 @@ export interface DirtyRecords {
   ports: Set<PublishedPort>;
   /** The addresses (see `toAddressKey`) that an endpoint or a service did not have before. */
   newAddresses: Set<string>;
-  /** The keys of services with endpoints on a node to which the path has broken or healed. */
+  /** The keys of services with endpoints on a node that has become unreachable from here, or reachable again. */
   redirected: Set<string>;
 }
 
@@ -108,7 +110,7 @@ export class NetworkRecordIndex implements NetworkRecords {
   #absentExtensions: ReadonlySet<string> = new Set();
   #mesh: readonly NodeNetwork[] = [];
 
-  /** The destinations behind broken paths, as "nodeId/networkId". */
+  /** The destinations that this node's probes cannot reach, as "nodeId/networkId". */
   #unreachable: ReadonlySet<string> = new Set();
   #encryption: EncryptionMode = 'off';
   /**
@@ -117,7 +119,10 @@ export class NetworkRecordIndex implements NetworkRecords {
    */
   readonly #stages = new Map<string, PairStage>();
 
-  /** The swarm's setting, as of the last network record. */
+  /**
+   * The swarm's encryption setting, as of the last network record. With `on`, a pair of nodes may fall back to plain
+   * VXLAN, and with `required` it may not.
+   */
   get encryption(): EncryptionMode {
     return this.#encryption;
   }
@@ -171,7 +176,10 @@ export class NetworkRecordIndex implements NetworkRecords {
     this.#absentExtensions = new Set(networkIds);
     this.#markPortsDirty(this.ports.keys(), dirty);
   }
-  /** Sets the destinations behind broken paths. Their endpoints are backends only if their service has no others. */
+  /**
+   * Sets the destinations that this node cannot reach. Their endpoints are backends only if their service has no
+   * others.
+   */
   setUnreachable(destinations: readonly Destination[], dirty: DirtyRecords): void {
     const before = this.unreachableEndpoints;
     this.#unreachable = new Set(destinations.map(toDestinationKey));
@@ -189,7 +197,7 @@ export class NetworkRecordIndex implements NetworkRecords {
     const reachable = endpoints.filter((endpoint) => !this.#unreachable.has(toDestinationKey(endpoint)));
     return reachable.length > 0 ? reachable : endpoints;
   }
-  /** Whether an endpoint has the address, other than that of a replaced task. */
+  /** Whether an endpoint has the address. A task that was `replaced`, because its node is lost, does not count. */
   isAssigned(address: string): boolean {
     return this.#addressRefCounts.has(address);
   }

@@ -16,11 +16,14 @@ export interface RepairSchedulerOptions {
   hasNetworks: () => boolean;
   /** Checks everything. Begins by asking the engine, which may take a minute. */
   checkAll: () => Promise<unknown>;
-  /** Checks the kernel's table and entries at once. The rest follows when the engine has answered. */
+  /**
+   * Checks our nftables table, neighbours and forwarding entries at once. The rest follows when the engine has
+   * answered.
+   */
   checkKernelFirst: () => Promise<unknown>;
   /**
-   * Called instead of a check on a node without networks, where no repair would reveal that the engine's rules were
-   * flushed.
+   * Checks the rest of the host's setup. It is called after a loss of rules on a node without overlay networks, where
+   * no network check would notice that the engine's own rules were flushed.
    */
   checkHost: () => void;
 }
@@ -42,7 +45,7 @@ export class RepairScheduler {
   #isChecking = false;
   /** The time since the last regular check. */
   #sinceLastCheck: Millis = 0;
-  /** Whether a loss of rules was reported in the current period. */
+  /** Whether a loss of rules was reported since the last tick. */
   #hadRuleLoss = false;
   #cancelRegular: Cancel | undefined;
   #cancelRuleLossCheck: Cancel | undefined;
@@ -53,6 +56,10 @@ export class RepairScheduler {
     this.#ruleLossBackoff = new Backoff({ ...RULE_LOSS_BACKOFF, random: options.random });
   }
 
+  /**
+   * Starts a repeating timer. A tick causes a check if the kernel has reported a change, or the last check was long
+   * ago.
+   */
   start(): void {
     const { network_check_period_ms: minPeriod, network_check_period_max_ms: maxPeriod } = limits;
     const period = Math.min(maxPeriod, Math.max(minPeriod, PERIOD_TO_DURATION_RATIO * Math.min(...this.#durations)));

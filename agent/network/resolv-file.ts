@@ -1,9 +1,9 @@
 /**
  * Points the resolv.conf of standalone containers (`docker run`) in overlay networks at our DNS server. The engine's
  * own resolver would query the host's servers, which know no service. It sends those queries from the host or, in
- * engines up to 24, from the container. We redirect the latter if they arrive by one of our bridges (table.ts), but a
- * container that is also in one of the engine's own networks may send them through that network. So the container's
- * resolv.conf must name our gateway.
+ * engines up to 24, from the container. Our nftables rules redirect the latter if they arrive by one of our bridges,
+ * but a container that is also in one of the engine's own networks may send them through that network. So the
+ * container's resolv.conf must name our gateway.
  *
  * The engine does not overwrite this file once somebody else has changed it. For names that only the engine's resolver
  * knows, see engine-names.ts.
@@ -78,8 +78,8 @@ export async function watchResolvFile(
 }
 
 /**
- * Never rejects: if the file is missing, the container is gone, or the engine keeps its
- * files elsewhere.
+ * Rewrites the container's resolv.conf with `change`, unless the container has name servers of its own. Never rejects:
+ * the file is missing if the container is gone, or if the engine keeps its files elsewhere.
  */
 export async function changeResolvFile(
   target: ContainerResolvFile,

@@ -1,6 +1,10 @@
 /**
  * Decides which UDP flows in the kernel's connection tracking are stale: they lead somewhere else than a new flow
  * would. A steady sender keeps its flow alive for ever, so it would never notice a change. Pure.
+ *
+ * `records` has the networks, services, published ports and endpoints (containers in networks) that the managers have
+ * sent. An endpoint is `serving` if it gets new connections. `records.mesh` has the ingress networks, without which no
+ * port is published.
  */
 import { stripPrefixLength, blockContains, parseIpAddress, parseSubnet, type IpBlock } from '../../lib/ip.js';
 import type { PublishedPort } from '../../proto/gen/swarm/v1/PublishedPort.js';
@@ -52,6 +56,10 @@ export class StaleFlowDetector {
     return this.#ports.size > 0 || [...this.#withdrawnAddresses].some(isIpv6);
   }
 
+  /**
+   * Takes the changed records, with their previous versions. `redirected` has the services with tasks on a node that
+   * has become unreachable, or reachable again.
+   */
   recordChanges({ endpoints, services, ports, redirected }: DirtyRecords): void {
     for (const { before, after } of endpoints.values()) {
       const stillServing = after?.serving ? after.addresses : [];
@@ -94,7 +102,7 @@ export class StaleFlowDetector {
   }
 }
 
-/** Models what our nftables chains `pre` and `published` (host/network/table.ts) do with a new UDP flow. */
+/** Models where our nftables rules (host/network/table.ts) send a new UDP flow. */
 class NatRuleModel {
   readonly #records: NetworkRecordIndex;
   /** The keys of services, by their virtual IPs. */
@@ -119,6 +127,7 @@ class NatRuleModel {
     const service = this.#services.get(address);
     if (service !== undefined) return { backends: records.listBackends(service), port };
     if (records.mesh.length === 0 || !this.publishesPortsAt(address)) return undefined;
+    /** The host address "" stands for a port that is published at all addresses. */
     const findPort = (host: string): PublishedPort | undefined =>
       this.#ports.find(({ published_port, host_ip }) => String(published_port) === port && host_ip === host);
     const published = findPort(address) ?? findPort('');

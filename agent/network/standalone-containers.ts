@@ -1,7 +1,8 @@
 /**
  * Tracks the containers in this node's overlay networks that belong to no task. There are two kinds:
  * - Standalone containers, which users run in an attachable network (`docker run --network NAME`), with an address that
- *   the engine has chosen from this node's range. `onAttached` gets all of them whenever they change.
+ *   the engine has chosen from `range`, the part of the subnet that the managers have reserved for this node.
+ *   `onAttached` gets all of them whenever they change.
  * - Containers that have joined with an address outside that range (`--ip`), which may belong to another container.
  *   They are disconnected. Nothing else on this node prevents this: to the engine, each network is a local bridge.
  *
@@ -147,7 +148,8 @@ export class StandaloneContainerTracker {
         log.error({ ...logFields, err: getErrorMessage(error) }, 'cannot disconnect a container from a network');
       }
     }
-    // Includes containers that joined while there were no events.
+    // The running containers whose resolv.conf must name our server. This also covers those whose connect event was
+    // missed.
     const connected = new Map(
       found
         .filter(isStandalone)

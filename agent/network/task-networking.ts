@@ -29,7 +29,10 @@ export const listTaskAddresses = (task: Task): string[] =>
     .flatMap(({ addresses }) => addresses.map(stripPrefixLength))
     .filter((address) => !address.includes(':'));
 
-/** `networks` are the networks of the task's attachments, in the same order. */
+/**
+ * Returns the network mode, endpoints and name servers of the task's container. `networks` are the networks of the
+ * task's attachments, in the same order.
+ */
 export function buildTaskNetworking(task: Task, networks: readonly NodeNetwork[]): TaskNetworking {
   const predefined = findPredefinedNetwork(task);
   const attachments = listTaskAttachments(task);
@@ -43,6 +46,10 @@ export function buildTaskNetworking(task: Task, networks: readonly NodeNetwork[]
     const mac = ipv4 === undefined ? '' : computeContainerMac(ipv4);
     return [{ network: getEngineNetworkName(network), endpoint: { addresses: ipAddresses, mac, options } }];
   });
+  /**
+   * Our DNS server listens at the gateway. The task's own name servers that only the container can reach (`byEngine`)
+   * are listed after it.
+   */
   const gateway = networks[0]?.ipam.find(({ subnet }) => !subnet.includes(':'))?.gateway;
   const { byEngine } = splitUpstreams(task.spec.container_spec.dns_config?.nameservers ?? [], networks);
   return {

@@ -1,5 +1,5 @@
 /**
- * This node's WireGuard device and its key. tunnels/ decides about its peers.
+ * This node's WireGuard device and its key. Callers decide which peers it has.
  *
  * The private key is in the kernel while the device exists, so that connections survive a restart of swarmd. It is
  * never stored on disk, so a host has a new key after each boot. If the kernel has no WireGuard, the program
@@ -147,8 +147,8 @@ export class WireguardDevice {
   }
   /**
    * Returns the public key that an earlier swarmd stored as the device's alias. The tunnel keeps working if `wg` is
-   * missing. But if this node stopped reporting its key, the other nodes would remove it, and running tasks would be
-   * cut off.
+   * missing. But if this node stopped reporting its key, the other nodes would remove it from their peers, and running
+   * tasks would be cut off.
    */
   async #readKeyFromAlias(): Promise<string> {
     try {
@@ -222,7 +222,7 @@ function generateKeyPair(): KeyPair {
   return { private: toBase64(d), public: toBase64(x) };
 }
 
-/** `wg` prints "(none)" if there is no key. */
+/** `wg` prints "(none)" if there is no key. `wireguardKey` is a check, which returns undefined for a valid key. */
 const isKey = (text: string): boolean => wireguardKey(text, '') === undefined;
 
 export interface TunnelState {

@@ -1,6 +1,8 @@
 /**
- * Compares a volume's content with the project files that were written into it, and plans the three-way merge of a new
- * version. `base` is the manifest of the files that were last written, and `wanted` is the manifest of the new version.
+ * Plans how a new version of a stack's project files (local files that a deploy uploads) is merged into a volume that
+ * tasks also write to. This is a three-way merge, as in Git. A manifest lists the paths of one version with their
+ * hashes. `base` is the manifest of the files that were last written into the volume, and `desired` is that of the new
+ * version. `taskPaths` are the paths of `base` whose content a task wrote first.
  */
 import type { Millis } from '../../lib/clock.js';
 import { hasSameContent, type ManifestEntry, type FilesetManifest } from '../../model/project/manifest.js';
@@ -30,13 +32,15 @@ const matchesEntry = (found: FoundEntry | undefined, entry: ManifestEntry | unde
 
 /** Remembers the files that matched the project's content, so that the next check only has to stat them. */
 export interface VerifiedFileCache {
+  /** By path: the file's inode, size, ctime and expected hash when it last matched. */
   stamps: Map<string, string>;
   now: Millis;
 }
 
 /**
  * Whether the folder's content differs from `base`. Modes and owners do not count, since many images set them at each
- * start. Nor do new, empty folders, which the engine creates as mount points.
+ * start. Nor do new, empty folders, which the engine creates as mount points. `base` also has an entry for the root
+ * folder, which the walk does not yield.
  */
 export async function hasWrites(tree: SafeTree, base: FilesetManifest, cache?: VerifiedFileCache): Promise<boolean> {
   let matchedCount = 0;
@@ -66,6 +70,7 @@ export async function planVolumeMerge(
     const blocksFile = entry?.kind === 'folder' && (wanted.get(path)?.kind ?? 'folder') !== 'folder';
     if (entry) found.set(path, blocksFile && (await hasTaskFiles(tree, input, path)) ? { kind: 'other' } : entry);
   }
+  /** Folders in which the new version changes a binary file, and a task has written one too. */
   const dataFolders: string[] = [];
   for (const folder of listChangedBinaryFolders(base, wanted))
     if (await hasWrittenBinary(tree, folder, base, wanted)) dataFolders.push(folder);
@@ -73,8 +78,8 @@ export async function planVolumeMerge(
 }
 
 /**
- * Adds to the provenance the steps that have already taken effect in the volume. Otherwise they would look like writes
- * of a task.
+ * Returns `base` and `taskPaths` updated by the merge steps that have already taken effect in the volume. Otherwise
+ * they would look like writes of a task.
  */
 export async function withCompletedSteps(
   tree: SafeTree,

@@ -1,6 +1,6 @@
 /**
- * Finds the user that a container will run as. The project's files are owned by that user, so that it can use all of
- * them.
+ * Finds the user that a container will run as. The files that a deploy uploads for the container's mounts are given to
+ * that user, so that it can use all of them.
  */
 import { buffer } from 'node:stream/consumers';
 import { readTarEntries, ENTRY_TYPES } from '../../engine/archives/tar-entries.js';

@@ -1,7 +1,9 @@
 /**
- * Tracks which version of each project folder the managers want on this node, and merges a changed version into the
- * volumes of running tasks. A merge normally happens when a task starts, but after a failed release no task starts that
- * could restore the earlier files.
+ * Keeps the project folders of running tasks up to date. A project folder is a local folder that a stack file mounts,
+ * and that each deploy uploads as a "fileset" with a digest. A task gets it as a read-only copy, or merged into a
+ * volume. This class tracks which version the managers want on this node, and merges a changed version into the volumes
+ * of running tasks. A merge normally happens when a task starts, but after a failed deploy no task starts that could
+ * restore the earlier files.
  */
 import { parseTime, type Cancel, type Clock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -72,8 +74,9 @@ export class DesiredProjectFiles {
   }
 
   /**
-   * Returns the files that a mount should have. A task gets the version from its own spec for a read-only copy, and for
-   * a folder for which the managers name no version.
+   * Returns the files that a mount should have (its "seed"). `isData` means that the folder began without files,
+   * `isFirst` that there is no earlier version, and `since` is when the version last changed. A task gets the version
+   * from its own spec for a read-only copy, and for a folder for which the managers name no version.
    */
   getSeed(task: Task, mount: ProjectMount): VolumeSeed {
     const { cache, getTaskFolder } = this.#options;
@@ -119,6 +122,10 @@ export class DesiredProjectFiles {
       this.#options.faults?.reportError(OUTDATED_FILES_FAULT, this.#runningTasks.size > 0 ? errors.join('; ') : '');
     });
   }
+  /**
+   * Merges only a version that the managers want in running tasks too (`is_due`). Any other waits for the next task
+   * start.
+   */
   async #merge(task: Task, mount: ProjectMount): Promise<void> {
     const { engine, volumes } = this.#options;
     const volume = await engine.findVolume(mount.volume);

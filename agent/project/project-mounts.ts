@@ -3,7 +3,9 @@
  * distributes. A read-only mount becomes a private copy of the files for each task. A writable mount becomes a volume
  * into which the files are merged ("seeded").
  *
- * Owns: its folder, with the cache of filesets and a subfolder for each task that has project mounts.
+ * A mount's files arrive as an archive (a "fileset"), and its "seed" is the version that it should have. In a
+ * `ProjectMount`, an empty `volume` means a read-only copy, an empty `file` means a whole folder, and an empty `digest`
+ * means that there are no files. This class owns a folder with the cache of filesets and a subfolder for each task.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
@@ -117,7 +119,7 @@ export class ProjectMountManager {
     await forEachProjectMount(spec, async (project) => {
       const volume = project.volume === '' ? undefined : await this.#ensureVolume(project, spec);
       if (!volume) return;
-      await volumes.reserve(volume, this.desiredFiles.getSeed(task, project)); // a volume copy may have emptied it
+      await volumes.reserve(volume, this.desiredFiles.getSeed(task, project)); // a copy may have emptied it
       await volumes.merge(volume, this.desiredFiles.getSeed(task, project), {
         getOwner,
         mounted: this.desiredFiles.listMountedSubpaths(volume.Name),
@@ -186,6 +188,7 @@ export class ProjectMountManager {
     if (project.file !== '') await SafeTree.with(copyFolder, (tree) => ensureFile(tree, project.file));
     return { source: join(copyFolder, project.file), target: project.target };
   }
+  /** Writes the files of a read-only mount, and creates the mount points of other mounts inside it. */
   async #fillCopy(
     task: Task,
     project: ProjectMount,
@@ -211,7 +214,8 @@ export class ProjectMountManager {
 
   /**
    * Prepares a writable mount's volume. Returns replacements for the subpath mounts that the engine is too old to
-   * support.
+   * support. Such an engine cannot safely mount a subfolder for a task of a user with the restricted role `deploy`
+   * (`task.confinement`).
    */
   async #prepareVolume(
     task: Task,

@@ -83,7 +83,10 @@ export class SafeTree {
       if (isRecursive && stats?.isDirectory()) yield* this.walk(path);
     }
   }
-  /** Describes the entry at `path`. A file is hashed only if its size is in `sizes`. */
+  /**
+   * Describes the entry at `path`. `sizes` are the sizes of the files that the caller will compare it with. A file of
+   * any other size cannot match, and is not hashed.
+   */
   async read(path: string, sizes: readonly number[]): Promise<FoundEntry | undefined> {
     const stats = await this.stat(path);
     if (!stats) return undefined;

@@ -1,7 +1,9 @@
 /**
- * Reads and writes a volume's seed record, which lists the project files that were written into the volume. The record
- * is a file beside the volume's data folder, where no container sees it. It is valid only for the data folder that it
- * was written for. Moves and backups take it along.
+ * Reads and writes a volume's seed record. A deploy can fill ("seed") a volume with local files of the stack's project,
+ * and later merge new versions into it. The record lists the files that were last written (`base`), and those of them
+ * whose content a task wrote first (`taskPaths`). It is a file beside the volume's data folder, where no container sees
+ * it, and is valid only for the data folder that it was written for. It goes along when the volume is moved to another
+ * node or backed up.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { open, rename, writeFile } from 'node:fs/promises';
@@ -36,7 +38,9 @@ export interface SeedRecord extends MergeBase, Pick<MergeInput, 'replaced'> {
 
 interface StoredSeedRecord extends Omit<SeedRecord, 'base' | 'taskPaths'> {
   taskPaths?: string[];
+  /** The inode of the data folder that the record is valid for. */
   folder: string;
+  /** `base`, serialized. */
   manifest: string;
 }
 

@@ -1,11 +1,11 @@
 /**
- * Manages seeded volumes: the volumes behind a project's writable mounts. Such a volume is filled with the project's
- * files at first. Later versions of the files are merged in without overwriting what tasks have written
- * (model/project/merge.ts).
+ * Manages seeded volumes: the volumes behind a stack's writable mounts of local ("project") files. Such a volume is
+ * first filled with those files. Later versions (each a "fileset" with a digest) are merged in without overwriting what
+ * tasks have written.
  *
- * Owns: each volume's seed record, which lists the project files in it.
- * Writes: the project's files, and the volume's mark (an id that identifies this copy of its data) once a task has
- * written to it.
+ * Each volume has a seed record. In it, `base` lists the files that were last written, `taskPaths` those whose content
+ * a task wrote first, and `pending` the merge steps that are not done yet. `isSettled` means that the last merge had no
+ * conflicts, and an empty `digest` that the first fill is not complete.
  */
 import { syncToDisk, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -61,7 +61,7 @@ interface UpcomingContent {
 }
 
 function needsMerge({ digest, isData, isFirst }: VolumeSeed, record: SeedRecord | undefined): boolean {
-  // A version without files is merged only to roll back a folder's first files.
+  // A version without files is merged only to remove the files of a folder's first version again, in a rollback.
   if (digest === '' || (isData && (isFirst || !hasFiles(record?.base ?? EMPTY_MANIFEST)))) return false;
   return !(record?.digest === digest && record.isSettled);
 }
@@ -103,8 +103,8 @@ export class SeededVolumeManager {
       if (record?.digest === '') return getOwner && this.#fill(volume, tree, seed, await getOwner());
       if (!needsMerge(seed, record) || (!getOwner && record?.digest === digest)) return;
       await seed.read(async (fileset) => {
-        // The data came from a volume copy, or from a backup without a record. Leave it unchanged, and adopt the
-        // manifest as its base.
+        // The data came from a volume copy, or from a backup without a record. Leave it unchanged, and record the new
+        // version's files as its `base`.
         if (!record)
           return writeSeed(volume, {
             ...UNFILLED_RECORD,
@@ -168,8 +168,8 @@ export class SeededVolumeManager {
 
   /**
    * Returns whether the volume holds more than the project's files, or undefined if it has no record. At the first
-   * write, the volume gets a mark, so that the managers' survey of volumes finds it even if no task reports it.
-   * `stamps` is a cache that speeds up the next check.
+   * write, the volume gets a mark (a random id that identifies this copy of its data), so that the managers find it
+   * when they list the node's volumes, even if no task reports it. `stamps` is a cache that speeds up the next check.
    */
   isWritten(volume: EngineVolume, stamps?: Map<string, string>): Promise<boolean | undefined> {
     if (!readSeed(volume)) return Promise.resolve(undefined);

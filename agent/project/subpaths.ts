@@ -1,8 +1,8 @@
 /**
- * Mounts a single file or folder (a subpath) of a project's volume. Engines before API 1.45 do not support subpaths, so
- * they get a bind mount instead. A task could replace the bind mount's source with a symbolic link to a path on the
- * host, so a file is mounted through a hard link that no container can reach. A folder can only be checked just before
- * the start.
+ * Mounts a single file or folder (a subpath) of a volume that holds files uploaded with a stack. Engines before API
+ * 1.45 do not support subpaths, so they get a bind mount instead. A task could replace the bind mount's source with a
+ * symbolic link to a path on the host, so a file is mounted through a hard link that no container can reach. A folder
+ * can only be checked just before the start.
  */
 import { createHash } from 'node:crypto';
 import { lstat, mkdir, rename, rm, writeFile } from 'node:fs/promises';

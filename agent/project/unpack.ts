@@ -1,5 +1,6 @@
 /**
- * Writes a project's files into a folder. A fileset is the packed content of one mounted file or folder of the project.
+ * Writes the files that were uploaded with a stack into a folder, either all at once or as the steps of a merge with an
+ * earlier version. A fileset is the packed content of one mounted file or folder, and its manifest lists its paths.
  */
 import { buffer } from 'node:stream/consumers';
 import type { Millis } from '../../lib/clock.js';

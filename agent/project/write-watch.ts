@@ -1,6 +1,7 @@
 /**
- * Detects a task's first write to a volume that holds only project files. Until then, the volume can be recreated on
- * any node. From then on it holds data, so the managers keep the task with that volume.
+ * Detects a task's first write to a volume that holds only project files (local files that a deploy has uploaded).
+ * Until then, the volume can be recreated on any node. From then on it holds data, so the managers keep the task with
+ * that volume.
  */
 import { must } from '../../lib/assert.js';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
@@ -44,7 +45,9 @@ export class VolumeWriteWatcher {
     void this.#worker.stop();
   }
 
-  /** Only logs a failure. The next check, or the managers' survey of volumes, finds the write later. */
+  /**
+   * Only logs a failure. The next check, or the managers' next listing of this node's volumes, finds the write later.
+   */
   async check(task: Task): Promise<void> {
     if (!this.#hasUnwrittenVolumes(task)) return;
     try {
@@ -58,6 +61,7 @@ export class VolumeWriteWatcher {
     }
   }
 
+  /** `mayBeReproducible` selects the mounts whose volume counts as data only once a task has written to it. */
   #hasUnwrittenVolumes({ spec }: Task): boolean {
     return spec.container_spec.project_mounts.filter(mayBeReproducible).length > this.#writtenCount;
   }

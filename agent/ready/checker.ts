@@ -1,8 +1,8 @@
 /**
  * Repeats the readiness check of one running container, one check at a time.
  *
- * Owns: the current readiness, which readiness.ts computes. Never: reports a status or stops anything. The task's
- * runner does that, as task/step.ts decides.
+ * This class only tracks whether the container is ready, and calls `onChange` when that changes. The caller reports the
+ * task's status, or stops the task.
  */
 import { nanosToMillis, pause, type Clock, type Millis } from '../../lib/clock.js';
 import { runWithTimeout } from '../../lib/timeout.js';
@@ -83,7 +83,11 @@ export class ReadinessChecker {
   get target(): ProbeTarget | undefined {
     return this.#target;
   }
-  /** Starts checking a running container, if its task has a readiness check. Later calls do nothing. */
+  /**
+   * Starts checking a running container, if its task has a readiness check. Later calls do nothing. `route_ports` are
+   * the ports to which the reverse proxy sends requests. They and the published ports supply the default port of an
+   * HTTP check.
+   */
   start(
     { spec, ports, route_ports }: Task,
     status: TaskStatus,
@@ -135,5 +139,8 @@ export class ReadinessChecker {
   }
 }
 
+/**
+ * `why` is the reason for not being ready. `overdue` is set if the task has not become ready within its start period.
+ */
 const hasChanged = (a: ReadinessStatus, b: ReadinessStatus): boolean =>
   a.isReady !== b.isReady || a.why !== b.why || (a.overdue === undefined) !== (b.overdue === undefined);

@@ -8,7 +8,10 @@ import { interruptCommand } from '../exec/interrupt.js';
 import type { ReadinessProbe, ProbeTarget } from './checker.js';
 import type { ReadinessProbeResult } from './readiness.js';
 
-/** A command that times out is killed. If it survives that, no further command is started while it runs. */
+/**
+ * A command that times out is killed. If it survives that, no further command is started while it runs. The probe
+ * resolves to undefined if the engine is unavailable, since that says nothing about the task.
+ */
 export function createCommandProbe(
   deps: ExecDeps,
   { check: { command, timeout }, containerId }: ProbeTarget,

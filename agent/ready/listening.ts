@@ -10,7 +10,11 @@ import type { Task } from '../../proto/types.js';
 import type { ReadinessCheckerDeps } from './checker.js';
 import { findOpenPorts, computePortPollDelay } from './ports.js';
 
-/** Resolves when the program accepts TCP connections from other containers, or when aborted. */
+/**
+ * Resolves when the program accepts TCP connections from other containers, or when aborted. If the reverse proxy sends
+ * requests to the task, one of those ports (`route_ports`) must accept a connection. Otherwise any listening port will
+ * do.
+ */
 export function waitUntilListening(
   deps: ReadinessCheckerDeps,
   task: Task,
@@ -43,5 +47,9 @@ async function waitForAnyPort(
 
 const isLoopback = (host: string): boolean => host.startsWith('127.') || host === '::1';
 
+/**
+ * Whether the task uses the network namespace of another service (`network_owner`) or of the host, whose listeners may
+ * belong to other programs.
+ */
 const sharesNetworkNamespace = ({ spec }: Task): boolean =>
   spec.network_owner !== '' || spec.networks.some(({ target }) => target === 'host');

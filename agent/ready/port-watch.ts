@@ -3,8 +3,7 @@
  * check. Routed ports are the ports to which the reverse proxy sends requests. A port that has accepted once is not
  * probed again.
  *
- * Owns: the `PortWaitStatus`. Never: stops a task, since no user has asked for this check, and the start may be a long
- * migration.
+ * This class never stops a task, since no user has asked for this check, and the start may be a long migration.
  */
 import { pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -15,7 +14,10 @@ import type { ReadinessCheckerDeps } from './checker.js';
 import { findOpenPorts, computePortPollDelay, explainClosedPort } from './ports.js';
 
 export interface PortWaitStatus {
-  /** `unknown`: the first probe is still running. `over`: the wait is over, and the task may be reported as running. */
+  /**
+   * `unknown`: the first probe is still running. `overdue`: the ports have stayed closed for too long, but the wait
+   * continues. `over`: the wait is over, and the task may be reported as running.
+   */
   is: 'unknown' | 'waiting' | 'overdue' | 'over';
   /** A message about a port that is still closed. "" if there is none, or the task has only just started. */
   why: string;
@@ -41,7 +43,10 @@ export class RoutedPortWatcher {
   get status(): PortWaitStatus {
     return this.#status;
   }
-  /** Starts probing a running container, if its task needs that. Later calls do nothing. */
+  /**
+   * Starts probing a running container, if the managers have enabled that for its task (`checks_ports`), and it has no
+   * check of its own. Later calls do nothing.
+   */
   start(status: TaskStatus, { health, pid }: ContainerDetails): void {
     const { checks_ports, spec } = this.#getTask();
     if (this.#loop || !checks_ports || spec.ready || health !== 'none') return;

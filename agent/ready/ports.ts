@@ -12,7 +12,7 @@ import type { ReadinessCheckerDeps } from './checker.js';
 
 /**
  * Returns the `ports` that accept a connection on the task's address in the ingress network, which is where the proxies
- * connect.
+ * connect. That is the last of the task's networks.
  */
 export async function findOpenPorts(
   { probes, clock }: ReadinessCheckerDeps,

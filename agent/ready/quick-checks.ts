@@ -1,11 +1,11 @@
 /**
  * Runs "quick checks": a few extra runs of a new task's checks, ahead of their regular interval. The checks at the
- * start let the task serve before the engine's first health check. The check at the end of the task's trial (its first
- * seconds of running) lets a deploy finish before the update's monitor period is over.
+ * start let the task serve before the engine's first health check. One more check after the task's first seconds of
+ * running (its "trial") lets a deploy finish before the update's monitor period is over.
  *
- * Owns: the `QuickCheckStatus` fields of the task's status.
- * Never: fails a task, takes its traffic away, or counts toward `retries`. After a failure, only the regular checks
- * count.
+ * The results go into the `QuickCheckStatus` fields of the task's status.
+ * A quick check never fails a task, takes its traffic away, or counts toward the check's `retries`. After a failure,
+ * only the regular checks count.
  */
 import { millisToNanos, nanosToMillis, parseTime, pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -24,14 +24,15 @@ export interface QuickCheckerDeps extends ReadinessCheckerDeps {
 }
 
 /**
- * `unconfirmed`: the task runs because a quick check has passed, and the engine has not reported it healthy yet.
- * `head_start`: how long that lasted.
+ * `unconfirmed`: the task counts as running because a quick check has passed, but the engine has not reported it
+ * healthy yet. `head_start`: how long it was in that state. `passed_quick_checks`: the checks at the end of the trial
+ * have passed.
  */
 export type QuickCheckStatus = Pick<TaskStatus, 'unconfirmed' | 'head_start' | 'passed_quick_checks'>;
 
 /**
  * The delays between the checks at a task's start. There are few checks, since a program may rate-limit its health
- * endpoint. Together they cover most of the time for which the proxy holds requests.
+ * endpoint. Together they cover most of the time for which the reverse proxy holds requests while no task is ready.
  */
 const RETRY_DELAYS: readonly Millis[] = [1_000, 2_000, 5_000, 12_000, 25_000];
 /** A check that hangs releases its slot in the node's concurrency limiter after this time. */

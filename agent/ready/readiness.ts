@@ -34,7 +34,7 @@ export interface ReadinessState extends ReadinessStatus {
   failures: number;
   /** How long the task stays unready after `since`, even if its check passes. */
   backoff: Millis;
-  /** The failure that `why` describes, and when it was first reported. */
+  /** The summary (`how`) of the failure that `why` describes, and when it was first reported. */
   reported: { how: string; at: Millis };
 }
 

@@ -1,10 +1,9 @@
 /**
  * Tracks a starting container until its health check passes for the first time. Until then, the agent may override the
- * health that the engine reports: the task may have extra start time, and an old engine applies no start interval, so
- * the agent runs the check itself.
+ * health that the engine reports: the managers may have granted the task time beyond its start period
+ * (`extra_start_time`), and an old engine applies no start interval, so the agent runs the check itself.
  *
- * Owns: the container's effective health. Never: reports a status or stops anything. The task's runner does that, as
- * task/step.ts decides.
+ * This class only computes the container's effective health. The caller reports the task's status, or stops the task.
  */
 import { millisToNanos, nanosToMillis, pause, type Millis, type Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -17,7 +16,10 @@ import { waitUntilListening } from './listening.js';
 
 type StartupPhase =
   | { is: 'starting' }
-  /** The engine has reported the container unhealthy, but the task has extra start time left. `since` is monotonic. */
+  /**
+   * The engine has reported the container unhealthy, but the task has extra start time left. `since` is monotonic. Once
+   * that time is used up, the phase is `overdue`.
+   */
   | { is: 'overrunning'; since: Millis }
   | { is: 'overdue' }
   | { is: 'passed'; overrun: Nanos };
@@ -30,7 +32,11 @@ export class StartupHealthTracker {
   #probing: Promise<void> | undefined;
   #cancelTimer = (): void => undefined;
 
-  /** `status` is the task's last status. After a restart of the daemon, a starting task gets its full time again. */
+  /**
+   * `status` is the task's last status. After a restart of the daemon, a starting task gets its full time again.
+   * `status.unconfirmed` means that the task was reported as running before its regular health check had passed, and
+   * `start_overrun` is the extra time that it has used.
+   */
   constructor(deps: ReadinessCheckerDeps, status: TaskStatus, onChange: () => void) {
     this.#deps = deps;
     this.#onChange = onChange;

@@ -1,7 +1,7 @@
 /**
- * Ensures that the name of a built image matches its content on this node. Such a name is derived from the content
- * (model/image/built.ts), so archives are verified on their way to the engine, and managers can ask for the content
- * digests of an image.
+ * Ensures that the name of an image that a deploy has built matches its content on this node. Such a name is derived
+ * from a digest of the content (model/image/built.ts), so image archives are verified on their way to the engine, and
+ * managers can ask for the content digests of an image.
  */
 import type { Readable } from 'node:stream';
 import type { EngineClient } from '../../engine/client.js';
@@ -15,6 +15,8 @@ import { checkBuiltName } from '../../model/image/built.js';
 
 /**
  * Returns the archive stream to pass to the engine. The stream fails with IMAGE_NOT_AS_NAMED if a name does not match.
+ * For a multi-platform image, `variants` has the image names of the single platforms, separated by commas. The sender
+ * is a manager (`isTrusted`), so names that cannot be verified are accepted.
  */
 export const verifyImageArchive = (archive: Readable, variants: string | null): Readable =>
   inspectArchiveInTransit(archive, {

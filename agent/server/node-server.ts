@@ -2,7 +2,8 @@
  * The HTTP server for the requests that managers may send to this node's engine: to inspect the containers of its tasks
  * and work in them, to copy images, to free disk space, and to work on volumes. All other requests are refused.
  *
- * Owns: the connections that it serves. Never: serves the swarm's API, or shows a container that belongs to no task.
+ * It does not listen, but serves the connections that the node has opened to a manager. It never serves the swarm's
+ * API, or shows a container that belongs to no task.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -34,6 +35,7 @@ export interface NodeServerOptions {
   calls?: NodeCallServer;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
+  /** Is told when a manager asks for an image, so that the image is not cleaned up just then. */
   builtImages: Pick<BuiltImageCleaner, 'markRequested'>;
   clock: Clock;
   log: Log;

@@ -6,7 +6,10 @@ import type { NodeCallRequest } from '../../model/volume/calls/calls.js';
 import { isImmutableImage, isRegistryUnreachable, withoutDigest, type ImagePuller } from '../task/images.js';
 import type { NodeCallHandlers } from './calls.js';
 
-/** The call succeeds in the same cases in which creating the task's container would find an image (task/create.ts). */
+/**
+ * The call succeeds in the same cases in which creating the task's container would find an image (task/create.ts).
+ * `login` has the registry credentials. With `tagAs`, the image also gets that name.
+ */
 export function createImageHandlers(
   engine: Pick<EngineClient, 'find' | 'post'>,
   puller: ImagePuller,

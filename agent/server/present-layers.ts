@@ -1,6 +1,6 @@
 /**
  * Finds the layers of an image that this node's engine already has, so that a manager can skip them in an upload. Also
- * removes the partial images that only served to hold such layers.
+ * removes "partial" images, which only served to hold such layers.
  */
 import type { EngineClient } from '../../engine/client.js';
 import type { InspectedImage } from '../../engine/images/platforms.js';
@@ -11,6 +11,11 @@ import type { NodeCallResult } from '../../model/volume/calls/calls.js';
 import type { BuiltImageCleaner } from '../disk/built-images.js';
 import type { NodeCallHandlers } from './calls.js';
 
+/**
+ * `image-layers` returns the local image that shares the most leading layers with the request, and as `present` their
+ * number. `partial` names the partial images that consist only of such layers. With `stacks`, only the images of those
+ * stacks are considered.
+ */
 export function createLayerHandlers(
   engine: Pick<EngineClient, 'find'> & ImageRemover,
   builtImages: Pick<BuiltImageCleaner, 'markRequested'>,

@@ -3,7 +3,7 @@
  * can send requests without the node needing an open port. This file also creates everything that serves those
  * requests: the server (node-server.ts), and the components for volumes, images and backups.
  *
- * Never: listens, or connects to anything but a manager of this cluster.
+ * It never listens, or connects to anything but a manager of this cluster.
  */
 import { createDirectConnector, EngineProxy } from '../../engine/proxy/proxy.js';
 import { BackupService } from '../backups/backups.js';
@@ -48,7 +48,9 @@ export interface NodeTunnelsOptions {
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
   host: TaskRuntime;
-  /** Where this node keeps the project files of its tasks, and how it gets them. */
+  /**
+   * Where this node keeps the files that were uploaded with a stack for its tasks' mounts, and how it downloads them.
+   */
   projectFiles: { folder: string; fetch: FetchFileset; faults?: FaultTracker | undefined };
   /** Calls that other parts of the agent serve. */
   calls?: Partial<NodeCallHandlers>;
@@ -66,9 +68,11 @@ export interface NodeTunnelsOptions {
 
 export class NodeTunnels {
   readonly driverOptions: VolumeDriverReconciler;
+  /** Keeps anonymous volumes with data for a while after their container is removed. */
   readonly keptVolumes: VolumeRetainer;
   readonly anonymousVolumes: AnonymousVolumeScanner;
   readonly projectMounts: ProjectMountManager;
+  /** Gives the volume of a PostgreSQL standby, which was cloned from its primary, to the user of its container. */
   readonly chownClone: ChownClone;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
@@ -93,6 +97,7 @@ export class NodeTunnels {
       log,
     });
     this.chownClone = createCloneChowner(work.engine);
+    /** Manages the volumes that are filled with a stack's uploaded files. */
     const seeded = new SeededVolumeManager(work, options);
     this.projectMounts = new ProjectMountManager({
       ...options,
@@ -110,6 +115,7 @@ export class NodeTunnels {
     };
     this.#backups = new BackupService({ ...options, ...options.host, ...dependencies });
     const builtImages = new BuiltImageCleaner(this.#engine.client, options);
+    /** The calls with which managers list and remove this node's volumes. */
     const survey = createSurveyHandlers(work, options.clock, (volume) => seeded.isWritten(volume));
     const handlers: Partial<NodeCallHandlers> = {
       ...builtImages.calls,
@@ -153,6 +159,10 @@ export class NodeTunnels {
     this.#server.serve(stream);
   }
 
+  /**
+   * The volume checks that tasks need. A "mark" is a random id that tells a volume's authoritative copy from others of
+   * the same name.
+   */
   get volumeWork(): Pick<VolumeGuard, 'check' | 'mark' | 'removeLeftovers'> {
     const { work } = this.#volumes;
     return {

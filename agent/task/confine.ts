@@ -1,7 +1,8 @@
 /**
- * Enforces the restrictions of the role `deploy` on a "confined" task: a task that a user with that role has caused.
- * The managers have checked the user's request, but they do not know this engine's volumes, and a task may also arise
- * without a request, as in a rollback.
+ * Enforces the restrictions of the role `deploy`, whose users may deploy stacks but must not gain control of a host. A
+ * task of a service that such a user has deployed is "confined": `task.confinement` names the user (`holder`), and the
+ * volumes that an administrator has allowed. The managers have checked the user's request, but they do not know this
+ * engine's volumes, and a task may also arise without a request, as in a rollback.
  */
 import { swarmError } from '../../lib/errors.js';
 import { listServiceViolations, explainVolumeDriverRefusal } from '../../model/access/confinement.js';
@@ -16,7 +17,10 @@ export interface InspectedVolume extends MountedVolume {
   hasDriver: boolean;
 }
 
-/** Throws UNCONFINED. */
+/**
+ * Throws UNCONFINED if a confined task has a forbidden setting, mounts a volume with a driver that was not allowed, or
+ * mounts a "foreign" volume, which belongs to another user's stack.
+ */
 export function checkConfined(task: Task, volumes: readonly InspectedVolume[]): void {
   const { confinement, service_name: name, spec: task_template } = task;
   if (!confinement) return;

@@ -1,6 +1,7 @@
 /**
- * What a task's runner knows about its container, from the engine's events and from the responses to its own calls. A
- * pure state machine: `applyWatchEvent` returns the next state, and the other functions are queries.
+ * What a task's runner (the loop that executes the task on this node, one step at a time) knows about its container,
+ * from the engine's events and from the responses to its own calls. A pure state machine: `applyWatchEvent` returns the
+ * next state, and the other functions are queries.
  */
 import { assertNever } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
@@ -18,6 +19,7 @@ import type { ObservedContainer } from './step.js';
 export interface ContainerWatch {
   /** The container's id. Undefined until there is a container, and kept after the container's removal. */
   readonly id: string | undefined;
+  /** The result of the last inspection. 'unknown' means that the container must be inspected again. */
   readonly observed: ObservedContainer;
   /**
    * Whether a change was signalled since the current step began. A response that was already in flight may be older
@@ -30,6 +32,10 @@ export interface ContainerWatch {
   readonly answeredIn: Millis;
   /** Who is assumed to have sent the next signal that the engine reports, since its events do not say. */
   readonly nextSignal: 'ours' | 'foreign';
+  /**
+   * Whether somebody other than the agent may have stopped the container, and so may start it again, as `docker
+   * restart` does.
+   */
   readonly outsideStop: OutsideStop;
   /** `permanent` means that the engine refuses to change the container's restart policy. */
   readonly restartPolicy: 'removable' | 'permanent';

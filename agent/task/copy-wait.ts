@@ -4,8 +4,8 @@ import type { ContainerConfig } from '../engine/engine.js';
 import { createTaskContainer, type ContainerCreationDeps, type CreatedTaskContainer } from './create.js';
 
 /**
- * After a failed pull, lets one task wait for the managers to copy its image from another node, if the task has
- * `expects_image`.
+ * Lets one task wait for its image after a failed pull. If the managers have set `expects_image` on the task, they copy
+ * the image from another node when this node cannot pull it.
  */
 export class ImageCopyWaiter {
   #awaitedError: SwarmError | undefined;

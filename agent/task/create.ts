@@ -23,6 +23,7 @@ import {
 export interface ContainerCreationDeps {
   engine: Engine;
   images: Pick<ImageCoordinator, 'pull' | 'pullUnlessUnresponsive'>;
+  /** Limits the number of concurrent calls to the engine. */
   gate: ConcurrencyLimiter;
   /** Whether to pull the image, and the credentials for that. */
   spec: Pick<ContainerSpec, 'image' | 'never_pull' | 'pull_options'>;
@@ -65,6 +66,10 @@ async function createWithPull(
   config: ContainerConfig,
   pull: PullFunction,
 ): Promise<CreatedTaskContainer | undefined> {
+  /**
+   * 'not yet': an image with a digest is pulled only if the creation fails. An error is thrown only if the node lacks
+   * the image.
+   */
   const pullResult = deps.spec.never_pull
     ? createNotCopiedError(config.Image, deps)
     : isImmutableImage(config.Image)
@@ -86,6 +91,7 @@ async function createWithPull(
   }
 }
 
+/** Returns the error for a missing image that the service never pulls. */
 const createNotCopiedError = (image: string, { expectsImage }: ContainerCreationDeps): SwarmError =>
   expectsImage
     ? swarmError('IMAGE_AWAITED', { image })
@@ -94,7 +100,10 @@ const createNotCopiedError = (image: string, { expectsImage }: ContainerCreation
         detail: `the service never pulls it. Copy it to the nodes with "${getSupplyCommand(image)}"`,
       });
 
-/** Resolves to the error if the pull failed. The error matters only if the node does not have the image either. */
+/**
+ * Resolves to 'called off' if the task was cancelled, and to the error if the pull failed. The error matters only if
+ * the node does not have the image either.
+ */
 async function pullTag(deps: ContainerCreationDeps, image: string, pull: PullFunction) {
   try {
     return (await deps.whileWanted(pull(image, selectRegistryLogin(image, deps.spec)))) ? 'pulled' : 'called off';

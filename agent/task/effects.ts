@@ -1,6 +1,10 @@
 /**
- * Executes the "effects" of one task: the steps that call the engine or change the host. It tells the task's runner
- * what each call revealed about the container. It does not choose steps, and leaves errors to the runner.
+ * Executes the "effects" of one task: the steps that call the engine or change the host. The task's runner (the loop
+ * that executes the task on this node) chooses each step and handles its errors. This class tells the runner what each
+ * call revealed about the container.
+ *
+ * `await-return` waits in case somebody is restarting the container, `forbid-restart` removes its restart policy, and
+ * `release` removes the task's files from the host.
  */
 import { assertNever } from '../../lib/assert.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
@@ -41,6 +45,7 @@ export interface TaskEffectDeps extends RemovalHooks {
   runtime?: RuntimeMonitor | undefined;
   preparer: TaskPreparer;
   images: ImageCoordinator;
+  /** Limits the number of concurrent calls to the engine. */
   gate: ConcurrencyLimiter;
   clock: Clock;
   log: Log;
@@ -50,6 +55,7 @@ export interface TaskEffectDeps extends RemovalHooks {
 export interface TaskRunnerHandle {
   task(): Task;
   state(): TaskState;
+  /** What is known about the task's container. */
   watch(): ContainerWatch;
   /** Whether the task should still get a running container. */
   shouldRun(): boolean;
@@ -68,6 +74,7 @@ export interface TaskRunnerHandle {
    * stays valid.
    */
   onDriverVolumes(names: string[]): void;
+  /** Checks whether the task has written to a volume that held only files uploaded with its stack. */
   checkForWrites(): Promise<void>;
   onReleased(): void;
 }
@@ -130,7 +137,10 @@ export class TaskEffectExecutor {
     }
   }
 
-  /** While the runtime is stalled, every health check fails. The container then counts as not checked yet. */
+  /**
+   * While the container runtime (containerd) is stalled, every health check fails. The container then counts as not
+   * checked yet.
+   */
   async #verifyHealth(container: ContainerDetails): Promise<ContainerDetails> {
     const { runtime, clock } = this.#deps;
     this.#cancelHealthPoll?.();
@@ -141,6 +151,9 @@ export class TaskEffectExecutor {
     return { ...container, health: 'starting' };
   }
 
+  /**
+   * Creates the container, and marks the volumes that get their first data from this task as the authoritative copies.
+   */
   async #create(): Promise<void> {
     const { engine, gate, images, preparer, log } = this.#deps;
     const task = this.#runner.task();
@@ -173,6 +186,10 @@ export class TaskEffectExecutor {
     return done && this.#runner.shouldRun();
   }
 
+  /**
+   * Prepares the container's files and networks, and starts it. `chownClone` gives a PostgreSQL standby's volume to the
+   * container's user.
+   */
   async #start(id: string): Promise<void> {
     const { engine, runtime, gate, preparer } = this.#deps;
     const runner = this.#runner;

@@ -1,6 +1,6 @@
 /**
  * Tracks whether somebody other than the agent may have stopped a task's container, and so may start it again: `docker
- * restart` begins like `docker stop`. A pure state machine, and a part of container-watch.ts.
+ * restart` begins like `docker stop`. A pure state machine. "Watched" means that no event of the engine was missed.
  *
  *     watched ── events were missed ──> unwatched ── seen running ──> watched
  *     watched, unwatched ── a signal from somebody else ──> signalled

@@ -16,7 +16,7 @@ import type { TaskStep, TaskStepInput } from './step.js';
  */
 export type PodNamespaceState = 'coming' | 'open' | 'ending';
 
-/** A task's runner, as the other tasks of its pod see it. */
+/** The loop that executes a task on this node (its "runner"), as the other tasks of its pod see it. */
 export interface PodTask {
   readonly task: Task;
   readonly namespace: PodNamespaceState;
@@ -59,7 +59,7 @@ export class PodCoordinator {
   }
   /**
    * Returns the step that the owner's state forces on a member. Returns undefined if the task takes its ordinary next
-   * step.
+   * step. An empty `network_owner` means that the task is no member.
    */
   decideMemberStep(member: PodTask, view: TaskStepInput): TaskStep | undefined {
     if (member.task.spec.network_owner === '') return undefined;
@@ -72,6 +72,10 @@ export class PodCoordinator {
   }
 }
 
+/**
+ * To "withdraw" a task is to report that it must get no new connections, which precedes its stop. A container that is
+ * 'unknown' must be inspected first.
+ */
 function decideStepFromOwner(view: TaskStepInput, namespace: PodNamespaceState, err: string): TaskStep | undefined {
   const { state, desired, container, reason, isWithdrawn } = view;
   if (container === 'unknown' || view.hasRestartPolicy || isTerminal(state) || isAtLeast(desired, 'shutdown'))

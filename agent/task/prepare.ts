@@ -1,6 +1,8 @@
 /**
  * Prepares everything that a task's container needs on this node: admission checks, templates, files of secrets and
  * configs, networks and volumes. A volume's "mark" is a random id that identifies the authoritative copy of its data.
+ * "Project" files are local files that were uploaded with the stack. A task is "confined" if a user with the restricted
+ * role `deploy` has deployed it.
  */
 import { createLinkArchive } from '../../engine/docker-socket.js';
 import { SwarmError } from '../../lib/errors.js';
@@ -32,6 +34,7 @@ import { checkConfined, selectRuntime, type InspectedVolume } from './confine.js
 
 export interface TaskPreparerOptions {
   nodeId: string;
+  /** The privileges beyond a plain container that the administrator allows tasks (`swarmd --allow`). */
   allowed: readonly string[];
   /** Returns the engine's last known info. */
   info: () => EngineInfo;
@@ -70,10 +73,11 @@ export class TaskPreparer {
   }
 
   /**
-   * Writes the task's files, waits for its networks, and returns the configuration. Throws if the task cannot run here:
-   * NOT_ALLOWED, UNCONFINED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC, DEPENDENCY_MISSING,
-   * SECRETS_UNAVAILABLE, NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws NETWORK_MISSING, NETWORK_NOT_READY,
-   * VOLUME_AWAITED or VOLUME_UNFILLED if it cannot run yet.
+   * Writes the task's files, waits for its networks, and returns its container's configuration. `ownerContainerId` is
+   * the container whose network namespace the task joins, if any. Throws if the task cannot run here: NOT_ALLOWED,
+   * UNCONFINED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC, DEPENDENCY_MISSING, SECRETS_UNAVAILABLE,
+   * NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws NETWORK_MISSING, NETWORK_NOT_READY, VOLUME_AWAITED or
+   * VOLUME_UNFILLED if it cannot run yet.
    */
   async buildConfig(task: Task, ownerContainerId?: string): Promise<ContainerConfig> {
     const { nodeId, allowed, info, networks, dockerApi } = this.#options;
@@ -121,6 +125,7 @@ export class TaskPreparer {
       return false;
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
+      /** Tasks of global services have slot 0, and are always replaced on the same node. */
       const isBoundToNode = task.slot === 0;
       return isBoundToNode || !differsByNode(task.spec.container_spec);
     }
@@ -148,7 +153,10 @@ export class TaskPreparer {
   async writeProjectFiles(task: Task, containerId: string): Promise<void> {
     await this.#findProjectMounts(task)?.beforeStart(task, this.#expandSpec(task), containerId, this.#options.info());
   }
-  /** Changes the owner of a database standby's volume to the user of its container. */
+  /**
+   * Changes the owner of a PostgreSQL standby's volume, which was cloned from its primary, to the user of its
+   * container.
+   */
   async chownClone(task: Task, containerId: string): Promise<void> {
     await this.#options.chownClone?.(task, containerId, this.#options.info().containerRoot);
   }
@@ -161,7 +169,8 @@ export class TaskPreparer {
     return (await this.#findProjectMounts(task)?.listWrittenVolumes(task)) ?? [];
   }
   /**
-   * Marks the volumes that get their first data from the task. Call this once the task's container has been created.
+   * Marks the volumes that get their first data from the task. `expected_volumes` must already exist with data, and are
+   * left alone. Call this once the task's container has been created.
    */
   async markVolumes({ expected_volumes, volume_marks }: Task): Promise<void> {
     for (const [name, mark] of Object.entries(volume_marks))

@@ -4,8 +4,8 @@ import type { ReadinessCheckerDeps, ContainerProbes } from '../ready/checker.js'
 import type { TaskEffectDeps } from './effects.js';
 
 /**
- * Wraps the engine and the probes so that they return none of the task's sealed (secret) variable values. They are the
- * only ways in which a task's runner gets text from its container.
+ * Wraps the engine and the readiness probes so that the text which they return contains none of the task's secret
+ * variable values. They are the only ways in which the code that runs a task gets text from its container.
  */
 export function addRedaction<Deps extends TaskEffectDeps & ReadinessCheckerDeps>(deps: Deps, task: Task): Deps {
   if (task.spec.container_spec.variables.length === 0) return deps;

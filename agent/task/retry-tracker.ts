@@ -33,7 +33,10 @@ export class RetryTracker {
     this.#log = log;
   }
 
-  /** Logs the error. Returns true if it has lasted long enough that users should see it. */
+  /**
+   * Logs the error of a step, such as "create" or "start". Returns true if it has lasted long enough that users should
+   * see it.
+   */
   recordError(effect: string, err: string): boolean {
     const now = this.#clock.monotonic();
     const isNew = err !== this.#lastError;

@@ -39,11 +39,17 @@ export interface TaskStepInput {
   isUnready: boolean;
   /** Whether the task was reported as waiting for a routed port (a port to which the reverse proxy sends requests). */
   awaitsPort: boolean;
-  /** The current result of probing the task's routed ports. */
+  /**
+   * The result of probing those ports. `is: 'over'` means that the task no longer waits for them, and `why` describes a
+   * closed port.
+   */
   ports: PortWaitStatus;
   /** Whether the health check has passed at least once. */
   wasHealthy: boolean;
-  /** The current result of the readiness check. */
+  /**
+   * The result of the readiness check. `why` is the reason for not being ready. `overdue` is set if the task has not
+   * become ready within its start period.
+   */
   readiness: ReadinessStatus;
   /** The error in the task's last status. For a withdrawn task, this is the reason for the withdrawal. */
   err: string;

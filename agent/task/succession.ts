@@ -9,13 +9,17 @@ type Mount = ContainerSpec['mounts'][number];
  * Whether `task` must wait until the container of `previous` has exited. The task `previous` is over, but its container
  * may still run.
  *
- * Two versions of one service may overlap, because updates control that, and start-first needs both. But only this
- * check covers a container that was restarted after its task terminated, or a container that still uses the volume of a
- * service which was removed and created again. It also covers a database server that is being stopped, which managers
- * restored from a backup do not know about.
+ * Two versions of one service may overlap, because updates control that, and start-first needs both. This check covers
+ * three cases that the managers cannot see. A container was restarted after its task terminated. A container still uses
+ * the volume of a service that was removed and created again. Or a database server is being stopped, and the managers
+ * do not know it because they were restored from a backup.
  */
 export function hasToWaitFor(task: Task, previous: Task, previousState: Task['status']['state']): boolean {
   if (task.id === previous.id) return false;
+  /**
+   * 'server' and 'copy' both mean that two instances of a database or other stateful program would use the same data
+   * directory.
+   */
   const overlaps = findMountOverlaps(toWorkload(task), toWorkload(previous));
   if (overlaps.some(({ verdict }) => verdict === 'server' || verdict === 'copy')) return true;
   if (task.service_name !== previous.service_name) return false;

@@ -1,11 +1,12 @@
 /**
  * Runs one task on this node. One loop takes one step at a time, so its engine calls never overlap: container-watch.ts
- * tracks what is known about the container, step.ts decides the next step, and effects.ts executes it.
+ * tracks what is known about the container, step.ts decides the next step, and effects.ts executes it. The runner owns
+ * the container, and the task's status from `assigned` on. It never goes back in state, treats an unreachable engine as
+ * a failure of the task, or starts a container twice.
  *
- * Owns: the task's container, and its status from `assigned` on.
- * Watches: the assigned task (`update`, `remove`), and hints that the container may have changed (`refresh`).
- * Writes: the engine, and each new status through `onStatus`.
- * Never: goes back in state, treats an unreachable engine as a failure of the task, or starts a container twice.
+ * A "withdrawn" task gets no new connections, and is about to stop. `unheard` means that it stopped with its engine.
+ * "Quick checks" are extra health checks that let a new task serve sooner. A "pod" is a group of tasks that share a
+ * network namespace. The journal records which services have had writable directories on this node.
  */
 import type { Backoff } from '../../lib/backoff.js';
 import { formatRfc3339 } from '../../lib/clock.js';

@@ -42,7 +42,10 @@ export class KernelFiles {
     return readlink(this.#root + path).catch(ignoreError);
   }
 
-  /** How full the disk with this folder is. */
+  /**
+   * How full the disk with this folder is. `fillers`, the breakdown of what takes up the space, is left for others to
+   * add.
+   */
   async readDiskFill(folder: string): Promise<DiskFill | undefined> {
     const disk = await statfs(this.#root + folder).catch(ignoreError);
     if (!disk || disk.blocks === 0) return undefined;

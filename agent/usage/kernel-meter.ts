@@ -1,4 +1,7 @@
-/** Reads the counters of the host and of its containers from /proc and the cgroup files. */
+/**
+ * Reads the resource usage counters (CPU, memory, network and disk) of the host and of its containers, from /proc and
+ * the cgroup files.
+ */
 import type { Clock } from '../../lib/clock.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import {

@@ -19,6 +19,7 @@ export interface MeterReading {
 export interface MeteredFolders {
   /** The engine's data folder. Undefined until the engine has answered. */
   engine: string | undefined;
+  /** swarmd's state directory. */
   state: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Buffers the usage samples of the last minutes, and sends them to the leader. After each welcome message all samples
- * are sent again, since the leader may be new.
+ * Buffers this node's resource usage samples of the last minutes, and sends them to the leader. Whenever a session with
+ * a manager begins, all samples are sent again, since the leader may be new.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { SAMPLE_RETENTION } from '../../model/usage/use.js';
@@ -11,7 +11,9 @@ import type { NodeUsageSample } from './measured.js';
 
 interface SampleChannel {
   send(message: AgentMessageInput): unknown;
+  /** Whether this node's outgoing messages are piling up. */
   readonly isBehind: boolean;
+  /** Whether the managers have reported that they are overloaded, and process messages with a delay. */
   readonly areManagersLate: boolean;
 }
 
@@ -41,9 +43,9 @@ export class SampleOutbox {
   }
 
   /**
-   * While the session is behind, samples wait here until they expire, so that they delay no heartbeat. Managers that
-   * are falling behind get only the newest sample, since after an election the old samples of all nodes would arrive at
-   * once.
+   * Buffers a sample, and sends the unsent ones. While outgoing messages are piling up, samples wait here until they
+   * expire, so that they delay no heartbeat. Overloaded managers get only the newest sample, since after an election
+   * the old samples of all nodes would arrive at once.
    */
   add({ tasks, ...rest }: NodeUsageSample, at: Millis): void {
     const sample = { ...rest, tasks: tasks.map(({ task, use }) => ({ task_id: task.id, use })) };

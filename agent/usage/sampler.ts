@@ -1,9 +1,7 @@
 /**
- * Measures the resource usage of this node and its tasks every ten seconds.
- *
- * Owns: the previous totals, from which it computes rates.
- * Watches: the kernel's counters, and the engine's stats for containers whose cgroups are not found.
- * Never: reports 0 for a value that it could not read.
+ * Measures the resource usage of this node and its tasks every ten seconds. It reads the kernel's counters, or the
+ * engine's stats for containers whose cgroups are not found, and computes rates (`use`) from the previous totals. A
+ * value that cannot be read is left out, never reported as 0.
  */
 import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -31,6 +29,7 @@ export interface RunningTask {
 export interface UsageSamplerOptions {
   meter: UsageMeter;
   engine: Pick<Engine, 'getContainerTotals'>;
+  /** This node's reverse proxy, whose request counts go into each sample. */
   proxy?: Pick<Proxy, 'takeSamples'> | undefined;
   anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
   tasks: () => readonly RunningTask[];

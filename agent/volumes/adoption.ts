@@ -1,11 +1,12 @@
 /**
- * "Adopts" a staging volume, which holds the data of a move or a restore: makes its data the data of the target volume,
- * atomically. The old data is "set aside" in a new volume, and is never deleted.
+ * The last step of moving a volume to this node or restoring it. The new data has been written to a temporary "staging"
+ * volume. "Adopting" that volume atomically makes its data the data of the target volume. The old data is "set aside"
+ * in a new volume, and is never deleted.
  *
  * Two renames do this: the old folder is set aside, and the new folder takes its place. So the folder keeps its owner
  * and mode, and stopped containers need no change. While the staging volume still has its folder, the adoption has not
  * happened, and `revert` brings the old folder back. If only the engine can access the folders, the engine copies them
- * instead (volume-guard.ts).
+ * instead, through "placeholders": containers that mount a volume and never start.
  */
 import { existsSync, opendirSync, renameSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -33,7 +34,10 @@ export class StagingAdopter {
     this.#clock = clock;
   }
 
-  /** Returns the name of the volume with the old data, or "" if there was none. Throws IN_USE, VOLUME_ELSEWHERE. */
+  /**
+   * Returns the name of the volume with the old data, or "" if there was none. The target then no longer counts as
+   * "unfilled" (left without its data by a failed copy). Throws IN_USE, VOLUME_ELSEWHERE.
+   */
   async adopt(staging: EngineVolume, target: CopyTarget, signal: AbortSignal): Promise<string> {
     const { name } = target;
     await this.#work.findUnfilled(name); // throws while another copy replaces the data
@@ -125,8 +129,8 @@ export class StagingAdopter {
   }
 
   /**
-   * Removes the stopped task containers that mount the volume, since the engine removes no volume that a container has.
-   * They are only kept for their logs.
+   * Removes the stopped task containers that mount the volume, since the engine removes no volume that a container
+   * mounts. They are only kept for their logs.
    */
   async #removeIdleUsers(name: string): Promise<void> {
     await assertUnused(this.#engine, name);

@@ -1,6 +1,7 @@
 /**
  * Reports to the managers which anonymous volumes this node's tasks have, and how much the tasks have written to them.
- * Changes nothing.
+ * Such data is not passed on to a task's successor. This file also reports which volumes an image declares. It changes
+ * nothing.
  */
 import type { EngineClient } from '../../engine/client.js';
 import { TASK_LABEL } from '../../engine/labels.js';
@@ -32,6 +33,7 @@ const COOLDOWN_FACTOR = 1000;
 
 interface AnonymousVolumeScannerOptions {
   engine: Pick<EngineClient, 'get' | 'find'>;
+  /** Lists the anonymous volumes that this node retains for some days after their containers are removed. */
   kept: Pick<VolumeRetainer, 'list'>;
   clock: Clock;
   log: Log;
@@ -95,6 +97,10 @@ export class AnonymousVolumeScanner {
     this.#isScanning = false;
   }
 
+  /**
+   * Lists the anonymous volumes of the running tasks of `services`. Without `services`, lists those of all task
+   * containers, and the retained volumes that hold data worth keeping (`isWanted`).
+   */
   async #list(services: readonly string[] | undefined): Promise<AnonymousVolume[]> {
     const { engine, kept, clock } = this.#options;
     const deadline = clock.monotonic() + limits.anonymous_listing_ms;

@@ -1,7 +1,7 @@
 /**
- * Changes the owner of a PostgreSQL standby's volume (the "clone") to the user of its container. A new volume gets its
- * owner from the image, PostgreSQL refuses another user's folder, and only root could change the owner from within the
- * container.
+ * Changes the owner of a PostgreSQL standby's volume to the user of its container. That volume is called the "clone",
+ * since it is filled from the primary. A new volume gets its owner from the image, PostgreSQL refuses another user's
+ * folder, and only root could change the owner from within the container.
  */
 import { existsSync } from 'node:fs';
 import { lchown } from 'node:fs/promises';
@@ -13,8 +13,8 @@ import type { FileOwnerIds } from '../project/safe-tree.js';
 import type { VolumeEngine } from './engine.js';
 
 /**
- * Does nothing for a task that is not a standby. `root` is the user on this host that is root in containers. Throws
- * STANDBY_FAILED.
+ * Does nothing unless both the labels and the name prefix of the task's service are those of a standby. `root` is the
+ * user on this host that is root in containers. Throws STANDBY_FAILED.
  */
 export type ChownClone = (task: Task, containerId: string, root: FileOwnerIds) => Promise<void>;
 

@@ -5,9 +5,9 @@
  *
  * A volume that only names a device, such as an NFS export or a folder, has no data of its own, so it is recreated. The
  * engine refuses that while containers use the volume, as the old tasks do during an update. Then the new tasks mount a
- * _stand-in_: a second volume with the new options, which leads to the same data as the recreated volume will.
+ * _stand-in_: a second volume with the new options, which points to the same device as the recreated volume will.
  *
- * Never: removes a volume whose data is in the engine's folder, or that belongs to a plugin.
+ * This class never removes a volume whose data is in the engine's folder, or that belongs to a plugin.
  */
 import { createHmac } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,6 +1,6 @@
 /**
- * The engine requests that volume copies need. If swarmd cannot access a volume's folder, the volume is read and filled
- * through a "placeholder": a container that mounts the volume and never starts.
+ * The Docker API requests that the agent needs to copy, move and restore volumes. If swarmd cannot access a volume's
+ * folder, the volume is read and filled through a "placeholder": a container that mounts the volume and never starts.
  */
 import { setMaxListeners } from 'node:events';
 import { Readable } from 'node:stream';
@@ -149,7 +149,7 @@ export class VolumeEngine {
       const response = await client.stream('PUT', `/containers/${container}/archive`, options);
       await finished(response.resume());
     } catch (error) {
-      if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error; // from the guard
+      if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error; // the engine is stopping
       const detail = error instanceof EngineFailure ? error.message : 'the archive is damaged or incomplete';
       throw swarmError('ENGINE_REFUSED', { action: 'unpacking the archive', detail }, { cause: error });
     }

@@ -1,6 +1,7 @@
 /**
- * Finds the data of services on this host without asking the managers, for a node that leaves its cluster. A volume's
- * "mark" is an id that identifies the authoritative copy of its data.
+ * Finds the data of services on this host without asking the managers, for a node that leaves its cluster. Each node
+ * may have its own volume of the same name. The one with the authoritative data has a "mark", a file with a random id.
+ * `readMark` gives "" for no mark, and undefined if it cannot tell.
  */
 import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
@@ -38,8 +39,8 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
   const hasData = (volume: EngineVolume): boolean => {
     if (hasDriver(volume) || isAnonymousName(volume.Name)) return false;
     const { mark } = readMark(volume);
-    // A copy that a move has replaced has no mark, but stopped containers still mount it. So an unmarked volume counts
-    // only if a running task uses it, unless marks cannot be read here.
+    // A volume whose data has been moved to another node has no mark, but stopped containers still mount it. So an
+    // unmarked volume counts only if a running task uses it, unless marks cannot be read here.
     return (
       Boolean(mark) || listMounts(mark === undefined ? containers : running).some(({ Name }) => Name === volume.Name)
     );

@@ -1,9 +1,8 @@
 /**
- * Copies files and folders of this host into staging volumes, to convert a bind mount into a volume
- * (model/volume/calls/host-folders.ts). It works like a volume move with both sides on this node: each pass copies what
- * has changed, and the last pass runs while the tasks are stopped.
- *
- * Owns: for each copy, the manifest of the original at its last pass. Never: changes an original.
+ * Converts a bind mount into a volume: copies a file or folder of this host into a staging volume, a temporary volume
+ * that later becomes the real one (model/volume/calls/host-folders.ts). The copy runs in passes. Each pass copies what
+ * has changed, and the last pass runs while the tasks are stopped. To find the changes, this class remembers a manifest
+ * (a list of the files with their sizes and times) from the previous pass. It never changes the original.
  */
 import { lstat, realpath, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -96,6 +95,10 @@ export class HostFolderCopier {
     const original = await resolveSource(path);
     if ((original.file === '') !== (file === '')) throw createRefusal('it has been replaced since the plan');
     await this.#checkWriters(path, last);
+    /**
+     * A file that has changed since this time is copied again in the next pass, since file times are too coarse to show
+     * a second change.
+     */
     const settledBefore = last ? Infinity : this.#clock.now() - limits.file_time_step_ms;
     if (!last) await syncToDisk(this.#clock, original.top); // so that the next write to a mapped file changes its times
     const manifest = await buildVolumeManifest(walkSource(original, signal), settledBefore);

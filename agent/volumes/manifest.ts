@@ -1,6 +1,6 @@
 /**
- * Records the state of a volume's files in a manifest, and computes the difference between two manifests. A move copies
- * a volume in passes, and each pass sends only that difference.
+ * Records the state of a volume's files in a manifest, and computes the difference between two manifests. A volume is
+ * moved to another node in passes, and each pass sends only that difference.
  */
 import type { Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -18,7 +18,10 @@ export interface VolumeManifest {
 interface ManifestItem {
   path: TreePath;
   kind: 'file' | 'folder' | 'other';
-  /** Stays the same while the file is unchanged. UNSETTLED means that the file may change without a new stamp. */
+  /**
+   * The file's inode, size and times, which stay the same while it is unchanged. UNSETTLED means that the file may
+   * change without a new stamp.
+   */
   stamp: string;
   bytes: number;
   /** The inode of a file that has several hard links. Otherwise "". */

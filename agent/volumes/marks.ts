@@ -1,7 +1,8 @@
 /**
- * Reads and writes a volume's mark: a random id that tells the authoritative copy of a volume from any other volume
- * with the same name (model/volume/marks.ts). The mark is a file beside the volume's data folder, where no container
- * sees it. The engine deletes that file with the volume, and the file moves along with the engine's folder.
+ * Reads and writes a volume's mark: a random id that tells the authoritative copy of a volume from volumes with the
+ * same name, on other nodes or created later (model/volume/marks.ts). The mark is a file beside the volume's data
+ * folder, where no container sees it. The engine deletes that file with the volume, and the file moves along with the
+ * engine's folder.
  *
  * The engine itself offers nothing as good: a volume cannot get a label later, and `CreatedAt` is the time at which its
  * folder last changed.

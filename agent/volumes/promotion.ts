@@ -1,7 +1,8 @@
 /**
- * Promotes a PostgreSQL standby on this node, and makes its volume (the "clone") the authoritative copy of the
- * database's volume (model/volume/calls/standby.ts). A volume's "mark" is an id that identifies the authoritative copy,
- * and contains an epoch that rises with each new primary.
+ * Promotes a PostgreSQL standby on this node to be the primary (model/volume/calls/standby.ts). The standby has its own
+ * volume (`clone`), whose data then replaces the data of the database's volume on this node ("adoption"). Any old data
+ * is kept in a new volume (`setAside`). A volume's "mark" is an id that identifies the authoritative copy of its data.
+ * It contains an epoch, a number that rises with each new primary, so an outdated request is refused.
  */
 import { existsSync } from 'node:fs';
 import type { Clock } from '../../lib/clock.js';
@@ -29,7 +30,8 @@ export function createPromotionHandlers(
     if (currentMark === mark) return { setAside: await adopter.findSetAsideName(clone) };
     if (!source || readMark(source).mark === undefined || parseMarkEpoch(currentMark) >= parseMarkEpoch(mark))
       return { refused: true };
-    // If the clone already has the new mark, this is a retry, and only the renames are left.
+    // If the clone already has the new mark, this is a retry, and only the adoption is left. Otherwise run the
+    // promotion command in the standby's container.
     if (readMark(source).mark !== mark) {
       await ensureReplaceable(work.engine, name);
       const { code, output } = await commands['archive-command']({ ...promotion, input: '' }, context);

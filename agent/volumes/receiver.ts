@@ -1,6 +1,7 @@
 /**
- * The receiving node's side of a volume move (model/volume/calls/transfer.ts). The files arrive in passes, and are
- * written to a staging volume.
+ * The receiving side of moving a volume from one node to another (model/volume/calls/transfer.ts). The files arrive in
+ * passes, each with the changes since the previous pass. They are written to a temporary "staging" volume, which later
+ * replaces the real one.
  *
  * The sending node may be hostile, and tar follows symbolic links that existed before it started. So a staging volume
  * has no symbolic links until the last pass. Without them, no path without ".." leads out of the volume.

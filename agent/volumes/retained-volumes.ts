@@ -1,8 +1,10 @@
 /**
- * Retains the anonymous volumes that tasks have written to, for some days after their containers are removed.
+ * Retains the anonymous volumes that tasks have written to, for some days after their containers are removed. Each such
+ * volume gets a retention record (see `getRecordPath`). The engine keeps all of a container's anonymous volumes or
+ * none, so the record's `isWanted` says whether this one holds data worth keeping.
  *
- * Owns: the volumes that have a retention record (see `getRecordPath`). Never: removes any other volume or a volume
- * that a container uses, or keeps a container from being removed.
+ * This class never removes a volume that has no record or that a container uses, and never keeps a container from being
+ * removed.
  */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -115,8 +117,9 @@ export class VolumeRetainer {
   }
 
   /**
-   * Writes the retention records, and returns whether any of the volumes must outlast the container. An engine removes
-   * either all of them or none.
+   * Writes the retention records, and returns whether any of the volumes must outlast the container. `task.adopted` are
+   * anonymous volumes of earlier tasks that this task has mounted by name. They lose their records, so they are never
+   * removed.
    */
   async #record(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
     const { engine, clock } = this.#options;

@@ -1,8 +1,11 @@
 /**
- * The sending node's side of a volume move (model/volume/calls/transfer.ts). Each pass scans the volume, and sends what
- * has changed since the previous pass. The last pass runs while the tasks are stopped.
+ * The sending side of moving a volume from one node to another (model/volume/calls/transfer.ts). Each pass scans the
+ * volume, and sends what has changed since the previous pass. The last pass runs while the tasks are stopped. To find
+ * the changes, this class remembers a manifest (a list of the files with their sizes and times) from the previous pass.
+ * It never changes a volume.
  *
- * Owns: for each volume that is moving, the manifest of its files at the previous pass. Never: changes a volume.
+ * `mark` is the id that the volume must have to be the authoritative copy. `seed` lists the files that a deploy has put
+ * into it.
  */
 import { Readable } from 'node:stream';
 import {
@@ -25,6 +28,7 @@ import { walkTree, rethrowFileError } from './tree.js';
 import type { VolumeGuard } from './volume-guard.js';
 
 interface OutgoingTransfer {
+  /** The name of the temporary volume on the receiving node. It identifies this transfer. */
   staging: string;
   folder: VolumeFolder;
   volume: EngineVolume;
@@ -77,6 +81,10 @@ export class VolumeSender {
   async #scan(transfer: TransferRef, last: boolean, signal: AbortSignal): Promise<TransferChanges> {
     const outgoing = this.#find(transfer) ?? (await this.#begin(transfer, last));
     const { path } = outgoing.folder;
+    /**
+     * A file that has changed since this time is sent again in the next pass, since file times are too coarse to show a
+     * second change.
+     */
     const settledBefore = last ? Infinity : this.#clock.now() - limits.file_time_step_ms;
     // Flush first: a write to a memory-mapped file changes the file's times only if the page was written to disk since
     // the previous write.

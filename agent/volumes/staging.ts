@@ -2,8 +2,8 @@
  * Manages this node's staging volumes (model/volume/calls/staging.ts). A staging volume receives the data of a move or
  * a restore. No task sees it until it is complete and is "adopted": its data replaces the data of the real volume.
  *
- * Owns: the volumes with STAGING_LABEL, and all containers that mount such a volume.
- * Never: removes a staging volume that a call is using.
+ * This class owns the volumes with STAGING_LABEL, and all containers that mount such a volume.
+ * It never removes a staging volume that a call is using.
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { checkNewVolumeName } from '../../engine/archives/volume-name.js';
@@ -48,6 +48,10 @@ export class StagingVolumeManager {
     this.#log = log;
   }
 
+  /**
+   * `staging-adopt` also writes the volume's `mark` (the id of the authoritative copy) and its `seed` (the list of the
+   * files that a deploy has put into it). It returns as `setAside` the name of the volume that keeps the old data.
+   */
   get calls(): NodeCallHandlers<keyof StagingCalls> {
     return {
       'staging-adopt': async ({ labels, mark, seed: movedSeed, ...names }, { signal }) => {
@@ -68,8 +72,8 @@ export class StagingVolumeManager {
   }
 
   /**
-   * Writes the list of the volume's project files. A failure is only logged: the data is already in place, and without
-   * the record all of it counts as written by tasks, which loses nothing.
+   * Writes the list of the files that a deploy has put into the volume. A failure is only logged: the data is already
+   * in place, and without the record all of it counts as written by tasks, which loses nothing.
    */
   async #importSeedRecord(name: string, seed: MovedSeed): Promise<void> {
     try {
@@ -160,7 +164,8 @@ export class StagingVolumeManager {
     const staging = await this.#engine.findVolume(name);
     const volume = staging?.Labels?.[STAGING_LABEL];
     if (!staging || volume === undefined) return;
-    // An adoption that is half done needs the staging volume.
+    // An adoption that is half done needs the staging volume. So does a volume that a failed copy has left "unfilled",
+    // if its data is here.
     await this.#work.recoveryDone;
     if ((await this.#work.findUnfilled(volume))?.from === name) return;
     await this.#adopter.revert(staging, volume);

@@ -1,6 +1,8 @@
 /**
- * Handles the managers' calls to survey, mark and remove this node's volumes. A survey reports which volumes exist, and
- * their size and last write. A "mark" is a random id that identifies the true (authoritative) copy of a volume.
+ * Handles the managers' calls to list ("survey"), mark and remove this node's volumes. A survey reports which volumes
+ * exist, and their size and last write. Several nodes may have a volume of the same name. A "mark" is a random id,
+ * stored beside the data, that identifies the one with the authoritative data (the "true copy"). A mark of "" means
+ * none.
  */
 import { existsSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
@@ -22,8 +24,11 @@ const BLOCK_BYTES = 512;
 const SEPARATOR = Buffer.from('/');
 
 /**
- * `isWritten` returns false for a volume that holds only a project's files. It also marks a volume that has been
- * written to since.
+ * `isWritten` returns false for a volume that holds only files that a deploy has put there, which counts as empty. It
+ * also marks such a volume once a task has written to it.
+ *
+ * `volume-survey` reports the volumes in `names`, or all. With `marked`, it adds all volumes that have a mark. It does
+ * not scan the files of those in `unread`, and scans without a time limit if `whole` is set.
  */
 export function createSurveyHandlers(
   work: VolumeGuard,
@@ -83,6 +88,7 @@ const EXITED_STATES = new Set(['exited', 'dead']);
 
 async function inspectVolume(volume: EngineVolume, isTimedOut: () => boolean): Promise<VolumeFinding> {
   const stack = getVolumeCreator(volume.Labels);
+  /** `shared` means that the volume has a driver or driver options, so its data may not be on this node. */
   const metadata = { shared: hasDriver(volume), ...readMark(volume), ...(stack && { stack }) };
   // A folder that only the engine can access may contain any data.
   if (!isPlainVolume(volume) || !existsSync(volume.Mountpoint)) return { ...metadata, empty: false, modified: 0 };

@@ -22,7 +22,7 @@ export const toAbsolutePath = (top: string, path: TreePath): Buffer =>
 export const isBeforeInTree = (a: TreePath, b: TreePath): boolean => a.replaceAll('/', '\0') < b.replaceAll('/', '\0');
 
 /**
- * Yields the folder `top` and everything in it, each folder directly before its content. Leaves out sockets, which an
+ * Yields `rootFolder` and everything in it, each folder directly before its content. Leaves out sockets, which an
  * archive cannot contain.
  */
 export async function* walkTree(top: string, signal: AbortSignal): AsyncGenerator<TreeEntry> {

@@ -1,8 +1,8 @@
 /**
- * Keeps the data of volumes safe during a copy, and after an interrupted copy. New data is first written to a temporary
- * volume. A "placeholder", which is a container that never starts, mounts each volume so that nobody removes it. The
- * placeholder's labels and name also record on disk which volume can be discarded if the power fails, or if swarmd or
- * the engine stops:
+ * Keeps the data of a volume safe while it is replaced by a copy, and after such a copy was interrupted. New data is
+ * first written to a temporary volume. A "placeholder", which is a container that never starts, mounts each volume so
+ * that nobody removes it. The placeholder's labels and name also record on disk which volume can be discarded if the
+ * power fails, or if swarmd or the engine stops:
  *
  * - At first, that is the temporary volume, because it has only a part of the data.
  * - If swarmd can access the folders of both volumes, it swaps them. After that, the temporary volume can still be
@@ -101,7 +101,8 @@ export class VolumeGuard {
 
   /**
    * Checks that a volume may be used. Throws VOLUME_AWAITED or VOLUME_UNFILLED if it may have only a part of its data.
-   * With `mustExist`, throws VOLUME_MISSING unless it is the copy with `mark`.
+   * With `mustExist`, throws VOLUME_MISSING unless it exists and has this `mark`, the random id that identifies the
+   * authoritative copy of a volume.
    */
   async check(name: string, { mustExist = false, mark }: ExpectedVolume = {}): Promise<void> {
     const unfilled = await this.findUnfilled(name);

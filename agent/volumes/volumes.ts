@@ -46,6 +46,10 @@ interface VolumeUpload {
 }
 
 export class VolumeArchiveService {
+  /**
+   * Keeps a volume's data safe during a copy, and knows which volumes a failed copy has left without their data
+   * ("unfilled").
+   */
   readonly work: VolumeGuard;
   readonly #engine: VolumeEngine;
   readonly #clock: Clock;
@@ -131,7 +135,12 @@ export class VolumeArchiveService {
     return { folder: content.folder };
   }
 
-  /** Unpacks the archive into a temporary volume, and then replaces the target volume's data with it. */
+  /**
+   * Unpacks the archive into a temporary volume, and then replaces the target volume's data with it. `next` says what
+   * becomes of the temporary volume: 'replace' has the engine copy it over the target, and 'remove' deletes it after
+   * the folders were swapped. 'keep' saves the old data in it, because a container has started on the target meanwhile
+   * (`late`).
+   */
   async #fill(name: string, { labels, replace, archive, isAwaited }: VolumeUpload): Promise<VolumeCopyResult> {
     // The volume gets a name because it may hold the only copy of the data, and `docker volume prune` deletes unused
     // anonymous volumes.

@@ -1,4 +1,7 @@
-/** Reads the parts of `POST /containers/create` that we check or change. */
+/**
+ * Reads the parts of `POST /containers/create` that swarmd checks or changes before it forwards the request to the
+ * engine.
+ */
 import { parseForEngine } from '../../engine/http/body.js';
 import { parseExactJson } from '../../engine/http/exact-json.js';
 import type { PortBindings } from '../host-ports.js';
@@ -10,6 +13,7 @@ export interface NewContainer {
   NetworkingConfig?: { EndpointsConfig?: Record<string, unknown> };
 }
 
+/** The expected JSON types of those parts. */
 const NEW_CONTAINER_SHAPE: JsonShape = {
   fields: {
     HostConfig: {
@@ -27,8 +31,8 @@ const NEW_CONTAINER_SHAPE: JsonShape = {
 };
 
 /**
- * Parses the body so that `stringifyExactJson` can serialize it again without loss. Throws BODY_UNREADABLE,
- * REQUEST_UNFIT.
+ * Parses the body so that `stringifyExactJson` can serialize it again without loss. Throws BODY_UNREADABLE if it is not
+ * JSON, and REQUEST_UNFIT if a field has the wrong type.
  */
 export const readNewContainer = (bytes: Buffer): NewContainer =>
   parseWithShape(NEW_CONTAINER_SHAPE, parseForEngine(bytes, parseExactJson));

@@ -7,7 +7,7 @@ import type { ResourceRequirementsInput } from '../../proto/gen/swarm/v1/Resourc
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { ResourceRequirements, ServiceSpec } from '../../proto/types.js';
 
-/** The API version that introduced each option. */
+/** The minor version of the Docker API (37 for 1.37) that introduced each option. */
 const CONTAINER_SINCE = {
   init: 37,
   sysctls: 40,

@@ -1,4 +1,4 @@
-/** Creates, starts and locates containers. */
+/** Docker API handlers that create, start and locate containers. */
 import { swarmError } from '../../lib/errors.js';
 import { resolveAttachableNetwork } from '../attach.js';
 import { stringifyExactJson } from '../../engine/http/exact-json.js';
@@ -11,7 +11,10 @@ import { parseFilters } from '../../engine/http/query.js';
 import { usesDockerSocket, writeSocketLinks, rewriteSocketMounts } from '../socket-mounts.js';
 import { sendEngineReply } from '../../engine/proxy/translate.js';
 
-/** Returns where the containers of services and tasks are, for commands such as `swarm exec`. */
+/**
+ * Returns the nodes on which the containers of services and tasks run, for commands such as `swarm exec`. `closed` is
+ * the reason why the managers refuse access to a container, if they do.
+ */
 export const locateContainers: RouteHandler = async ({ cluster, query, call }) => {
   const containers = await cluster().containers.list(parseFilters(query).ref?.values ?? [], call);
   return createOkResponse(
@@ -27,8 +30,9 @@ export const locateContainers: RouteHandler = async ({ cluster, query, call }) =
 };
 
 /**
- * For `docker run --network NAME`, translates the network's name: the engine has its own name for an overlay once this
- * node has joined it.
+ * Forwards the creation of a container to the engine, with two changes. The names of overlay networks (`docker run
+ * --network NAME`) are replaced with the engine's own names for them. And a mount of Docker's socket is replaced with a
+ * symlink to swarmd's socket, which is written into the new container, so that it reaches the swarm's API.
  */
 export const createContainer: RouteHandler = async (exchange) => {
   const { engine, request, response, url, apiVersion, socket, call } = exchange;

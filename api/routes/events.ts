@@ -11,7 +11,7 @@ import { findNetwork } from '../../engine/overlays.js';
 import { parseFilters, formatFilters } from '../../engine/http/query.js';
 import { sendEngineReply } from '../../engine/proxy/translate.js';
 
-/** The last API version whose events also name their subject in legacy fields, which old clients need. */
+/** The last API version (1.51) whose events also name their subject in legacy fields, which old clients need. */
 const LAST_LEGACY_FORMAT_VERSION = 51;
 /**
  * Past and live events overlap by this time, since an engine starts to send shortly after it has accepted the request.

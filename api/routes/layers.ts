@@ -1,6 +1,7 @@
 /**
- * `/swarm/layers/…`: uploads an image to a manager layer by layer, and loads it on nodes. These routes are our
- * extension of the Docker API; their types are in model/image/layers.ts.
+ * `/swarm/layers/…`, our extension of the Docker API that uploads an image to a manager layer by layer, and loads it on
+ * nodes. A client asks which layers are missing, sends those, and then has the nodes load the image. The types of the
+ * requests are in model/image/layers.ts.
  */
 import { createOkResponse } from '../../engine/http/response.js';
 import type { Cancel } from '../../lib/clock.js';
@@ -34,6 +35,10 @@ export const receiveLayer: RouteHandler = async ({ cluster, request, params, que
   }
 };
 
+/**
+ * Sends the lowest `count` layers to the nodes while the client still uploads the others. Responds with one JSON line
+ * per node.
+ */
 export const preloadLayers: RouteHandler = async (exchange) => {
   const { response, call } = exchange;
   const { image, config, count, nodes } = toFields(await readBody(exchange));
@@ -49,6 +54,7 @@ export const preloadLayers: RouteHandler = async (exchange) => {
   return undefined;
 };
 
+/** Has the nodes load the uploaded image under `names`. Responds with one JSON line per node. */
 export const loadLayers: RouteHandler = async (exchange) => {
   const { response, call, events, log } = exchange;
   const body = toFields(await readBody(exchange));
@@ -94,6 +100,7 @@ function parseList(field: string, value: unknown, max: number): unknown[] {
 const parseNodes = (value: unknown): string[] =>
   parseList('nodes', value, limits.image_load_nodes_max).map((node) => parseString('nodes', node));
 
+/** `config` is the text of the image's JSON configuration. */
 function parseConfig(value: unknown): string {
   const config = parseString('config', value);
   if (config.length > limits.image_answer_bytes_max) throw invalidFieldError('config', '…', 'it is too long');
@@ -115,6 +122,7 @@ function parseName(value: unknown): string {
   throw invalidFieldError('image', value, 'expected the name of an image, without a digest');
 }
 
+/** `variants` is only set for a multi-platform image: the image names of the single platforms, separated by commas. */
 function parseImageName(value: unknown): ImageName {
   const { name, variants } = toFields(value);
   return { name: parseName(name), variants: variants === undefined ? undefined : parseString('variants', variants) };

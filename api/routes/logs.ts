@@ -7,7 +7,7 @@ import { parseFlag } from '../../engine/http/query.js';
 import { parseTimeParameter } from './events.js';
 
 const STREAM_IDS = { stdout: 1, stderr: 2, system: 3 } as const;
-/** Since this API version, the content type shows whether the stream is multiplexed. */
+/** Since this API version (1.42), the content type shows whether the stream is multiplexed. */
 const MULTIPLEXED_TYPE_SINCE = 42;
 
 interface LogSource {
@@ -58,8 +58,8 @@ async function streamLogs(exchange: ApiExchange, source: LogSource): Promise<und
   try {
     await reads().serviceLogs({ ref: source.id, options, stack: null }, call, {
       write: ({ lines = [], notice = '', is_removed = false }) => {
-        // `docker container prune` removes the containers of terminated tasks. Docker does not report them as missing
-        // either.
+        // A notice says why lines are missing, such as an unreachable node. It is dropped if the container was removed:
+        // `docker container prune` removes the containers of terminated tasks, and Docker does not report those either.
         if (notice !== '' && !is_removed) notices.push(notice);
         const encodedLines = (lines as LogLine[]).map((line) =>
           buildFrame(STREAM_IDS[line.stream], formatLine(line), source.tty),
@@ -68,8 +68,8 @@ async function streamLogs(exchange: ApiExchange, source: LogSource): Promise<und
       },
       onDrain: (listener) => response.once('drain', listener),
     });
-    // Not while following: the docker command treats this frame as an error and would stop, although the node may come
-    // back.
+    // Notices are not sent while following: the docker command treats this frame as an error and would stop, although
+    // the node may come back.
     if (notices.length > 0 && !options.follow && !source.tty) response.write(buildErrorFrame(notices.join('; ')));
     response.end();
   } catch (error) {

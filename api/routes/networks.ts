@@ -31,6 +31,7 @@ import { sendEngineReply } from '../../engine/proxy/translate.js';
 /** Built-in networks of every engine, which services may use as if they were cluster networks. */
 const BUILT_IN_NETWORKS: ReadonlySet<string> = new Set(['host', 'bridge', 'none']);
 
+/** Users whose role is below `admin` only see the cluster's networks. */
 export const listNetworks: RouteHandler = async (exchange) => {
   const { query, call, engine, apiVersion, url } = exchange;
   const networkFilters = parseFilters(query);
@@ -95,8 +96,9 @@ function matchesFilters({ Id, Name, Labels }: InspectedNetwork, networkFilters: 
 
 /**
  * Where a network that a client names was found: among the engine's local networks (`own`), in the cluster's store
- * (`stored`), or only as an overlay's bridge in the engine (`overlay`). The search has Docker's order: a full id or
- * name on this host, an id or name in the cluster, an id prefix on this host.
+ * (`stored`), or only as an overlay's bridge in the engine (`overlay`), if this host cannot read the cluster's state
+ * (`'nobody can say'`). The search has Docker's order: a full id or name on this host, an id or name in the cluster, an
+ * id prefix on this host.
  */
 type NetworkLocation = { own: InspectedNetwork } | { stored: Network } | { overlay: Overlay } | undefined;
 
@@ -170,8 +172,8 @@ const REMOVAL_TIMEOUT_MS = 300_000;
 const RETRY_MS = 500;
 
 /**
- * Returns the new network's id. Waits if an old network of that name still has tasks, since `docker stack deploy` may
- * directly follow `docker stack rm`.
+ * Returns the new network's id. Waits while a removed network of that name still has tasks (NETWORK_GOING), since
+ * `docker stack deploy` may directly follow `docker stack rm`.
  */
 async function createClusterNetwork(exchange: ApiExchange, spec: NetworkSpec): Promise<string> {
   const { cluster, clock, call } = exchange;
@@ -210,7 +212,8 @@ export const removeNetwork: RouteHandler = async (exchange) => {
     requireAdmin(call, 'the removal of a network that is no overlay');
     return sendEngineReply(exchange, await engine.client.fetch('DELETE', url, { apiVersion, signal: call.signal }));
   }
-  // On a host without a manager, this throws an error that says so.
+  // On a host without a manager, this throws an error that says so. With `when_unused`, a network that no service uses
+  // any more is removed when its last task has ended.
   await cluster().removeNetwork(
     { ref: 'stored' in location ? location.stored.id : location.overlay.id, when_unused: true },
     call,
@@ -316,6 +319,7 @@ function isManager({ cluster }: ApiExchange): boolean {
   }
 }
 
+/** Returns a network as `docker network inspect` shows it. Starts over if one of its services is removed meanwhile. */
 async function buildNetworkDetails(exchange: ApiExchange, ref: string): Promise<object> {
   const { reads, call, query } = exchange;
   const networkResponse = await reads().getNetwork({ ref }, call);
@@ -331,7 +335,7 @@ async function buildNetworkDetails(exchange: ApiExchange, ref: string): Promise<
   );
 }
 
-/** The API version that introduced each of a network's newer fields. */
+/** The minor API version (48 for 1.48) that introduced each of a network's newer fields. */
 const FIELD_SINCE: Readonly<Record<string, number>> = { EnableIPv4: 48, Status: 52 };
 
 const omitNewerFields = (network: object, { api }: ApiExchange): object =>

@@ -1,3 +1,4 @@
+/** Docker API handlers for `/nodes`. */
 import { swarmError } from '../../lib/errors.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
@@ -32,10 +33,11 @@ export const updateNode: RouteHandler = async (exchange) => {
   // demote a manager.
   if (!requested.role) throw missingFieldError('Role', 'worker or manager');
   if (!requested.availability) throw missingFieldError('Availability', 'active, pause or drain');
-  // Docker's clients do not know `drain_deadline`, so the stored value is kept while the node stays drained.
+  // Docker's clients do not know our field `drain_deadline` (when tasks that cannot move must stop), so the stored
+  // value is kept while the node stays drained.
   const isSameDrain = requested.availability === 'drain' && stored.availability === 'drain';
   const drain_deadline = requested.drain_deadline ?? (isSameDrain ? stored.drain_deadline : '');
-  // Docker's clients do not know `former_manager` either.
+  // Nor do they know `former_manager` (the node was a manager until the cluster was rebuilt without it).
   const former_manager = requested.former_manager ?? stored.former_manager;
   const { spec } = makeNode({ spec: { ...requested, drain_deadline, former_manager } });
   await cluster().updateNode({ ref, version, spec, force: false }, call);

@@ -1,4 +1,7 @@
-/** `/secrets` and `/configs`. */
+/**
+ * Docker API handlers for `/secrets` and `/configs`. Removals set `when_unused`: an object that no service uses any
+ * more is deleted when the last task that has it has ended.
+ */
 import { hasCode } from '../../lib/errors.js';
 import type { LazyList } from '../../lib/listing.js';
 import { fromApiJson } from '../../proto/api-json-read.js';

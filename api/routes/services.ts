@@ -1,3 +1,4 @@
+/** Docker API handlers for `/services`. */
 import { swarmError } from '../../lib/errors.js';
 import { forecastServiceChange } from '../../model/disruption/forecasts.js';
 import { describeDowntime } from '../../model/disruption/format.js';
@@ -40,6 +41,11 @@ export const createService: RouteHandler = async (exchange) => {
   return { status: 201, body: { ID, ...(Warnings.length > 0 && { Warnings }) } };
 };
 
+/**
+ * Options that the client cannot know keep their stored values: our extensions of Docker's service spec, and options
+ * that are newer than its API version. `withAllRoutes` adds the HTTP routes that a label defines, as the managers will.
+ * `note_reapplied` has them record an update that changes nothing, since Docker's clients look for that.
+ */
 export const updateService: RouteHandler = async (exchange) => {
   const { cluster, params, query, call } = exchange;
   const version = parseObjectVersion(query);
@@ -79,7 +85,10 @@ export const removeService: RouteHandler = async ({ cluster, params, call }) => 
   return createOkResponse();
 };
 
-/** Warns if the service is stopped. Docker's clients do not know that state, and would wait for the service's tasks. */
+/**
+ * Warns if a user has stopped the service, so that it runs no tasks. Docker's clients do not know that state, and would
+ * wait for the service's tasks.
+ */
 const listStopWarnings = ({ name }: ServiceSpec, stopped: boolean): string[] =>
   stopped ? [`${describeStoppedServices([name])}. The change is stored, but no task runs it until then`] : [];
 
@@ -97,13 +106,17 @@ async function listSpecWarnings(
 ): Promise<string[]> {
   const access = { cluster: cluster(), call };
   const warnings = await collectWarnings({ services: [{ spec, before }] }, access);
-  // With any other update, Docker's users expect downtime, and their scripts do not expect a warning about it.
+  // Downtime is only reported for a service with HTTP routes or `start_first`. With any other update, Docker's users
+  // expect downtime, and their scripts do not expect a warning about it.
   const expectsNoDowntime = spec.routes.length > 0 || spec.update_config?.order === 'start_first';
   const downtimes = expectsNoDowntime ? await forecastServiceChange(access, { spec, before, isRollback }) : [];
   return [...downtimes.map(describeDowntime), ...warnings.map(({ text }) => text)];
 }
 
-/** Adds the credentials that the request contains. `e30=` is an empty object, and means that there are none. */
+/**
+ * Adds the registry credentials of the request's `X-Registry-Auth` header. The value `e30=` is `{}` in base64, and
+ * means that there are none.
+ */
 function withRegistryAuth({ request }: ApiExchange, spec: ServiceSpecInput): ServiceSpecInput {
   const header = request.headers['x-registry-auth'];
   const registry_auth = typeof header === 'string' && hasCredentials(header) ? header : '';

@@ -71,7 +71,8 @@ function pickNonEmptySettings(requested: ClusterSpecInput): ClusterSpecInput {
 }
 
 export const joinSwarm: RouteHandler = async (exchange) => {
-  // Only the `swarm` command may join again, which gives a member the addresses of more managers.
+  // Docker's clients may not join twice. Only our `swarm` CLI may, to give a node that is already a member the
+  // addresses of more managers.
   if (isMember(exchange)) throw swarmError('ALREADY_IN_SWARM', {});
   const body = parseWithShape<Record<string, unknown>>(ANY_OBJECT, await readBody(exchange));
   const addrs = body.RemoteAddrs;
@@ -118,9 +119,9 @@ export const updateSwarm: RouteHandler = async (exchange) => {
 };
 
 /**
- * Returns the root CA for a new rotation, or null if none is requested. `docker swarm ca --rotate` raises a counter, or
- * sends its own root. Tools send their root with every update, so the current root, or the target of a running
- * rotation, starts no rotation.
+ * Returns the root CA for a new rotation, or null if none is requested. `docker swarm ca --rotate` raises the counter
+ * `force_rotate`, or sends its own root certificate. Tools send their root with every update, so the current root, or
+ * the target of a running rotation, starts no rotation.
  */
 function findNewRoot(body: unknown, ca: Cluster['root_ca'], isCounterRaised: boolean): NewRoot | null {
   const { certificate, key } = parseSigningCa(body);

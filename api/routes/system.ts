@@ -1,4 +1,7 @@
-/** The first requests of every client: which daemon answers, in which version, and whether there is a swarm. */
+/**
+ * Docker API handlers for `/_ping`, `/version` and `/info`, from which every client first learns which daemon answers,
+ * in which version, and whether there is a swarm. Also handles disk usage, and the clearing of task logs.
+ */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';
@@ -62,8 +65,8 @@ interface VersionResponse {
 }
 
 /**
- * Returns the engine's version information, with the range of API versions that we accept. That range includes older
- * versions, so that old clients work with new engines.
+ * Returns the engine's version information, with the range of API versions that swarmd accepts. That range includes
+ * older versions, so that old clients work with new engines.
  */
 export const getVersion: RouteHandler = async (exchange) => {
   const { engine, apiVersion, version: swarmdVersion, call } = exchange;
@@ -97,6 +100,9 @@ interface DiskUsage {
   ContainerUsage?: { Items?: EngineContainer[] | null } | null;
 }
 
+/**
+ * Forwards the request to the engine, and gives the containers' overlay networks their cluster names in the response.
+ */
 export const getDiskUsage: RouteHandler = (exchange) =>
   forwardTranslated(exchange, (body) => {
     const { Containers, ContainerUsage } = body as DiskUsage;
@@ -130,6 +136,6 @@ async function buildSwarmInfo(exchange: ApiExchange): Promise<object> {
   }
 }
 
-/** Works without a manager, since a full disk stops the manager. */
+/** Clears the container logs of tasks on this host. Needs no manager, since a full disk stops the manager. */
 export const clearTaskLogs: RouteHandler = async ({ engine, query }) =>
   createOkResponse(await clearLogs(engine.client, query.getAll('service')));

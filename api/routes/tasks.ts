@@ -1,3 +1,7 @@
+/**
+ * Docker API handlers for `/tasks`. Docker's format of a task embeds the task's networks, so each handler also fetches
+ * the networks.
+ */
 import { collectItems } from '../../lib/listing.js';
 import type { Network } from '../../proto/types.js';
 import type { ApiExchange, RouteHandler } from '../exchange.js';

@@ -3,7 +3,7 @@ import { swarmError } from '../../lib/errors.js';
 import { parseForEngine, readRequestBody } from '../../engine/http/body.js';
 import type { RouteHandler } from '../exchange.js';
 
-/** Older versions of the API do not know cluster volumes, and ignore this part of a request. */
+/** Versions of the API before 1.42 do not know cluster volumes, and ignore this part of a request. */
 const CLUSTER_VOLUMES_SINCE = 42;
 
 export const createVolume: RouteHandler = async ({ engine, request, response, url, apiVersion, api }) => {

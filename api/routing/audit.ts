@@ -23,8 +23,8 @@ export class Auditor {
   }
 
   /**
-   * Records a request that acts in a task's container or copies a volume, and ignores all others. `command` is what an
-   * exec instance will run.
+   * Records a request that acts in a task's container or copies a volume, and ignores all others. A container call
+   * without an `action` is one that is not audited. `command` is what an exec instance will run.
    */
   record({ request, call }: ApiRequest, subject: AccessedObject | undefined, command?: string): void {
     if (subject?.kind === 'volume') {
@@ -64,6 +64,10 @@ export function parseExecCommand(body: Buffer): string {
   );
 }
 
+/**
+ * Returns the authenticated user's name. A client of a local socket has no certificate, and may name its user in a
+ * header.
+ */
 function getUserName({ headers }: IncomingMessage, { caller }: ClusterCall): string {
   return (caller.kind === 'user' ? caller.holder.name : (parseUserHeader(headers) ?? 'local')).slice(
     0,

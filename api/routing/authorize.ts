@@ -16,7 +16,10 @@ interface AuthorizationContext {
   call: ClusterCall;
 }
 
-/** Throws CONTAINER_CLOSED, VOLUME_CLOSED, ENGINE_UNREACHABLE. */
+/**
+ * Throws CONTAINER_CLOSED or VOLUME_CLOSED if the request is forbidden, and ENGINE_UNREACHABLE. Calls that neither run
+ * anything nor access files, such as reading logs, are always allowed.
+ */
 export async function enforceExecPolicy(subject: AccessedObject, context: AuthorizationContext): Promise<void> {
   switch (subject.kind) {
     case 'container':

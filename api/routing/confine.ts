@@ -1,6 +1,6 @@
 /**
- * Restricts users ("holders" of a grant) with a role below `admin` to the containers and images that they may access.
- * api/roles.ts has already checked that the role allows this kind of request.
+ * Restricts users with a role below `admin` to the containers and images that they may access, such as those of their
+ * own stacks. api/roles.ts has already checked that the role allows this kind of request.
  */
 import type { EngineClient } from '../../engine/client.js';
 import { parseJsonBody } from '../../engine/http/body.js';
@@ -13,7 +13,12 @@ import type { RequestDestination } from './destination.js';
 import { getExecPath } from './exec-nodes.js';
 
 interface ConfinementContext {
+  /** The user: name, role and allowed stacks. The cluster's `holders` API checks what such a user may access. */
   holder: GrantHolder;
+  /**
+   * The pattern that the request matches in the table of roles, such as `GET /containers/{task}/json`. `{task}` stands
+   * for a task's container, and `{exec}` for an exec instance in one.
+   */
   endpoint: DockerRequest;
   cluster: () => ClusterApi;
   /** The engine that gets the request. */
@@ -21,7 +26,10 @@ interface ConfinementContext {
   call: ClusterCall;
 }
 
-/** Throws ACCESS_REFUSED, STACK_REFUSED, UNCONFINED. */
+/**
+ * Throws ACCESS_REFUSED if the container belongs to no task, and STACK_REFUSED or UNCONFINED if the user may not access
+ * this task or image. Requests that only need the role `view` are allowed for all tasks.
+ */
 export async function enforceConfinement(destination: RequestDestination, context: ConfinementContext): Promise<void> {
   const { holder, endpoint, cluster } = context;
   const { path } = destination.target;
@@ -33,6 +41,10 @@ export async function enforceConfinement(destination: RequestDestination, contex
   if (DOCKER_REQUEST_ROLES[endpoint] === 'deploy') cluster().holders.checkTask(holder, container.taskId);
 }
 
+/**
+ * Returns the task container that the request accesses. Returns undefined for a privileged exec instance, which only
+ * `admin` may use.
+ */
 async function findTaskContainer(
   { subject }: RequestDestination,
   context: ConfinementContext,

@@ -1,6 +1,6 @@
 /**
- * Provides proxies to the cluster's engines: to this host's engine directly, and to other nodes' engines through
- * tunnels.
+ * Provides proxies to the cluster's engines: to this host's engine directly, and to another node's engine through a
+ * tunnel, a connection that the node opens to this manager on request.
  */
 import { createTunnelTransport } from '../../engine/dialing-agent.js';
 import { EngineProxy } from '../../engine/proxy/proxy.js';
@@ -25,7 +25,8 @@ export class EnginePool {
   readonly local: EngineProxy;
   readonly #options: EnginePoolOptions;
   /**
-   * Keyed by node id. A proxy keeps idle connections briefly, since a client needs several requests to run a program.
+   * Keyed by node id. A proxy keeps idle connections briefly, since a client needs several requests for one `docker
+   * exec`.
    */
   readonly #proxiesByNode = new Map<string, EngineProxy>();
 

@@ -1,6 +1,6 @@
 /**
- * Tracks which node each exec instance is on. A client starts an instance by its id alone, often on another connection
- * than the one that created it.
+ * Tracks which node each exec instance (a command created by `docker exec`) is on. A client starts an instance by its
+ * id alone, often on another connection than the one that created it.
  */
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
@@ -21,7 +21,7 @@ export const getExecPath = (id: string): string => `/exec/${encodeURIComponent(i
 export class ExecNodeTracker {
   readonly #engines: EnginePool;
   readonly #events: EventFeed;
-  /** In insertion order, so the oldest entry is evicted first. */
+  /** Holds at most `programs_known_max` entries. In insertion order, so the oldest entry is evicted first. */
   readonly #nodesByExecId = new Map<string, NamedNode>();
 
   constructor(engines: EnginePool, events: EventFeed) {

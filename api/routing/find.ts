@@ -1,6 +1,8 @@
 /**
- * Finds the node that handles a Docker API request, and the object that the request accesses. Authorization and
- * auditing happen elsewhere.
+ * Finds the node that handles a Docker API request, and the object that the request accesses (`subject`). A client may
+ * name a node with the path prefix `/node/REF`; otherwise the container or exec instance in the path decides. In the
+ * result, `tunnel` is the node to forward to, and is undefined if this host answers; `onBehalfOf` is a node that this
+ * host describes in its answer. Authorization and auditing happen elsewhere.
  */
 import { PORT_FORWARD_ACTION } from '../../engine/audited-calls.js';
 import type { RequestTarget } from '../../engine/http/target.js';
@@ -73,8 +75,9 @@ export class DestinationFinder {
   }
 
   /**
-   * Returns the task container that the request targets, by whichever name or id. Returns undefined if the container
-   * belongs to no task.
+   * Returns the task container that the request targets. `ref` may be the name or id of the container, or name its task
+   * or service. Returns undefined if the container belongs to no task, or if this host is no manager, and so does not
+   * know the tasks' containers.
    */
   async #findTaskContainer(
     containerCall: ContainerCall,
@@ -88,7 +91,7 @@ export class DestinationFinder {
     const candidate =
       found && VERBS_NEEDING_CONTAINER_REF.includes(verb) && isTaskOrServiceRef(ref, found) ? undefined : found;
     if (node && candidate?.nodeId !== node.id) return undefined;
-    if (!candidate && isAlwaysAllowed) return undefined; // a lookup would not change the routing
+    if (!candidate && isAlwaysAllowed) return undefined; // needs no check, so no lookup
     if (
       candidate &&
       (verb === PORT_FORWARD_ACTION || isContainerIdPrefix(ref, candidate) || (node && !this.#isLocalNode(node)))
@@ -117,9 +120,9 @@ export class DestinationFinder {
 }
 
 /**
- * Verbs that do not accept a task id or a service name. `docker inspect` searches for a container first, and would
- * never find the service or task that the user means. A user who removes a container by the name of its service has
- * made a mistake.
+ * Verbs (`json` is inspect) that do not accept a task id or a service name. `docker inspect` searches for a container
+ * first, and would never find the service or task that the user means. A user who removes a container by the name of
+ * its service has made a mistake.
  */
 const VERBS_NEEDING_CONTAINER_REF: readonly string[] = ['json', REMOVE_VERB];
 /** Whether `ref` is the id of the task or the name of the service, and not a name of the container. */

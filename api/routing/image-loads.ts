@@ -36,7 +36,10 @@ export interface ImageLoadRequest {
   record: (images: string[]) => void;
 }
 
-/** Forwards an administrator's archive. If `isForAgent`, a node's agent receives the archive and checks its content. */
+/**
+ * Forwards an administrator's archive. If `isForAgent`, a node's agent receives the archive and checks its content, so
+ * only its names are read here. An unreadable archive, such as a compressed one, is forwarded unchecked (`isLenient`).
+ */
 export function forwardAdminLoad(
   load: ImageLoadRequest,
   { path, isForAgent }: { path: string; isForAgent: boolean },
@@ -53,8 +56,8 @@ export function forwardAdminLoad(
 }
 
 /**
- * Forwards the archive of a user whose role is below `admin`. The archive is checked here, since the node may run an
- * older version.
+ * Forwards the archive of a user whose role is below `admin`, if the user may use all image names in it. The archive is
+ * checked here, since the node may run an older version.
  */
 export async function forwardConfinedLoad(
   load: ImageLoadRequest,
@@ -81,6 +84,11 @@ export async function forwardConfinedLoad(
   }
 }
 
+/**
+ * Returns the archive as a stream that fails if a check fails. Images that `stack deploy --build` makes are named after
+ * a digest of their content, and must match that name. `variants` lists the per-platform names of a multi-platform
+ * image. `isTrusted` is true for an administrator's archive, whose layers are not verified.
+ */
 function withArchiveChecks(archive: Readable, { incoming, record }: ImageLoadRequest, isTrusted: boolean): Readable {
   const variants = incoming.target.query.get('variants');
   const accept = (images: SavedImage<ContentPart>[]): void => {

@@ -18,7 +18,9 @@ export const RESTRICTED_HANDLERS: ReadonlyMap<
 type StringMap = Record<string, string> | null;
 
 /**
- * Hides the values of labels and options. The options of a volume on a file server may contain the server's password.
+ * Lists volumes, but hides the values of labels and options. The options of a volume on a file server may contain the
+ * server's password. Filters on hidden label values are applied after the hiding, and not by the engine, so that they
+ * reveal nothing.
  */
 async function listVolumes(
   { target: { query, apiVersion }, call }: ApiRequest,

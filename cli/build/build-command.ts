@@ -10,6 +10,7 @@ export interface BuildCommand {
    * Additional environment variables. Secrets are passed here, because every user can see the arguments of a process.
    */
   env: Record<string, string>;
+  /** The stdin of `docker build`: an inline Dockerfile, a context archive, or "". */
   input: string | AsyncIterable<Buffer>;
 }
 
@@ -26,7 +27,10 @@ const BUILDKIT_ONLY_KEYS = [
 export const listBuildKitKeys = (build: ServiceBuild): string[] =>
   BUILDKIT_ONLY_KEYS.filter((key) => (key === 'secrets' ? build.secrets.length > 0 : key in build));
 
-/** If `packed` is given, it replaces the build's context and Dockerfile. */
+/**
+ * `packed` is a tar archive of the build context, including the Dockerfile. If it is given, it goes to stdin, and
+ * replaces the build's context and Dockerfile.
+ */
 export function toBuildCommand(
   build: ServiceBuild,
   { tag, platform }: BuildTarget,

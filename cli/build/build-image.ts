@@ -1,4 +1,7 @@
-/** Builds the images of services in the local engine, and names them by their content. */
+/**
+ * Builds the images of a stack's services in this machine's Docker engine. Each image is tagged with a digest of its
+ * content (its "content tag"), so an unchanged build keeps its name.
+ */
 import type { EngineClient } from '../../engine/client.js';
 import {
   listPlatformImages,
@@ -30,7 +33,9 @@ export interface ImageVariant {
   build: PlatformImage;
   /** The tag that is derived from the image's content. */
   tag: string;
+  /** What `docker image inspect` returns for the image. */
   inspected: ImageInspectResponse;
+  /** Reads the image's configuration and layers. */
   exported: ExportedImage;
 }
 

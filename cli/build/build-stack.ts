@@ -1,4 +1,7 @@
-/** The build step of `stack deploy --build` and `stack plan --build`, which runs before the plan is computed. */
+/**
+ * The build step of `stack deploy --build` and `stack plan --build`, which runs before the deploy's changes are
+ * computed: builds the services' images on this machine, and sends them to the nodes.
+ */
 import { formatBuiltRepository, isBuiltImageOfStack } from '../../model/image/built.js';
 import { STACK_IMAGE_LABEL } from '../../model/labels.js';
 import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';

@@ -29,7 +29,11 @@ export class ImageBuilder {
     return new ImageBuilder(io, quiet, hasBuildx);
   }
 
-  /** Leaves the image in the local engine. All output goes to stderr. Throws BUILD_FAILED. */
+  /**
+   * Leaves the image in the local engine. All output goes to stderr. If the classic builder would add a random file
+   * name to the context, the context is packed beforehand without that randomness, so that equal sources give equal
+   * images. Throws BUILD_FAILED.
+   */
   async build(build: ServiceBuild, target: BuildTarget): Promise<void> {
     if (this.#hasBuildx || !isContextRandomized(build)) return this.#run(build, target, toBuildCommand(build, target));
     await withReproducibleContext(this.#io, build, (packed) =>

@@ -1,7 +1,9 @@
 /**
  * Reads the configuration and the layers of an image in the local engine: directly from the engine's image store
- * (store/), or else from an export of the whole image. The first read takes all layers that are not in the layer cache,
- * which are nearly always the layers that the cluster lacks.
+ * (store/), or else from an export of the whole image. Layers are buffered in a temporary file, the spool. The first
+ * read takes all layers that are not in the layer cache, which are nearly always the layers that the cluster lacks.
+ * That cache keeps results of earlier commands: under `'files'` the digest of a layer's files, and under `'id'` the
+ * diff id of a layer's path in an export.
  */
 import type { Readable } from 'node:stream';
 import { text as readText } from 'node:stream/consumers';
@@ -39,7 +41,7 @@ export async function withExportTools<Result>(
   }
 }
 
-/** Resolves to undefined if the image must be exported. */
+/** Reads layers directly from the engine's image store. Resolves to undefined if the image must be exported. */
 export type StoreReader = (request: LayerReadRequest) => Promise<ImageReadResult | undefined>;
 
 /** All methods throw ARCHIVE_UNREADABLE, FILE_UNWRITABLE, and errors of the local engine. */

@@ -19,7 +19,8 @@ export const meetsConstraints = ({ constraints }: BuildPlacement, node: Node): b
   matchesConstraints(constraints.map(parseConstraint), node);
 
 /**
- * Returns the platforms of the nodes that could run the service, sorted. Nodes that are down or drained are included,
+ * Returns the platforms of the nodes that could run the service, sorted. If the build declares `platforms`, returns
+ * those of them that suit these nodes best, or all of them if none suits. Nodes that are down or drained are included,
  * because a changed set of platforms would change the image's name, and so restart its tasks.
  */
 export function selectPlatforms(build: BuildPlacement, nodes: readonly Node[]): string[] {
@@ -34,7 +35,10 @@ export function selectPlatforms(build: BuildPlacement, nodes: readonly Node[]): 
 
 const sortUnique = (platforms: readonly string[]): string[] => [...new Set(platforms)].sort();
 
-/** Describes an image build for `platform`, such as "linux/arm/v7". */
+/**
+ * Parses a platform such as "linux/arm/v7", and describes a freshly built image for it: one that has only this platform
+ * (`isDefault`), and whose layers are unpacked.
+ */
 export function parsePlatformBuild(platform: string): PlatformImage {
   const [os = '', architecture = '', variant = ''] = platform.split('/');
   return { platform: { os, architecture, variant }, isDefault: true, isPacked: false };

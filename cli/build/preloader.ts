@@ -1,8 +1,14 @@
-/** Has nodes load the layers that the manager has already received, while the next layers are uploaded. */
+/**
+ * Speeds up the upload of an image to the cluster: tells nodes to load the layers that the manager has already
+ * received, while the next layers are still being uploaded.
+ */
 import type { PreloadLayersRequest } from '../../model/image/layers.js';
 import type { LayersClient } from '../containers/cluster-layers.js';
 
-/** Preloading is only an optimization, so it reports no errors: the final load of the image hits the same error. */
+/**
+ * Preloading is only an optimization, so it reports no errors: the final load of the image would hit the same error,
+ * and report it.
+ */
 export class LayerPreloader {
   readonly #cluster: Pick<LayersClient, 'preload'>;
   readonly #image: Pick<PreloadLayersRequest, 'image' | 'config'>;

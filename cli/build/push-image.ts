@@ -29,6 +29,10 @@ export async function pushImage(
   const builds = listPlatformImages(localImage.inspected);
   const nodesToUpdate: { node: NodeTarget; build: PlatformImage }[] = [];
   const inspectExitCode = await forEachNode(app, nodes, async (node) => {
+    /**
+     * The platform of the image that suits the node best. `runs` is 'perhaps' if it needs an emulator that the node may
+     * lack.
+     */
     const choice = choosePlatformImage(builds, node.host);
     if (!choice) throw swarmError('IMAGE_NOT_RUNNABLE', { image, why: describePlatformMismatch(builds, node.host) });
     if (choice.runs === 'perhaps')
@@ -49,6 +53,10 @@ export async function pushImage(
   return nodeExitCodes.every((code) => code === exitCodes.done);
 }
 
+/**
+ * Describes how to send one platform of the image. `docker image inspect` only shows the default platform
+ * (`isDefault`), so the layers of other platforms are unknown without an export.
+ */
 function buildTransfer(tools: ExportTools, localImage: LocalImage, build: PlatformImage): Omit<ImageTransfer, 'nodes'> {
   const { name, inspected } = localImage;
   const image = new ExportedImage(

@@ -33,8 +33,8 @@ export function isContextRandomized({ context, dockerfile, dockerfile_inline: in
 }
 
 /**
- * Calls `use` with the packed context, or without one if the docker command packed none. A plain build then either
- * reports the reason, or works.
+ * Calls `use` with the packed context, or with undefined if the docker command exited without packing one. The caller
+ * then runs an ordinary build, which either reports the reason or succeeds.
  */
 export async function withReproducibleContext<Result>(
   { env }: Pick<Io, 'env'>,

@@ -1,4 +1,7 @@
-/** Sends built images to the nodes that lack them, or have other content under their names. */
+/**
+ * Sends the images of `stack deploy --build` to the nodes that lack them, or have other content under their names. An
+ * image's name is derived from its content, and the image has one variant for each platform.
+ */
 import { choosePlatformImage, getHostPlatform, describePlatformMismatch } from '../../engine/images/platforms.js';
 import { renameArchive } from '../../engine/images/confined-archive.js';
 import { must } from '../../lib/assert.js';
@@ -16,8 +19,8 @@ import { meetsConstraints } from './platforms.js';
 import type { ImageSender, ImageTransfer } from './sender.js';
 
 /**
- * The state of one image on one node. There is no entry if the node neither needs nor has the image, or can run none of
- * its variants.
+ * The state of one image on one node. `isNeeded` is true if the node is a manager or could run the service. There is no
+ * entry if the node neither needs nor has the image, or can run none of its variants.
  */
 type NodeImageState = { image: BuiltImage; node: NodeTarget; isNeeded: boolean } & (
   | { state: 'present' }

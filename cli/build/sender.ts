@@ -101,6 +101,7 @@ export class ImageSender {
     for (const file of files.values()) if (await hasMagic(file, ZSTD_MAGIC)) return false;
     const size = [...files.values()].reduce((sum, file) => sum + file.size, 0);
     const config = await image.readConfig();
+    /** Has the nodes load the finished layers while the next ones are uploaded. */
     const preloader = new LayerPreloader(this.#cluster, {
       image: name,
       config: config.text,
@@ -133,7 +134,8 @@ export class ImageSender {
   }
 
   async #sendWholeImage(transfer: ImageTransfer, node: NodeTarget): Promise<void> {
-    // One request can carry only one `variants` value, so names are grouped by that value.
+    // `variants` lists the per-platform names behind a multi-platform name. One request can carry only one such list,
+    // so names are grouped by it.
     for (const variants of new Set(transfer.names.map((entry) => entry.variants))) {
       const archive = await transfer.openArchive(
         transfer.names.flatMap((entry) => (entry.variants === variants ? entry.name : [])),

@@ -1,4 +1,8 @@
-/** Checks whether the other nodes of the cluster are reachable, as far as that can be tested from outside. */
+/**
+ * Checks from this host whether the ports of the cluster's other nodes are reachable, and whether the managers' clocks
+ * agree with the local one. Each finding has a `level` ('good', 'poor' for a problem, or 'unknown' if the check could
+ * not run) and a text for the user (`found`).
+ */
 import { createSocket } from 'node:dgram';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
@@ -38,6 +42,10 @@ export interface PeerNode {
   networks?: () => Promise<PeerNetworkState>;
 }
 
+/**
+ * `facts` is the number of network settings that the node should have, and is 0 if it has no overlay network. `missing`
+ * lists those that it lacks. `err` says why the state is unknown, or is "".
+ */
 export type PeerNetworkState = Pick<NodeNetworks, 'facts' | 'missing' | 'err'>;
 
 export async function checkPeers(prober: NetworkProber, peers: readonly PeerNode[]): Promise<HostCheckFinding[]> {
@@ -138,7 +146,7 @@ export const createNetworkProber = (clock: Clock): NetworkProber => ({
       });
       const finish = (time?: Millis): void => {
         cancel();
-        clock.after(0, () => session.destroy()); // see Connection.close of local-client.ts
+        clock.after(0, () => session.destroy()); // Node.js 20 breaks if this runs in a callback of the session
         resolve(time === undefined || Number.isNaN(time) ? undefined : time - clock.now());
       };
       const cancel = clock.after(TIMEOUT_MS, finish);

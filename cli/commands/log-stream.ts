@@ -58,7 +58,10 @@ export class LogStreamCursor {
     this.#startedAt = clock.now();
   }
 
-  /** Returns the options with which to open the first stream, or to resume after the previous stream. */
+  /**
+   * Returns the options with which to open the first stream, or to resume after the previous stream. A `tail` of -1
+   * means all lines.
+   */
   nextStreamOptions(): LogOptionsInput {
     if (this.#streamCount++ === 0) return this.#options;
     const lastLines = [...this.#lastLines.values()];

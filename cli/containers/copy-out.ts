@@ -68,8 +68,9 @@ export async function downloadArchive(
 }
 
 /**
- * Unpacks next to the destination first, so that the destination never contains a partial copy. If `isContent`, the
- * archive begins with "./", which becomes the new folder.
+ * Unpacks the archive's single file or folder under the name `to`. Unpacks next to the destination first, so that the
+ * destination never contains a partial copy. If `isFolderContent` (the source was "folder/."), the archive begins with
+ * "./", which becomes the new folder.
  */
 async function unpackAs(
   archive: Readable,

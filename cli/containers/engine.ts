@@ -90,7 +90,7 @@ export class NodeEngineClient {
 
   /**
    * Returns the error for a connection that worked and then broke: either the forwarding daemon has exited, or the node
-   * is lost.
+   * is unreachable (NODE_AWAY).
    */
   async explainConnectionLoss(node: string, cause: unknown): Promise<SwarmError> {
     if (!(await this.#endpoint.isReachable())) return swarmError('DAEMON_LOST', {}, { cause });
@@ -109,7 +109,8 @@ export class NodeEngineClient {
     try {
       return await request;
     } catch (error) {
-      // Only nodes of an older version refuse one of our requests in this way.
+      // With this code, a node refuses a request that it does not accept from managers. For the CLI's requests, only
+      // nodes of an older version do that.
       if (name !== undefined && isRefusedWith(error, 'NOT_FOR_MANAGERS'))
         throw swarmError('NODE_TOO_OLD', { node: name }, { cause: error });
       throw await this.#explainError(error);

@@ -46,8 +46,8 @@ export class EngineImageClient {
   }
 
   /**
-   * Returns the digests of the image's content, or undefined if the node cannot compute them. The node may have to read
-   * the whole image.
+   * Returns the digests of the image's content, which swarmd on the node computes (`content=1`). Returns undefined if
+   * the node cannot compute them. The node may have to read the whole image.
    */
   async fetchDigests(node: NodeTarget, image: string): Promise<string[] | undefined> {
     const response = await this.#engine.stream('GET', node, `${getImagePath(image)}/json?content=1`);
@@ -71,8 +71,9 @@ export class EngineImageClient {
 }
 
 /**
- * Whether the node's image is as good as the offered build. An image may exist and still be broken: an engine keeps an
- * image that it could not unpack.
+ * Whether the node can keep its image instead of getting the `offered` one: the image has a platform that the node can
+ * run, and needs no emulator if the offered one runs natively. An image may exist and still be broken: an engine keeps
+ * an image that it could not unpack.
  */
 export function isImageUsable(image: InspectedImage, { host }: NodeTarget, offered: PlatformChoice): boolean {
   const existing = choosePlatformImage(listPlatformImages(image), host);

@@ -9,6 +9,7 @@ import type { NodeEngineClient } from './engine.js';
 
 export interface ContainerPath {
   engine: NodeEngineClient;
+  /** The container and its node. */
   place: ContainerLocation;
   path: string;
 }

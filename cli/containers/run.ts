@@ -53,6 +53,7 @@ export class RunFollower {
     }
     return this.#task;
   }
+  /** Lets the task's container start. The request is repeated with every later poll. */
   start(): void {
     this.#wantsStart = true;
     void Promise.allSettled([this.#poll()]); // after a failure, #follow retries
@@ -85,7 +86,8 @@ export class RunFollower {
         lastSuccessAt = clock.monotonic();
       } catch (error) {
         if (hasCode(error, 'NOT_FOUND')) return this.#updateTask(toRemovedTask(this.#task));
-        // The program does not need a leader, so an election must not end it.
+        // The task's program keeps running without a leader, so the errors of a leader election are retried until the
+        // lease has expired.
         const isTransient = error instanceof SwarmError && (error.retryable || hasCode(error, 'RAFT_OUTCOME_UNKNOWN'));
         if (!isTransient || clock.monotonic() - lastSuccessAt > limits.run_lease_ms) throw error;
         await sleep(clock, RETRY_MS, signal);

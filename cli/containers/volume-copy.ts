@@ -33,7 +33,9 @@ export interface VolumeArgument {
 export type VolumeCopySide = VolumeArgument | { path: string };
 
 export interface VolumeCopyOptions {
+  /** Copy the source volume even while it is in use. */
   live: boolean;
+  /** Overwrite a destination volume that already exists. */
   replace: boolean;
   quiet: boolean;
   input: Readable;
@@ -47,7 +49,10 @@ export class VolumeCopy {
   readonly #to: VolumeCopySide;
   readonly #options: VolumeCopyOptions;
   readonly #progress: CopyProgress;
-  /** A failure before the step `send` has changed nothing, so its error need not describe the destination. */
+  /**
+   * `look`: checking both sides; `send`: streaming the archive; `finish`: waiting for the destination node to write it
+   * to disk. A failure before `send` has changed nothing, so its error need not describe the destination.
+   */
   #step: 'look' | 'send' | 'finish' = 'look';
   #bytes = 0;
 
@@ -161,6 +166,10 @@ function sameVolumeError({ node, name }: VolumeOnNode): SwarmError {
   return swarmError('USAGE', { why });
 }
 
+/**
+ * `folder` is set if all files of the archive were in one top-level folder. `late` is set if containers (`users`)
+ * started during the replacement; `old` is the volume that now has the old data.
+ */
 function listCopyWarnings({ node }: VolumeOnNode, { folder, late }: VolumeCopyResult): string[] {
   const warnings: string[] = [];
   // Users get such an archive when they pack a container's "/data". A database that does not find its files at the

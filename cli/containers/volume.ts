@@ -30,8 +30,8 @@ export const ARCHIVE_FILE_NAME = /\.(tar|tar\.gz|tgz)$/i;
 const getVolumePath = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
 
 /**
- * Returns the volume's archive. The stream breaks if the archive is incomplete. Throws the node's error, for example if
- * the volume does not exist or is in use.
+ * Returns the volume's content as a tar archive. With `live`, the volume may be in use. The stream breaks if the
+ * archive is incomplete. Throws the node's error, for example if the volume does not exist or is in use.
  */
 export async function readVolume(
   engine: NodeEngineClient,

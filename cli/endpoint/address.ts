@@ -4,6 +4,7 @@ import { DEFAULT_HOST } from '../connect.js';
 import { parseSshAddress, type SshAddress } from '../remote/ssh-address.js';
 
 export type TlsAddress = { kind: 'tls'; text: string; host: string; port: number };
+/** `text` is the address as the user wrote it. */
 export type DaemonAddress = { kind: 'local'; text: string; path: string } | ({ kind: 'ssh' } & SshAddress) | TlsAddress;
 
 /** Docker's port for TLS. */

@@ -1,6 +1,8 @@
 /**
- * The daemon that a command talks to: on this host, through ssh, or over TLS. With several addresses, the endpoint
- * picks one manager, and fails over to another. Failover only affects new connections: no request is retried here.
+ * The daemon that a command talks to: on this host, through ssh, or over TLS. Each address becomes a route, which opens
+ * connections to one daemon: to its gRPC API ('control') or to its Docker API. With several addresses, a selector picks
+ * the route to one manager, and fails over to another. Failover only affects new connections: no request is retried
+ * here.
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -89,7 +91,12 @@ export class Endpoint {
     }
   }
 
-  /** Creates the dialer for a gRPC client. Each client needs its own. */
+  /**
+   * Creates the dialer for a gRPC client. Each client needs its own. After an error, the client asks `judge` what to do
+   * with its connection: keep it ('stay'), dial again for later calls ('leave'), or do that and also fail the call as
+   * if the connection had broken ('broken'). `wasClosedGracefully` means that the daemon ended the previous connection
+   * cleanly.
+   */
   createDialer(): DaemonDialer {
     let dialed: RouteSelection | undefined;
     return {
@@ -140,6 +147,7 @@ export class Endpoint {
     return this.#target.addresses.map(({ text }) => text);
   }
 
+  /** Opens a connection to the selected daemon. If that fails and `mayFailOver` is set, selects again, once. */
   async #open(api: DaemonApi, mayFailOver = this.canFailOver): Promise<{ choice: RouteSelection; connection: Duplex }> {
     this.#openingCount++;
     try {
@@ -190,7 +198,10 @@ export class Endpoint {
   }
 }
 
-/** Creates the route to the sockets of the daemon on this host. `path` is the daemon's control socket. */
+/**
+ * Creates the route (a way to open connections to one daemon) for the daemon on this host. `path` is the Unix socket of
+ * its gRPC API, the control API. The socket of its Docker API is derived from that path.
+ */
 const createLocalRoute = (addr: string, path: string): DaemonRoute => ({
   addr,
   machine: { socket: addr },

@@ -1,6 +1,7 @@
 /**
- * Selects one of several manager addresses, and fails over to another. The addresses are probed one at a time, since
- * ssh may prompt for passwords.
+ * Selects which of several addresses the CLI connects to, preferring a manager with a quorum, and fails over to
+ * another. A route is the way to connect to the daemon at one address. The routes are probed one at a time, since ssh
+ * may prompt for passwords.
  */
 import type { Millis } from '../../lib/clock.js';
 import { hasCode, SwarmError } from '../../lib/errors.js';
@@ -13,6 +14,7 @@ interface ProbedRoute extends RouteSelection {
 }
 
 export class ManagerSelector implements RouteSelector {
+  /** The most recent selection, even if it has failed since. */
   last: RouteSelection | undefined;
   /** In the order in which they are probed. */
   #routes: readonly DaemonRoute[];

@@ -1,8 +1,12 @@
+/**
+ * The interfaces through which the CLI connects to a daemon (swarmd): a route reaches one address, and a selector
+ * chooses among the routes.
+ */
 import type { Duplex } from 'node:stream';
 import type { SwarmError } from '../../lib/errors.js';
 import type { SshHost } from '../remote/ssh.js';
 
-/** The two APIs that a daemon serves: gRPC (`Control` and `LocalNode`), and the Docker API. */
+/** The two APIs that a daemon serves: 'control' is its gRPC API, and 'docker' is the Docker API. */
 export type DaemonApi = 'control' | 'docker';
 
 /** A host on which the command can run programs. */
@@ -33,6 +37,7 @@ export interface RouteSelection {
 
 /** Decides which route new connections take. */
 export interface RouteSelector {
+  /** The most recent selection. Undefined before the first. */
   readonly last: RouteSelection | undefined;
   /** Throws UNREACHABLE. */
   select(): Promise<RouteSelection>;

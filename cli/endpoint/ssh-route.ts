@@ -4,7 +4,10 @@ import { DEFAULT_HOST, isAccessDenied, isNobodyListening, parseSocketPath } from
 import type { SshHost } from '../remote/ssh.js';
 import type { DaemonRoute } from './route.js';
 
-/** The route to the sockets of a daemon on another host, through ssh. */
+/**
+ * Creates the route (a way to open connections to one daemon) for a daemon on another host. It reaches the Unix sockets
+ * of the daemon's gRPC API ('control') and Docker API through ssh.
+ */
 export function createSshRoute(ssh: SshHost): DaemonRoute {
   const { text: addr, socket: path = parseSocketPath(DEFAULT_HOST) } = ssh.address;
   const describeFailure = (cause: unknown): string => {

@@ -1,6 +1,6 @@
 /**
- * The route to a manager's TLS port (`swarmd --api`). The port serves the Docker API, and one request upgrades a
- * connection to gRPC.
+ * Opens the CLI's connections to a manager's TLS port (`swarmd --api`). The port serves the Docker API. For the gRPC
+ * API, a request to `/swarm/control` upgrades the connection.
  */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
@@ -15,6 +15,7 @@ import type { ClientCredentials } from '../../model/access/credentials.js';
 import type { TlsAddress } from './address.js';
 import type { DaemonApi, DaemonRoute } from './route.js';
 
+/** The port for traffic between nodes, which users may give by mistake. */
 const CLUSTER_PORT = 2377;
 const systemClock = new SystemClock();
 /** How OpenSSL and Node.js report that the peer has closed the connection during or right after the handshake. */

@@ -31,7 +31,7 @@ export function parseDeviceRule(flag: string, text: string): string {
 
 /**
  * Parses "all", "2", or the fields driver, count, device, capabilities and options. A field that contains commas is in
- * quotes.
+ * quotes. As in Docker, a count of -1 means all GPUs.
  */
 export function parseGpus(flag: string, text: string): DeviceRequest {
   const invalid = (expected: string) => swarmError('INVALID_FIELD', { field: flag, value: text, expected });

@@ -27,7 +27,10 @@ export interface NetworkChange {
 }
 
 export interface ServiceDraft extends FlagEnvironment {
-  /** The routes that are still served instead of the routes in `spec`, until the release with `spec` is running. */
+  /**
+   * While a deploy moves the reverse proxy's routes between services: the routes that are still served instead of those
+   * in `spec`, until the new version is running.
+   */
   formerRoutes?: readonly Route[];
   spec: ServiceSpec;
   /** The values of --cap-add and --cap-drop, which capabilities.ts applies together. */

@@ -1,6 +1,6 @@
 /**
- * Flags that Docker's services lack: flags of `docker run`, with Docker's descriptions, and our own. On update, each
- * flag replaces the whole old value, and "" removes the value.
+ * Flags that Docker's services lack: flags of `docker run`, with Docker's descriptions, and our own. They modify the
+ * `draft` of a service's specification. On update, each flag replaces the whole old value, and "" removes the value.
  */
 import { swarmError } from '../../lib/errors.js';
 import { makePrivileges } from '../../proto/blank.js';

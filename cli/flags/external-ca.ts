@@ -1,3 +1,7 @@
+/**
+ * The flag --external-ca of `swarm ca` and `swarm update`: a CFSSL server that signs the nodes' certificates instead of
+ * the managers.
+ */
 import { swarmError } from '../../lib/errors.js';
 import type { ClusterSpec } from '../../proto/types.js';
 import { parseCsv } from './csv.js';

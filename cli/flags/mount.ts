@@ -1,3 +1,4 @@
+/** Parses the --mount flag of `service create` and `service update`, in Docker's syntax. */
 import { resolve } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import type { Driver, Mount } from '../../proto/types.js';

@@ -75,6 +75,8 @@ export const getPortKey = ({ published_port, target_port, protocol, publish_mode
 
 /**
  * --publish-rm: removes, in place, the ports that match `values`, and returns the values that matched nothing.
+ * `published` are the service's current ports, with the numbers that the managers assigned where the specification has
+ * 0.
  * - "80" and "80/udp" match a container port, however it is published.
  * - "8080:80" matches only the container port that is published as 8080.
  * - "127.0.0.1::80" also requires that address, and "target=80,mode=host" that mode.

@@ -1,4 +1,7 @@
-/** The flags of `swarm update` for proxies and certificates. An empty value restores the default. */
+/**
+ * The flags of `swarm update` for the reverse proxy that each node runs, and for the TLS certificates that it orders by
+ * ACME. An empty value restores the default.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { getAddressBits, formatBlock, parseIpAddress, parseBlock } from '../../lib/ip.js';
 import { DEFAULT_PROXY_IMAGE } from '../../model/route/settings.js';

@@ -1,4 +1,9 @@
-/** `--route` of `service create`, and `--route-add` and `--route-rm` of `service update`. */
+/**
+ * `--route` of `service create`, and `--route-add` and `--route-rm` of `service update`. A route has the cluster's
+ * reverse proxy send the requests for a host name and path to the service. `formerRoutes` are routes that the
+ * specification no longer has, but that are still served until the stack's latest deploy is running. They cannot be
+ * removed, and neither can a route that a service label defines (`from_label`).
+ */
 import { swarmError } from '../../lib/errors.js';
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { getRouteKey } from '../../model/route/hosts.js';

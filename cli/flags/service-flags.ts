@@ -91,6 +91,10 @@ const ROLLOUT_HELP = {
   },
 } as const;
 
+/**
+ * Defines the --update-* or the --rollback-* flags. An explicit order clears `order_unset`, so that the cluster's
+ * default order no longer replaces it.
+ */
 function defineRolloutFlags(kind: keyof typeof ROLLOUT_HELP): FlagDefinition<ServiceDraft>[] {
   const help = ROLLOUT_HELP[kind];
   const actionList = help.actions.map((action) => `"${action}"`).join(', ');

@@ -10,7 +10,8 @@ import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { parseChoice } from './units.js';
 
 /**
- * `value` is [VOLUME=]CHOICE. An empty choice restores the cluster's default. The mount flags must already be applied.
+ * `value` is [VOLUME=]CHOICE. An empty choice restores the cluster's default ('inherit'). Without VOLUME, the choice
+ * applies to all local volumes. The mount flags must already be applied.
  */
 export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void {
   const separator = value.lastIndexOf('=');

@@ -1,6 +1,6 @@
 /**
  * The steps of `swarm node add`: checks a host, installs swarm-ts on it over ssh, and joins it to the swarm. A "build"
- * is an exact version of swarm-ts.
+ * is an exact version of swarm-ts, and `view` is a snapshot of the swarm's nodes.
  */
 import { must } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
@@ -21,8 +21,9 @@ import { findProblemSeenByManagers } from './node-health.js';
 const READY_TIMEOUT_MS: Millis = 120_000;
 
 /**
- * Returns the host's node if the host is already in this swarm, or undefined if the host may join. Changes nothing.
- * Throws HOST_TAKEN.
+ * Returns the host's node if the host is already in this swarm, or undefined if the host may join. Changes nothing. If
+ * the host's daemon does not answer, its state directory shows whether it belongs to a swarm (`hasIdentity`). Throws
+ * HOST_TAKEN.
  */
 export async function findExistingNode(
   host: ManagedHost,
@@ -78,17 +79,19 @@ export interface JoinHostOptions {
   manager: string;
   /** Additional arguments for `swarm join`. */
   flags: readonly string[];
-  /** The host's folder with the `runSwarm` program, as `installPackage` returns it. */
+  /** The host's folder with the `swarm` program, as `installPackage` returns it. */
   bin: string;
 }
 
 /**
- * Installs a package, given in base64, on a host that is in no swarm. Returns the folder of the installed `runSwarm`
- * program.
+ * Installs a package, given in base64, on a host that is in no swarm, and makes it the host's `swarm` and `swarmd`
+ * commands (`adopt`). Returns the folder of those commands.
  */
 export async function installPackage(host: ManagedHost, archive: string): Promise<string> {
   const build = await host.unpack(archive);
-  // A daemon of another build may still be running, after `swarm leave` or a failed join.
+  // A daemon of another build may still be running, after `swarm leave` or a failed join. It is restarted with the new
+  // build, without a rollback (`mayGoBack`). The feature level and the unlock key are left empty, since the host is in
+  // no swarm.
   const runningBuild = (await host.status())?.version ?? build;
   if (runningBuild !== build) {
     const failure = await host.switchTo({

@@ -1,4 +1,7 @@
-/** The package of swarm-ts in the form that `npm pack` writes: a compressed tar file with one top folder. */
+/**
+ * Packs, unpacks and reads the package of swarm-ts, in the form that `npm pack` writes: a compressed tar file with one
+ * top folder.
+ */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';

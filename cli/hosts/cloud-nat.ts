@@ -15,13 +15,17 @@ const isPublic = (address: string): boolean => isIP(address) !== 0 && !isPrivate
 interface NatCheckInput {
   /** The manager's advertised address, as HOST:PORT. */
   advertised: string;
-  /** 0 means the default port. */
+  /** The UDP port of overlay networks. 0 means the default port. */
   dataPathPort: number;
   /** Undefined if the command runs on the manager's host. */
   ssh: Pick<SshHost, 'address' | 'run'> | undefined;
   env: Readonly<Record<string, string | undefined>>;
 }
 
+/**
+ * Returns a warning if the user has reached the host at a public address, while the host only sees and advertises a
+ * private one. `$SSH_CONNECTION` is "CLIENT_IP CLIENT_PORT SERVER_IP SERVER_PORT".
+ */
 export async function listNatWarnings({ advertised, dataPathPort, ssh, env }: NatCheckInput): Promise<string[]> {
   const { host, port } = parseAddr(advertised);
   if (!isPrivateAddress(host)) return [];

@@ -15,7 +15,10 @@ export class HostPool {
   readonly #app: App;
   /** The host of the connected node. Undefined if the command reaches the node over TLS. */
   readonly #machine: Machine | undefined;
-  /** Loaded up front, because an upgrade of this host moves this command's own files. */
+  /**
+   * The installer program that is uploaded to hosts, and the source of their Node.js. Loaded up front, because an
+   * upgrade of this host moves this command's own files.
+   */
   readonly #installerKit: InstallerKit;
   readonly #connections: SshHost[] = [];
 
@@ -26,7 +29,10 @@ export class HostPool {
     this.#installerKit = loadInstallerKit(app.io);
   }
 
-  /** Runs `work` with a pool, and closes all of its connections afterwards. Throws NOT_BUNDLED. */
+  /**
+   * Runs `work` with a pool, and closes all of its connections afterwards. Throws NOT_BUNDLED if this command does not
+   * run from a built package, and so has no installer.
+   */
   static async use<T>(app: App, work: (hosts: HostPool) => Promise<T>): Promise<T> {
     const { node_id } = await callUnary(app.local, 'GetStatus', {});
     const hosts = new HostPool(app, node_id, app.endpoint.machineInUse);

@@ -1,6 +1,9 @@
 /**
  * A host on which a command installs or upgrades swarm-ts. The command uploads the installer (a small Node.js program),
- * and runs it as root once for each request.
+ * and runs it as root once for each request. The installer can report the daemon's `status` and the swarm's nodes
+ * (`view`), describe the installation (`survey`), `pack` and `unpack` packages, restart the daemon with another version
+ * (`switchTo`), undo that (`goBack`), make a version the host's `swarm` command (`adopt`), and end an upgrade
+ * (`finish`). "Runtime" means the Node.js that runs swarm-ts on the host.
  */
 import { RUNTIME_FILE } from '../../host/runtime-file.js';
 import { swarmError } from '../../lib/errors.js';

@@ -1,4 +1,4 @@
-/** Decides whether a node is healthy. No I/O. */
+/** Decides whether a node is healthy, for the commands that add, upgrade and reboot hosts. No I/O. */
 import { getNodeReason } from '../../model/reasons.js';
 import type { LocalStatus } from '../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Node } from '../../proto/types.js';
@@ -28,8 +28,9 @@ export function findProblemReportedByNode({ state, error, role, manager }: Local
 }
 
 /**
- * Returns why a node is not healthy after its restart with `build`, or undefined if it is healthy. `before` is the node
- * before the restart. Network problems that already existed then are not blamed on the build.
+ * Returns why a node is not healthy after its restart with `build` (an exact version of swarm-ts), or undefined if it
+ * is healthy. `before` is the node before the restart. Network problems that already existed then are not blamed on the
+ * build.
  */
 export function findProblemAfterRestart(
   build: string,
@@ -44,7 +45,7 @@ export function findProblemAfterRestart(
   if (node.description?.swarm_version !== build) return 'it has not reported to the managers';
   for (const kind of ['network_problem', 'encryption_problem'] as const) {
     const problem = node.description[kind];
-    // Before 0.22.0, a kernel without VXLAN was only reported in `shortcomings`.
+    // Before 0.22.0, a kernel without VXLAN was only reported in `shortcomings`, the list of what a node's host lacks.
     const wasKnown =
       before.description?.[kind] || before.description?.shortcomings.some((line) => line.startsWith('vxlan:'));
     if (problem !== '' && !wasKnown) return `its networks do not work: ${problem}`;

@@ -14,7 +14,10 @@ export interface SwarmPackage {
   archive: string;
   /** The package's unpacked size. */
   bytes: number;
-  /** Undefined for a version before 0.7.0. */
+  /**
+   * The package's exact version (`build`), and its feature level (`level`): a number that says which options it
+   * supports. Undefined for a version before 0.7.0.
+   */
   release: Release | undefined;
 }
 
@@ -24,7 +27,10 @@ const RELEASE_SCHEMA = v.pipe(
   v.object({ build: v.pipe(v.string(), v.check(isBuild)), level: v.number() }),
 );
 
-/** Throws FILE_UNREADABLE, PACKAGE_INVALID. */
+/**
+ * Reads a package as `npm pack` writes it. Rejects the archives for single platforms, which include a Node.js. Throws
+ * FILE_UNREADABLE, PACKAGE_INVALID.
+ */
 export async function readPackage(io: Io, file: string): Promise<SwarmPackage> {
   if (PLATFORMS.some((platform) => file.endsWith(`-${platform}.tar.gz`)))
     throw swarmError('PACKAGE_INVALID', { what: file, why: 'unpack it, and run its bin/swarm without a file' });
@@ -32,7 +38,7 @@ export async function readPackage(io: Io, file: string): Promise<SwarmPackage> {
   return buildPackage(archive, await unpackPackage(archive, file));
 }
 
-/** Throws NOT_BUNDLED. */
+/** Packs the files of the running command. Throws NOT_BUNDLED. */
 export async function readOwnPackage(io: Io): Promise<SwarmPackage> {
   const files = readPackageFolder(getOwnFolder(io));
   return buildPackage(await packPackage(files), files);
@@ -40,7 +46,7 @@ export async function readOwnPackage(io: Io): Promise<SwarmPackage> {
 
 /** What a command needs to work on hosts, whichever package they get. */
 export interface InstallerKit {
-  /** The source code of the installer program. */
+  /** The source code of the installer, the program that is uploaded to a host and installs swarm-ts there. */
   installer: string;
   /** Provides a Node.js for hosts that have none. */
   supply: NodejsProvider;
@@ -52,6 +58,11 @@ export const loadInstallerKit = (io: Io): InstallerKit => ({
   supply: new NodejsProvider(io),
 });
 
+/**
+ * Returns the top folder of this command's package. `swarmdCommand` is the command line that starts swarmd. It ends
+ * with FOLDER/dist/bundle/node/main.js, so the top folder is four levels up. Throws NOT_BUNDLED if the command does not
+ * run from a built package.
+ */
 function getOwnFolder({ swarmd }: Io): string {
   const folder = resolve(swarmd.at(-1) ?? '', '../../../..');
   if (!existsSync(join(folder, INSTALLER_FILE))) throw swarmError('NOT_BUNDLED', {});

@@ -1,7 +1,7 @@
 /** Versions of swarm-ts, and the files of its package that other code looks for. */
 
 export interface Release {
-  /** As `swarmd --version` prints it: "0.7.0+1a2b3c4d". */
+  /** The exact version, as `swarmd --version` prints it: "0.7.0+1a2b3c4d". */
   build: string;
   /** The release's feature level: a number that says which options it supports. */
   level: number;

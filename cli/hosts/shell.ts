@@ -13,7 +13,10 @@ export interface ScriptShell {
   run(script: string, options?: ScriptOptions & { input?: string | Uint8Array }): Promise<ScriptResult>;
 }
 
-/** Runs scripts on this host, each in its own session, so that Ctrl-C does not interrupt a script halfway. */
+/**
+ * Runs scripts on this host, each in its own session, so that Ctrl-C does not interrupt a script halfway. The Node.js
+ * that runs this command is added to PATH, unless it is the one bundled with swarm-ts.
+ */
 export const createLocalShell = (env: EnvVariables): ScriptShell => ({
   run: async (script, { args = [], input = '' } = {}) => {
     const nodeFolders = isOurRuntime(process.execPath) ? [] : [dirname(process.execPath)];

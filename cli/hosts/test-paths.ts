@@ -16,6 +16,10 @@ export async function testNetworkPaths(app: App, nodes: readonly Node[]): Promis
   for (const line of lines.flat()) app.io.err(`${line}.\n`);
 }
 
+/**
+ * Returns the lines to print for one node. A path has failed if the largest packet that got through (`carried`) is
+ * smaller than its MTU. `untested` is the reason why no test ran, or "".
+ */
 async function testNodePaths({ cluster }: App, node: Node): Promise<string[]> {
   const notTested = (why: string): string[] => [`Warning: the paths of ${getNodeName(node)} were not tested: ${why}`];
   try {

@@ -5,7 +5,7 @@ import { asStoredNode } from '../../proto/objects.js';
 import type { Node } from '../../proto/types.js';
 
 export interface SwarmView {
-  /** The swarm's feature level. */
+  /** The swarm's feature level: a number that says which options all of its managers support. */
   level: number;
   /** The nodes, without their certificates. */
   nodes: Node[];

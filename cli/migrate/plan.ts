@@ -97,7 +97,10 @@ function planNodeLabels(saved: DockerSwarm, nodes: readonly Node[], warnings: st
   return labelUpdates;
 }
 
-/** Returns undefined if the service is left out. */
+/**
+ * Converts a saved service, with its references by name instead of id. Returns undefined if the service is left out.
+ * `networks_beside` is cleared: it only records that an old client has put the networks outside of the task template.
+ */
 function planService(
   { ID, Spec }: DockerService,
   saved: DockerSwarm,
@@ -121,6 +124,7 @@ function planService(
   return { spec, host: mayMove ? pinToDataHost(spec, listServiceHosts(ID, saved), warnings) : undefined };
 }
 
+/** Returns the names of the hosts on which the service's tasks ran in the Docker Swarm. */
 const listServiceHosts = (id: string, { places }: DockerSwarm): string[] =>
   (Object.hasOwn(places, id) && places[id]) || [];
 

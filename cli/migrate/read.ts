@@ -1,4 +1,7 @@
-/** Reads a Docker Swarm from the engine of one of its managers. Changes nothing there. */
+/**
+ * Reads the objects of a Docker Swarm from the engine of one of its managers, for `swarm migrate save`. Changes nothing
+ * there.
+ */
 import type { EngineClient } from '../../engine/client.js';
 import { swarmError } from '../../lib/errors.js';
 import { parseAddr } from '../../proto/rpc/address.js';

@@ -44,12 +44,16 @@ export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Pr
 }
 
 /**
- * If a secret's data could not be saved, the user creates the secret by hand. The dry run assumes that this was done.
+ * If a secret's data could not be saved, the user creates the secret by hand. The dry run assumes that this was done,
+ * and uses "x" in base64 as the data.
  */
 const withPlaceholderData = (secret: DockerPayload): DockerPayload =>
   secret.Spec.Data === undefined ? { ...secret, Spec: { Name: secret.Spec.Name, Data: 'eA==' } } : secret;
 
-/** Starts an in-memory manager in a child process, and calls `use` with the address of its control socket. */
+/**
+ * Starts an in-memory manager in a child process, and calls `use` with the address of its control socket.
+ * `io.trialManager` is the command line that starts it, and `setup` has the settings and hosts of the future swarm.
+ */
 export async function withTrialManager<T>(io: Io, setup: TrialSetup, use: (host: string) => Promise<T>): Promise<T> {
   const [program, ...args] = io.trialManager;
   // Detached, so that Ctrl-C does not reach the child. The child cleans up and exits when its stdin closes, however

@@ -5,7 +5,8 @@ import type { App } from '../app.js';
 
 /**
  * Returns a function that prints the progress of a deploy: its changes on stdout, and everything else on stderr. With
- * `isBrief`, omits ids and unchanged objects.
+ * `isBrief`, omits ids and unchanged objects. Also adds to the command's JSON result the 'orphans' (services that the
+ * stack files no longer define), and the downtimes that the managers predict when they have 'checked' the plan.
  */
 export function createProgressPrinter({ io, result }: App, { isBrief = false } = {}): DeployReporter {
   return (progress) => {
@@ -19,6 +20,10 @@ export function createProgressPrinter({ io, result }: App, { isBrief = false } =
   };
 }
 
+/**
+ * A step is the change of one object. An unchanged service is still shown if the step reports on its mounted project
+ * files (`files`).
+ */
 function formatBriefLines(progress: DeployProgress): DeployProgressLine[] {
   if (progress.type !== 'step') return formatDeployProgress(progress);
   const { step } = progress;

@@ -1,6 +1,8 @@
 /**
  * Formats verdicts as progress lines and final messages. A verdict is the convergence state of one service: its task
- * counts, the state of each slot (replica), its errors, and its phase.
+ * counts, the state of each slot (replica), its errors, and its phase. `wanted` is the desired number of tasks, and
+ * `active` (how many tasks run at once) is set only for jobs. `awaited` and `pause` are texts that say why the service
+ * is waiting, and `noNode` means that no node can run a task.
  */
 import { toKebabCase, truncateToWidth } from '../../lib/human.js';
 import { hasSucceeded } from '../../model/convergence/checker.js';
@@ -59,8 +61,8 @@ export function formatSummaries(
 }
 
 /**
- * Omits services that neither change nor need attention. During an update, the count is labelled "new tasks", since the
- * old tasks may still be serving.
+ * `focus` are the names of the services that change. Omits services that neither change nor need attention. During an
+ * update, the count is labelled "new tasks", since the old tasks may still be serving.
  */
 export function formatFocusedLines(
   names: readonly string[],

@@ -82,12 +82,13 @@ export class ConvergenceView {
 
   /**
    * With a focus, the last progress line already says that a service has converged. Only the next run of a scheduled
-   * job (`outlook`) still needs a message.
+   * job (`scheduleNote`) still needs a message.
    */
   #needsFinalMessage(name: string, { scheduleNote: outlook }: ConvergenceVerdict): boolean {
     return !this.#focus || (this.#focus.has(name) && outlook !== undefined);
   }
 
+  /** Says above the last progress lines why the command cannot get the current state from the managers. */
   showObstacle(obstacle: TransientErrorKind): void {
     this.#display.show([WAITING_MESSAGES[obstacle], ...this.#lines]);
   }
@@ -113,6 +114,7 @@ export class ConvergenceView {
     let code: ExitCode = exitCodes.done;
     verdicts.forEach((verdict, i) => {
       if (verdict.phase === 'waiting') return;
+      /** The service's canaries (tasks of the new version) run, and its update waits until they are promoted. */
       const isOnHold = verdict.phase === 'awaits_promotion';
       const failed = !hasSucceeded(verdict) && !isOnHold;
       const name = names[i] ?? '';

@@ -1,4 +1,7 @@
-/** Recognizes database files, which a deploy never copies from a project into a volume. No I/O. */
+/**
+ * Recognizes database files in a project (the folder of a stack file), so that a deploy never copies them into a
+ * volume. No I/O.
+ */
 
 /** Databases that are recognized by a file name in their data folder. */
 const FOLDER_SIGNATURES: readonly [name: string, file: RegExp][] = [
@@ -15,6 +18,7 @@ const FILE_SIGNATURES: readonly [name: string, offset: number, magic: Buffer][] 
   ['SQLite', 0, Buffer.from('SQLite format 3\0')],
   ['Bolt', 16, Buffer.from([0xed, 0xda, 0x0c, 0xed])],
 ];
+/** How many of a file's first bytes `detectDatabaseFile` needs. */
 export const HEAD_BYTES = 20;
 
 const describeDatabase = (name: string | undefined): string | undefined => name && `a database of ${name}`;

@@ -1,4 +1,7 @@
-/** Applies `.swarmignore` and git's ignore rules to the paths of a project. All paths are absolute. */
+/**
+ * Applies `.swarmignore` and git's ignore rules to the paths of a project: the folder of a stack file, whose mounted
+ * files a deploy sends to the cluster. All paths are absolute.
+ */
 import ignore, { type Ignore } from 'ignore';
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * Reads the files and folders of a project that a stack file mounts, so that a deploy can send them to the cluster.
- * Database files in writable mounts ("local data") are left out. Never: follows a symlink within a mounted folder.
+ * Reads the files and folders of a project (the folder of a stack file) that services mount, so that a deploy can send
+ * them to the cluster. Each mount becomes a fileset: a manifest that lists its files, and their contents. Database
+ * files in writable mounts ("local data") are left out. Never: follows a symlink within a mounted folder.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -77,6 +78,10 @@ function resolveRealPath(folder: string, path: string): string | undefined {
   }
 }
 
+/**
+ * `path` is the mounted path as the stack file has it, and `real` is that path with symlinks resolved. `without` lists
+ * the subpaths whose content is mounted from elsewhere.
+ */
 interface ScanOptions {
   path: string;
   absolute: string;
@@ -92,9 +97,12 @@ interface ScanOptions {
  */
 type ScannedEntry = Exclude<ManifestEntry, FileEntry> | { kind: 'file'; mode: number; from: string | undefined };
 
+/** Scans one mounted file or folder. An `innerPath` is relative to the mount, and "" is the mount's top folder. */
 class MountScan implements MountListing {
+  /** The file's name if a single file is mounted, and "" for a folder. */
   readonly file: string;
   readonly localData: MountListing['localData'] = [];
+  /** The paths of sockets, pipes and devices, which cannot be sent. */
   readonly special: string[] = [];
   hasFiles = false;
   readonly #options: ScanOptions;
@@ -147,6 +155,10 @@ class MountScan implements MountListing {
     return { digest: computeManifestDigest(manifest), manifest, pack: () => packFileset(manifest, readUnchanged) };
   }
 
+  /**
+   * Classifies a path: 'left out' (not sent), 'included' (`.swarmignore` names it with "!"), 'private' (an env file, or
+   * ignored by git), or 'tracked' (any other).
+   */
   getTracking(innerPath: string, isFolder: boolean): FileTracking {
     const { rules, absolute } = this.#options;
     const path = join(absolute, innerPath);

@@ -15,9 +15,10 @@ import type { SshHost } from './ssh.js';
 import { runRemoteSwarm } from './remote-swarm.js';
 
 /**
- * Starts swarmd on the remote host unless it runs already, and first installs swarm-ts if needed. Paths in the options
- * are paths on that host. Tokens and keys go through the control socket afterwards, so they appear in no command line
- * there. Throws NOT_STARTED_THERE, and the errors of `prepareHosts` and `runRemoteSwarm`.
+ * Starts swarmd on the remote host unless it runs already, and first installs swarm-ts if needed. `options.host` is the
+ * address of the daemon's control socket, and `yes` skips confirmations. Paths in the options are paths on that host.
+ * Tokens and keys go through the control socket afterwards, so they appear in no command line there. Throws
+ * NOT_STARTED_THERE, and the errors of `prepareHosts` and `runRemoteSwarm`.
  */
 export async function ensureRemoteDaemon(
   app: App,
@@ -39,7 +40,10 @@ export async function ensureRemoteDaemon(
     throw swarmError('NOT_STARTED_THERE', { host: ssh.address.text });
 }
 
-/** Installs what a node needs. swarm-ts comes last, so that a run after an interrupted one repeats the setup. */
+/**
+ * Installs what a node needs. swarm-ts comes last, so that a run after an interrupted one repeats the setup. `adopt`
+ * makes the unpacked version the host's `swarm` and `swarmd` commands.
+ */
 async function setUpHost(app: App, ssh: SshHost, hasOwnEngine: boolean, yes: boolean): Promise<void> {
   const host = createSshHost(ssh, loadInstallerKit(app.io));
   const { archive } = await readOwnPackage(app.io);

@@ -6,6 +6,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { NO_SUCH_PROGRAM, TRY_SUDO } from './script.js';
 import type { SshHost } from './ssh.js';
 
+/** The script's exit code if the host's `swarm` is too old to have the subcommand. */
 const NO_SUCH_COMMAND = 126;
 
 /**

@@ -14,8 +14,9 @@ const CONNECTED_MARKER = 'connected';
 
 /**
  * Prints CONNECTED_MARKER and then copies in both directions, or else prints the error's code. Its arguments are socket
- * paths, of which it takes the first whose folder exists. It uses sudo only for a socket that the user may not open. A
- * new host, which has no such folder, needs no working Node.js.
+ * paths, of which it takes the first whose folder exists. `$ours` is the Node.js that runs the relay: the one bundled
+ * with swarm-ts, or else the host's. It uses sudo only for a socket that the user may not open. A new host, which has
+ * no such folder, needs no working Node.js.
  */
 export const RELAY_SCRIPT = `for socket; do [ -d "\${socket%/*}" ] && break; done
 ${FIND_RUNTIME_SCRIPT}
@@ -32,7 +33,10 @@ socket.once("error", refuse).once("connect", () => {
   process.stdin.pipe(socket).pipe(process.stdout);
 });' "$socket"`;
 
-/** Resolves when the relay script has connected. Throws as `SshHost.open` does. */
+/**
+ * Resolves when the relay script has connected. Rejects with SSH_NO_NODE if the host has no Node.js, with SSH_BROKEN,
+ * or with the socket's error, such as ENOENT.
+ */
 export function connectRelay(relay: RemoteScript, host: string): Promise<Duplex> {
   const data = relay.stdout.pipe(new SkipToMarker(CONNECTED_MARKER));
   let stderr = '';

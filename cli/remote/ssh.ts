@@ -26,6 +26,7 @@ export interface ScriptResult {
 
 /** The exit code of ssh for its own errors. Scripts must not use it. */
 const SSH_ERROR_EXIT_CODE = 255;
+/** Each script prints this first, so that the output of the login before it can be dropped. */
 const START_MARKER = 'swarm-ts: the script begins';
 /**
  * Reads a script from the first line of stdin, and runs it. That way the user's shell, which may be fish or csh, has
@@ -107,8 +108,8 @@ export class SshHost {
   }
 
   /**
-   * Connects to a Unix socket on the host: the first of `paths` whose folder exists. Also throws SSH_NO_NODE, or the
-   * connection's error as Node.js reports it, with a `code` such as ENOENT or EACCES.
+   * Connects to a Unix socket on the host: the first of `paths` whose folder exists. Also throws SSH_NO_NODE if the
+   * host has no Node.js, or the connection's error as Node.js reports it, with a `code` such as ENOENT or EACCES.
    */
   async open(...paths: string[]): Promise<Duplex> {
     return connectRelay(await this.start(RELAY_SCRIPT, paths), this.address.text);

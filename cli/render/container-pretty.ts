@@ -6,6 +6,10 @@ import type { ContainerSpec, HealthConfig } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
 import { formatDockerBytes } from '../../lib/human.js';
 
+/**
+ * `project_mounts` are files from the stack file's folder, which a deploy has sent. Each is mounted at `target`, or
+ * merged into a volume if `target` is "".
+ */
 export function formatContainerLines(container: ContainerSpec): string[] {
   return [
     'ContainerSpec:',

@@ -1,6 +1,7 @@
 /**
  * Renders the DNS zones that the swarm manages, and their names. A name is "kept" if the swarm keeps its records
- * pointing at the nodes that serve routes.
+ * pointing at the nodes that serve HTTP routes, and "unused" if nothing needs it any more and its records go soon. A
+ * node's `obstacle` is the reason why its addresses should not be published, or "".
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
@@ -62,6 +63,10 @@ export function listZoneNotes({ zones, nodes }: MethodResponse<'listDnsZones'>, 
   ];
 }
 
+/**
+ * `keeps` says whether the host names of routes are managed in addition to `names`. `deploy_names` are the names that
+ * users with the role `deploy` may claim.
+ */
 function describeZoneSettings({ spec: { name, access, keeps, names, ttl, proxied, deploy_names } }: DnsZone): string {
   const managedNames = [...(keeps === 'routes' ? ['the hosts of routes'] : []), ...names];
   const summary =
@@ -91,6 +96,10 @@ function describeNodeProblem({ addresses, obstacle }: DnsNodeReport, zones: read
 const createRecordFormatter = (sign: string) => (record: DnsRecord) =>
   `  ${sign} ${record.name} ${record.type} ${record.value} (${record.proxied ? 'proxied' : `TTL ${record.ttl}s`})\n`;
 
+/**
+ * Renders the changes to a zone when the swarm takes over a name that has other records. `hidden` are wildcard records
+ * that stay, but no longer apply to the name.
+ */
 export const renderTakeoverPlan = ({ zone, remove, add, hidden }: TakeDnsNameResponse): string =>
   [
     `In the zone ${zone}:\n`,

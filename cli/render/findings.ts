@@ -1,6 +1,7 @@
 import type { HostCheckFinding } from '../../host/check-types.js';
 import { renderTable } from './table.js';
 
+/** The text for each result of a host check: 'poor' is only a warning, while 'bad' is a failure. */
 const LEVEL_LABELS = { good: 'ok', unknown: 'not checked', poor: 'WARNING', bad: 'FAILURE' } as const;
 
 /** Returns a line for each finding: what was checked, the result, and the command that fixes it. */

@@ -42,6 +42,10 @@ export function renderList<Row>(
     return fields;
   });
   const titles: TemplateValue = Object.fromEntries(columns.map(({ key, header }) => [key, header]));
+  /**
+   * The template method `.Label`. `dot` is the template's current value, as in Go: a row's fields, or the titles for
+   * the header line.
+   */
   const Label: TemplateFunction = ([dot, key], at) => {
     const row = rowsByFields.get(dot);
     if (row !== undefined) return getLabels?.(row)[requireString(key, at)] ?? '';

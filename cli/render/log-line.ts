@@ -1,3 +1,4 @@
+/** Renders the log lines of services and stacks, each with a prefix that names its task and node. */
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { Task } from '../../proto/types.js';
 import { shortenId } from '../../lib/human.js';
@@ -6,8 +7,10 @@ import { escapeToOneLine } from './escape.js';
 
 export interface LogLineFormat {
   timestamps: boolean;
+  /** Omit the prefix. */
   raw: boolean;
   taskIds: boolean;
+  /** Shorten task ids. */
   trunc: boolean;
 }
 
@@ -44,8 +47,8 @@ export function createServicePrefixer(slotMax: number, format: LogLineFormat): L
 const COLOURS = ['36', '33', '32', '35', '34', '1;36', '1;33', '1;32', '1;35', '1;34'];
 
 /**
- * Prefixes without the stack's name, and with a colour for each service. They are aligned for the `known` origins, and
- * widen when a longer name appears.
+ * Prefixes without the stack's name, and with a colour for each service. They are aligned for `knownOrigins`, and widen
+ * when a longer name appears.
  */
 export function createStackPrefixer(
   stack: string,

@@ -1,3 +1,4 @@
+/** Renders nodes for `swarm node ls` and `swarm node inspect --pretty`. */
 import { describeReboot } from '../../model/node/reboot.js';
 import { getNodeReason } from '../../model/reasons.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
@@ -32,8 +33,8 @@ export function buildNodeColumns(localNodeId: string): readonly ListColumn<Node>
 }
 
 /**
- * A ready node has a status message if it is overloaded, unreachable, or a clone of another node. `node inspect` shows
- * the whole message.
+ * A ready node has a status message if it is overloaded, unreachable, or a clone of another node ('copied', which gets
+ * no suffix). `node inspect` shows the whole message.
  */
 function formatStatusSuffix(status: NodeStatus): string {
   const reason = getNodeReason(status);
@@ -46,7 +47,11 @@ function formatManagerStatus({ manager_status: status }: Node): string {
   return status.leader ? 'Leader' : capitalize(status.reachability);
 }
 
-/** Returns the output of `node inspect --pretty`. */
+/**
+ * Returns the output of `node inspect --pretty`. `allowed` is what the node's administrator permits tasks beyond a
+ * plain container, `shortcomings` is what its host lacks, and the feature level says which options its version
+ * supports.
+ */
 export function renderNodePretty(node: Node): string {
   const { description, manager_status: manager } = node;
   const lines = [
@@ -94,6 +99,7 @@ export function renderNodePretty(node: Node): string {
   return joinLines(lines);
 }
 
+/** Formats the state of the node's HTTP reverse proxy. */
 function formatProxy({ state, image, problem, obstacle }: ProxyStatus): string[] {
   return [
     'Proxy:',

@@ -1,4 +1,8 @@
-/** What `--dry-run` prints for a backup, and for the restore and the move of a volume. */
+/**
+ * What `--dry-run` prints for a backup, and for the restore and the move of a volume. `subject` names what is backed up
+ * or restored, and `target` is the place that stores the backups. `until` is only set for a point-in-time restore of
+ * PostgreSQL.
+ */
 import { truncateToSecond } from '../../model/volume/spans.js';
 import type { BackupPreview } from '../../proto/gen/swarm/v1/BackupPreview.js';
 import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';

@@ -1,6 +1,8 @@
 /**
  * Renders HTTP routes and the state of the nodes' reverse proxies, for `swarm route ls` and the end of a deploy. A
- * route is "closed" if proxies answer its requests with 503.
+ * route is closed if proxies refuse its requests: `closed` is the reason if that applies everywhere, and `closed_on`
+ * names the nodes that answer 503 because their version is too old. A route's "rules" are options such as allowed
+ * networks.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -103,6 +105,7 @@ export function listProxyNotes(proxies: readonly ProxyReport[]): string[] {
 const formatProxyNode = ({ node_name, addr }: ProxyReport): string =>
   addr === '' ? node_name : `${node_name} (${addr})`;
 
+/** Returns "" if the node's proxy works. `absence` is the reason why a node has no proxy status, such as being down. */
 function describeProxyProblem({ status, absence }: ProxyReport): string {
   if (!status) return `no proxy can be relied on: ${absence}. DNS should not lead there`;
   const problem = toProxyProblem(status);

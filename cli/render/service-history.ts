@@ -1,4 +1,7 @@
-/** Renders the revisions of a service (`service history`), and what a rollback changes. */
+/**
+ * Renders the revisions of a service (`service history`), and what a rollback changes. A revision is a numbered, stored
+ * specification of the service, to which a rollback can return.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { maskDifferences } from '../../model/access/passwords.js';
 import { findRelapsedRevisions } from '../../model/health/relapses.js';
@@ -67,7 +70,9 @@ export function buildRevisionColumns({
   ];
 }
 
+/** 'untried': the revision has not run yet, or its update is not over. 'well': it has run successfully. */
 const OUTCOMES: Record<ServiceRevision['outcome'], string> = { untried: 'untried', well: 'good', failed: 'failed' };
+/** What has created a revision. 'found': the service already had this specification when its history began. */
 const CAUSES: Record<ServiceRevision['cause'], string> = {
   found: 'found',
   created: 'create',
@@ -76,6 +81,10 @@ const CAUSES: Record<ServiceRevision['cause'], string> = {
   rolled_back: 'rollback',
 };
 
+/**
+ * `restores` is the number of the revision that a rollback has returned to, and `deploy` is the stack's revision that
+ * has made the change. Both are 0 if there is none.
+ */
 function formatCause({ cause, restores, stack_revision: deploy }: ServiceRevision): string {
   return `${CAUSES[cause]}${restores > 0 ? ` to ${restores}` : ''}${deploy > 0 ? ` (stack revision ${deploy})` : ''}`;
 }
@@ -92,8 +101,8 @@ interface ServiceRollback {
 }
 
 /**
- * Describes what a rollback undoes. If the undone change, such as a scaling, created no new version of the tasks, also
- * says how to return to the previous version.
+ * Describes what a rollback undoes. Some changes, such as a scaling, do not count as a new version of the service. If
+ * the undone change is one of those, also says how to return to the previous version.
  */
 export function describeRollback({ from, to, history, networks }: ServiceRollback): string[] {
   const { name } = from;

@@ -26,7 +26,11 @@ import { getPublishedPorts } from '../../model/network/needs.js';
 import { listRoutePorts } from '../../model/route/ports.js';
 import { formatRoute } from '../../model/route/syntax.js';
 
-/** Returns the output of `service inspect --pretty`. `networks` maps network ids to names. */
+/**
+ * Returns the output of `service inspect --pretty`: Docker's sections, and those of our own features, such as
+ * schedules, autoscaling, canaries and HTTP routes. `networks` maps network ids to names. `zone_warning` is about the
+ * time zone of a schedule, and `quorum` is set for members of a clustered store, which stop one at a time.
+ */
 export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
   const { spec } = service;
   return joinLines([
@@ -80,6 +84,9 @@ function formatMode({ mode }: ServiceSpec): string[] {
   return ['Service Mode:	Replicated', ` Replicas:	${mode.replicated?.replicas ?? 0}`];
 }
 
+/**
+ * A status only counts if it belongs to the current schedule. `settled` is the last scheduled time that was handled.
+ */
 function formatJobSchedule({ spec: { schedule }, schedule_status: status, job_status: last }: Service): string[] {
   if (schedule === '') return [];
   const next = status?.schedule === schedule ? computeNextScheduledTime(schedule, parseTime(status.settled)) : Infinity;
@@ -104,6 +111,7 @@ function formatAutoscale({ spec: { autoscale }, autoscale_status: last }: Servic
   ];
 }
 
+/** Canaries are tasks of a new version that run beside the old tasks until they are promoted. */
 function formatCanary({ canary }: ServiceSpec): string[] {
   if (!canary) return [];
   const { tasks, traffic, promote_after: after } = canary;
@@ -115,6 +123,7 @@ function formatCanary({ canary }: ServiceSpec): string[] {
   ];
 }
 
+/** Formats the schedule of checks for a newer image. `settled` is the last scheduled time that was handled. */
 function formatAutoUpdate({ spec: { auto_update: schedule }, auto_update_status: status }: Service): string[] {
   if (schedule === '') return [];
   const next = status?.schedule === schedule ? computeNextScheduledTime(schedule, parseTime(status.settled)) : Infinity;
@@ -223,6 +232,7 @@ function formatGenericResource({
   return discrete ? `${discrete.kind}:\t\t${discrete.value}` : `${named?.kind ?? ''}:\t\t${named?.value ?? ''}`;
 }
 
+/** `network_owner` is the service whose network namespace the tasks join, or "". */
 function formatNetworks({ networks, network_owner }: TaskSpec, names: ReadonlyMap<string, string>): string[] {
   if (network_owner !== '') return [`Network of service: ${network_owner}`];
   if (networks.length === 0) return [];

@@ -1,3 +1,7 @@
+/**
+ * The columns of `swarm service ls`. A column's `value` is for --format, `cell` overrides it in the table, and `extra`
+ * columns are not in the default table.
+ */
 import type { PortConfig, Service, ServiceSpec } from '../../proto/types.js';
 import { getJobSize } from '../../model/service/mode.js';
 import { formatFamiliarImage, shortenId } from '../../lib/human.js';

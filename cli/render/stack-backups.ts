@@ -1,6 +1,7 @@
 /**
  * Renders the list of `swarm stack backups`, and the plan of `swarm stack restore`. A backup set is the backup of a
- * whole stack, as of one moment.
+ * whole stack, as of one moment. It records the stack's `revision` (the number of its deploy, or 0) and `release` (that
+ * deploy's name). A set is `suspect` if a volume had shrunk, so that a restore only uses it if the user names it.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';

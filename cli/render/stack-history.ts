@@ -1,4 +1,7 @@
-/** The rows and columns of `swarm stack history`. */
+/**
+ * The rows and columns of `swarm stack history`. A revision is a numbered, stored state of a stack, usually made by a
+ * deploy. Its `name`, shown as RELEASE, is a git commit or a message.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -64,11 +67,16 @@ export function buildStackRevisionColumns(now: Millis, trunc: boolean): readonly
   ];
 }
 
+/** `removal` is set if a user has removed the stack. `fault` is what went wrong after all tasks had started. */
 const formatMessage = ({ fault, message, removal }: StackRevision): string =>
   removal && !removal.is_undone
     ? `a rollback can undo it for ${formatCount(removal.hours_left, 'hour')}`
     : (fault?.text ?? message);
 
+/**
+ * 'found' means that no deploy has made the revision: it records the state in which the stack was found. `restores` is
+ * the number of the revision that a rollback has returned to, or 0 for a stack without services.
+ */
 function formatCause({ cause, restores, removal }: StackRevision): string {
   switch (cause) {
     case 'found':

@@ -1,3 +1,4 @@
+/** The rows and columns of `swarm stack ls`. */
 import { groupBy } from '../../lib/group-by.js';
 import type { Service } from '../../proto/types.js';
 import { compareNaturally } from '../../lib/human.js';
@@ -7,6 +8,7 @@ import { STACK_LABEL } from '../../model/labels.js';
 export interface StackRow {
   name: string;
   services: number;
+  /** How many of the stack's services a user has stopped. */
   stopped: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Renders the output of `swarm status`: the cluster's problems with advice, operations in progress, canary statistics
- * and silenced alerts.
+ * Renders the output of `swarm status`: the cluster's problems with advice (`troubles`, each a group of related
+ * problems), operations in progress (`under_way`), request statistics of canaries and of the stable tasks beside them
+ * (`trials`), and silenced alerts.
  */
 import { splitAdvice } from '../../lib/advice-list.js';
 import { parseTime } from '../../lib/clock.js';
@@ -74,6 +75,10 @@ export function renderStatus(health: Health, trunc: boolean): string {
   ]);
 }
 
+/**
+ * Advice that lists commands is split into sentences. Each has steps to take in order, and a step may have
+ * alternatives.
+ */
 function renderAdvice(advice: string): string[] {
   const sentences = splitAdvice(advice);
   if (!sentences) return [`  What to do: ${advice}`];

@@ -1,3 +1,4 @@
+/** The rows and columns of task lists, such as `swarm service ps`. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Task } from '../../proto/types.js';
 import { isRunningButNotReady } from '../../model/task/readiness.js';

@@ -1,6 +1,8 @@
 /**
  * Renders the timeline (the swarm's event history and audit log) as text: a heading for each day, and a line for each
- * item, with its details below.
+ * item, with its details below. An item is one entry; the item of a deploy also has `parts`, the entries that belong to
+ * it. An entry's `facts` are values that depend on its type, and its `differences` are changed settings. Repeated
+ * failures are folded into one entry, with `repeats` and `last_time`.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { pluralize } from '../../lib/format.js';
@@ -15,6 +17,7 @@ import { truncateToWidth } from '../../lib/human.js';
 import { escapeToOneLine } from './escape.js';
 
 export interface TimelineStyle {
+  /** Returns the time zone's offset from UTC at an instant. */
   zone: TimeZone;
   details: boolean;
   hasColours: boolean;
@@ -69,6 +72,10 @@ export class TimelineRenderer {
     return `${WEEKDAYS[new Date(at + zone(at)).getUTCDay()]}, ${date} (${name})`;
   }
 
+  /**
+   * `deploy` is the entry under which this one is indented, if any. `entry.deploy` is the number of the deploy that it
+   * belongs to, or 0.
+   */
   #renderEntry(entry: TimelineEntry, deploy: TimelineEntry | undefined): string[] {
     const { type, time, last_time, subject, facts } = entry;
     const [tone, indent] = [getEntryTone(entry), deploy ? '  ' : ''];

@@ -1,6 +1,8 @@
 /**
  * Renders the lists of `swarm volume backups`: the backup state of each volume, and the snapshots in backup
- * repositories.
+ * repositories. A target is a place that stores backups, with a repository for each volume. A backup is `suspect` if it
+ * was empty or had shrunk, and then does not count as good. A "span" is a period to any moment of which PostgreSQL can
+ * be restored from its archived WAL.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
@@ -27,7 +29,10 @@ export interface BackupStateRow {
   schedule: string;
   status: BackupStatus;
   problems: BackupProblem[];
-  /** Reasons to doubt that the volume has the right data. A backup of such a volume may contain the wrong data. */
+  /**
+   * Reasons to doubt that the volume has the right data, for example because its data is gone from its node, or another
+   * node may have newer data. A backup of such a volume may contain the wrong data.
+   */
   doubts: DoubtKind[];
   /** The state to show if there is no problem and no doubt. */
   note: string;

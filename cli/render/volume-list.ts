@@ -1,7 +1,8 @@
 /**
  * The rows and columns of `swarm volume ls`, which merges the volumes that the nodes' engines list with the managers'
  * records of volumes. A volume can have copies on several nodes; the "true copy" is the authoritative one, which tasks
- * use.
+ * use. It has the state 'true'; other copies may be 'stale' (replaced), 'split' (may have data that the true copy
+ * lacks) or 'copied' (put there by a user). A "standby" is a PostgreSQL replica, whose data is a clone of the volume.
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
@@ -50,7 +51,11 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
   absence: string;
 }
 
-/** Returns the volumes that the nodes have, and those that only the records show. */
+/**
+ * Returns the volumes that the nodes have, and those that only the records show. Records with `has_driver` are ignored,
+ * since every node may reach their data. A true copy without `has_data` is not reported as missing, since no task has
+ * used it yet. An anonymous volume's `kept_until` is "" until its task has ended.
+ */
 export function toVolumeRows({
   nodes,
   volumesByNode,
@@ -131,6 +136,7 @@ export const buildVolumeColumns = (now: Millis, trueCopyLabel = 'true'): ListCol
 const findTrueCopyRecord = ({ copy }: VolumeRow): Volume | undefined =>
   copy?.state === 'true' ? copy.volume : undefined;
 
+/** An anonymous volume is 'kept' if its task has ended, and had written to it. */
 function getState({ copy, anonymous, isStandby }: VolumeRow): string {
   if (isStandby) return 'standby';
   if (copy || !anonymous) return copy?.state ?? '';
@@ -143,6 +149,7 @@ function listAnonymousRemarks({ target, kept_until, is_written }: AnonymousVolum
   return [target, ...(isKept ? [`until ${kept_until.slice(0, 16).replace('T', ' ')} UTC`] : [])];
 }
 
+/** The record's `missing` is 'present', unless the managers have found the true copy gone or replaced. */
 function formatStateCell(row: VolumeRow, now: Millis, trueCopyLabel: string): string {
   const { operation, missing = 'present' } = findTrueCopyRecord(row) ?? {};
   const remarks = [

@@ -4,7 +4,11 @@ import { buildInheritedPolicy } from '../../model/stack/backup.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import type { BackupPolicy, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../proto/types.js';
 
-/** Returns the lines of `service inspect --pretty` about `x-shared`, `x-standby`, `x-on-loss` and `x-backup`. */
+/**
+ * Returns the lines of `service inspect --pretty` about the volume options of stack files: `x-shared` (all tasks share
+ * one copy), `x-standby` (a PostgreSQL replica), `x-on-loss` (what to do if the volume's node is lost; 'inherit' means
+ * the default) and `x-backup`.
+ */
 export function formatVolumePolicies({ volumes, stack_backup: stackBackup }: ServiceSpec): string[] {
   const formatVolume = (policy: VolumePolicy): string[] => [
     `${policy.source}:`,
@@ -17,6 +21,10 @@ export function formatVolumePolicies({ volumes, stack_backup: stackBackup }: Ser
   ];
 }
 
+/**
+ * Formats the backup of a whole stack like the policy that its volumes inherit. That policy's service is left empty,
+ * since no single volume is meant.
+ */
 function formatStackBackup(policy: StackBackupPolicy): string[] {
   const { schedule, test_schedule, excluded } = policy;
   return [

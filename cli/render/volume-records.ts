@@ -1,4 +1,8 @@
-/** Renders the managers' records of volumes. The "true copy" of a volume is the authoritative one, which tasks use. */
+/**
+ * Renders the managers' records of volumes. The "true copy" of a volume is the authoritative one, which tasks use;
+ * other nodes may have older copies. A volume's `generation` rises whenever another copy becomes the true one, or its
+ * data is replaced. A backup is `suspect` if it was empty or had shrunk.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { listVolumeBackupProblems } from '../../model/volume/backup-health.js';
 import { getOperationName } from '../../model/volume/operation-text.js';
@@ -53,6 +57,10 @@ export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: M
   ]);
 }
 
+/**
+ * Formats the state of a database's standby, a PostgreSQL replica on another node. `last_clone` is the replica's most
+ * recent copy of the data, which has all commits up to `complete_until`.
+ */
 function formatStandby(volume: Volume, formatNode: (id: string) => string): string[] {
   const {
     node_id = '',

@@ -1,6 +1,7 @@
 /**
- * Redacts `swarm status` for a public bug report. Titles and advice are kept: alerts use the same texts, so they are
- * already safe to leave the cluster.
+ * Redacts `swarm status` for a public bug report: its groups of problems (`troubles`), its operations in progress
+ * (`under_way`), and the comments of silenced alerts. Titles and advice are kept: alerts use the same texts, so they
+ * are already safe to leave the cluster.
  */
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Problem } from '../../proto/gen/swarm/v1/Problem.js';
@@ -22,4 +23,5 @@ function redactProblem({ rule, labels, text, detail }: Problem): Problem {
   return { rule, labels, text: isAboutTasks ? redactReason(text) : text, detail: redactErrorText(detail) };
 }
 
+/** Redacts the part of a sentence after its first colon, which is the reason. */
 const redactReason = (sentence: string): string => sentence.replace(/(?<=: ).*/s, redactErrorText);

@@ -1,9 +1,13 @@
-/** Redacts the daemon's log by an allowlist, so that a field which is added later stays hidden until it is listed. */
+/**
+ * Redacts the daemon's JSON log lines for a public bug report. Fields are checked against an allowlist, so that a field
+ * which is added later stays hidden until it is listed.
+ */
 import { HIDDEN } from '../../model/access/visible-keys.js';
 import { redactErrorText } from './redact.js';
 
 type Fields = Record<string, unknown>;
 
+/** The names of pino's log levels 10, 20 and so on. */
 const LEVELS = ['', 'trace', 'debug', 'info', 'warn', 'error', 'fatal'];
 /** Fields that contain only names, ids, addresses, paths, times and fixed words. */
 const ALLOWED_FIELDS = new Set(

@@ -9,7 +9,7 @@ import { HIDDEN } from '../../model/access/visible-keys.js';
 /** Templates with less fixed text, such as "{action}: {detail}", would also match unrelated errors. */
 const FIXED_LENGTH_MIN = 12;
 
-/** The message templates of the error table, the most specific first. */
+/** The message templates of all of swarm-ts's own errors, the most specific first. */
 const TEMPLATES = Object.values(errorTable)
   .map(({ message }) => ({ template: message, parts: message.split(/\{\w+\}/) }))
   .filter(({ parts }) => parts.join('').length >= FIXED_LENGTH_MIN)

@@ -1,6 +1,7 @@
 /**
- * The planning steps for a stack with a top-level `x-backup` that need to query the cluster. The backup method
- * `postgres` runs commands in the database's task and archives its WAL. The fallback method `stop` pauses the tasks.
+ * The steps of planning a deploy that must query the cluster about backups, for a stack whose file has a top-level
+ * `x-backup`. The planner infers the backup method `postgres` for a service that it recognizes as PostgreSQL: this
+ * method runs commands in the database's task and archives its WAL. The fallback method `stop` pauses the tasks.
  */
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { formatSpan } from '../../lib/format.js';
@@ -42,8 +43,9 @@ export async function withFeasibleBackups(
 }
 
 /**
- * A sealed (secret) variable can keep the planner from recognizing a database, which then gets the method `stop`.
- * Throws VARIABLE_SEALED if that would end the database's WAL archiving, or rule out its standby.
+ * The planner cannot read the value of a sealed (secret) variable, so it may fail to recognize a database, which then
+ * gets the method `stop`. Throws VARIABLE_SEALED if that would end the database's WAL archiving, or rule out its
+ * standby server.
  */
 export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, existing: readonly Service[]): void {
   const archived = existing.flatMap(({ spec }) => listArchivedVolumes(spec));
@@ -65,8 +67,8 @@ export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, exis
 }
 
 /**
- * Warns on a stack's first deploy if its target has backups from another cluster. After the loss of a cluster, a deploy
- * is the obvious step, but the stack would start with empty data.
+ * Warns on a stack's first deploy if its backup target (the storage for its backups) has backups from another cluster.
+ * After the loss of a cluster, a deploy is the obvious step, but the stack would start with empty data.
  */
 export async function warnAboutOtherClusterBackups(
   { cluster, call, clock }: DeployContext<'getCluster' | 'listBackupSets'>,

@@ -1,6 +1,9 @@
 /**
  * Implements `swarm stack env set`, `rm` and `import`: changes the variables that the cluster stores for a stack, and
- * plans the revision that rolls the new values out to its services.
+ * plans the revision (the stored deploy) that rolls the new values out to its services.
+ * A variable is plain, or sealed: secret, so that only tasks get its value. Each value is stored as a secret of its
+ * own, so a new `secret_id` means a new version. A service's `environment_recipe` records how its environment was
+ * computed from variables. A migration is a job that runs before the services that depend on it are updated.
  */
 import { swarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -31,6 +34,9 @@ import { fetchClusterObjects, type PlannedDeploy } from './make-plan.js';
 import { fetchStoredVariables } from './variables.js';
 
 export interface VariablesRequest extends Omit<SetStackVariablesRequest, 'dry_run'> {
+  /**
+   * The stack files on this machine, if any. They show which literal values of running services a variable can replace.
+   */
   checkout?: LocalCheckout | undefined;
   /** Only stores the values, and changes no service. */
   isStaged?: boolean | undefined;
@@ -41,7 +47,7 @@ export interface VariablesRequest extends Omit<SetStackVariablesRequest, 'dry_ru
 export interface PlannedVariables {
   /** The plan has no operations if no service changes. */
   planned: PlannedDeploy;
-  /** The name of the release. */
+  /** The name of the new revision. */
   message: string;
   /** The changed variables that no service uses afterwards. */
   unused: string[];
@@ -99,6 +105,7 @@ async function planVariableChange(
     before: before.variables,
     stored: new Map(stored.variables.map((variable) => [variable.name, variable])),
   };
+  /** `hasAdopted`: a literal value in the service's environment has become a reference to a stored variable. */
   const pairs = services
     .filter(({ spec }) => !isStaged && spec.labels[STACK_LABEL] === stack)
     .map((current) => {
@@ -114,6 +121,7 @@ async function planVariableChange(
   const changed = stored.variables.filter(({ name }) => names.includes(name));
   const message = `${set.length > 0 ? 'Set' : 'Remove'} ${formatShortList(names)}`;
   const failedRevision = history.revisions.slice(-1).find(hasRevisionFailed);
+  /** Whether the service is a failed migration that this change does not affect. */
   const isUnrelatedFailure = (current: Service, spec: ServiceSpec): boolean =>
     isUpdatePaused(current) &&
     isMigration(specs, spec.name) &&
@@ -124,7 +132,7 @@ async function planVariableChange(
   const skipped = pairs
     .filter(({ current, spec }) => current.run_skipped || isUnrelatedFailure(current, spec))
     .map(({ spec }) => spec.name);
-  // The revision covers all services, so that it cannot make a failed release count as successful.
+  // The revision covers all services, so that it cannot make a failed deploy count as successful.
   const operations =
     failedRevision?.name === message || allOperations.some(({ action }) => action === 'update')
       ? allOperations.map((item) => (skipped.includes(item.name) ? item : resumeStoppedUpdate(item)))
@@ -187,6 +195,7 @@ function checkNothingReplaced(
   if (mayReplace || protectedSettings.length === 0) return;
   const values = new Map(protectedSettings.map(({ name, value }) => [name, value]));
   const change = { stack, names: [...values.keys()], before: before.variables, stored: newByName };
+  /** The variables whose new value would replace a different value in a running service. */
   const displacedNames = planned.services
     .filter(({ spec }) => spec.labels[STACK_LABEL] === stack)
     .flatMap(({ spec }) =>

@@ -1,5 +1,7 @@
 /**
- * Writes the cluster's defaults into the services of a stack, so that plans, histories and Docker's clients show them.
+ * Writes the cluster's defaults into the services of a stack, so that plans, histories and Docker's clients show them:
+ * the order of updates (`start-first` or `stop-first`), and the restart policy of database migration jobs. `filesets`:
+ * the local files and folders that the services mount.
  */
 import { hasDefault } from '../../model/defaults.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';

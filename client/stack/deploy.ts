@@ -1,7 +1,8 @@
 /**
- * Executes a plan, until all its services are stored. The caller then waits for their tasks.
- * Normally the services are submitted as one revision, which the leader applies even if the client exits. If the
- * cluster keeps no revisions, or the stack is too large for one, the client applies the changes itself.
+ * Executes the plan of a stack deploy, until all its services are stored. The caller then waits for their tasks.
+ * Normally the services are submitted as one revision (an entry of the stack's history), which the leader applies even
+ * if the client exits. If the cluster keeps no revisions, or the stack is too large for one, the client applies the
+ * changes itself.
  */
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { ensureRollbackWithinSupported } from '../../model/revision/rollback-within.js';
@@ -40,7 +41,11 @@ export type DeployResult = {
     }
 );
 
-/** The managers validate the whole plan first, so that an invalid plan is refused before the first change. */
+/**
+ * The managers validate the whole plan first, so that an invalid plan is refused before the first change. Then uploads
+ * the mounted project files (filesets), creates networks, secrets and configs, applies the services, and removes unused
+ * secrets and configs (payloads).
+ */
 export async function deploy(
   context: DeployContext,
   planned: PlannedDeploy,
@@ -61,7 +66,10 @@ export async function deploy(
   return result;
 }
 
-/** Validates the plan without changing anything. Throws the error with which a deploy would be refused. */
+/**
+ * Validates the plan without changing anything. Throws the error with which a deploy would be refused, such as
+ * OLDER_DATA if a service would get older data than it last wrote.
+ */
 export async function checkPlan(
   context: DeployContext,
   planned: PlannedDeploy,
@@ -76,6 +84,7 @@ export async function checkPlan(
   return { warnings, downtimes };
 }
 
+/** Throws if the deploy uses a feature that works only with a revision. `why`: the reason that there can be none. */
 function checkNeedsNoRevision(
   { plan }: PlannedDeploy,
   { rollbackOnFailure, rollbackWithin }: DeployOptions,
@@ -85,7 +94,7 @@ function checkNeedsNoRevision(
   if (rollbackOnFailure) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-on-failure', why });
   if (plan.setVariables) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--set-env', why });
   if (plan.converted) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--convert-folders', why });
-  // Without a revision, the client could not keep an old migration from running again.
+  // Without a revision, the client could not keep a rollback from running an old database migration again.
   if (plan.restores !== undefined) throw swarmError('DEPLOY_NEEDS_REVISION', { what: 'stack rollback', why });
 }
 
@@ -102,7 +111,10 @@ async function deployFromClient(
   return { specs: listSpecs(operations), interrupted: !services, revision: null, services: services ?? [] };
 }
 
-/** Returns undefined if the stack is too large for a revision. */
+/**
+ * Submits the revision, and waits until its services are stored. Returns undefined if the stack is too large for a
+ * revision.
+ */
 async function deployThroughLeader(
   context: DeployContext,
   planned: PlannedDeploy,
@@ -135,7 +147,8 @@ async function deployThroughLeader(
 }
 
 /**
- * Returns a listener that reports each operation once the leader has applied it, and what the next operation waits for.
+ * Returns a listener that reports each operation once the leader has applied it, and the services whose port the next
+ * operation waits to take over. `standing` events carry the revision's current state.
  */
 function createStepReporter(
   operations: readonly ServiceOperation[],

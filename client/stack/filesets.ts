@@ -1,6 +1,9 @@
 /**
- * Previews and uploads the project files of a plan. A fileset is one bind-mounted file or folder of the project,
- * identified by its digest. The managers store it, and nodes copy it for tasks or merge it into a volume.
+ * Previews and uploads the project files of a deploy plan. A fileset is one bind-mounted file or folder of the project
+ * (the directory of the stack files), identified by its digest. The managers store it, and nodes copy it for tasks or
+ * merge it into a volume. A data folder (`is_data`) is one whose content tasks write, so deploys do not update it. A
+ * fileset with `parts` is uploaded incrementally: the managers assemble it from the `packed` (uploaded) files and a
+ * `deployed` fileset.
  */
 import { swarmError } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';
@@ -25,8 +28,9 @@ const getProjectMounts = (spec: ServiceSpec | null | undefined): readonly Projec
   spec?.task_template.container_spec.project_mounts ?? [];
 
 /**
- * Adds to the plan which files change, and warns about changes that will not reach a volume. `folders`: for a rollback,
- * the folder versions of the target revision.
+ * Adds to the plan which files change, and warns about changes that will not reach a volume. `onHosts`: the project's
+ * paths that stay bind mounts of the host. `folders`: for a rollback, the fileset that each volume had in the target
+ * revision.
  */
 export async function withFileChanges(
   { cluster, call }: DeployContext<'previewFileset'>,
@@ -55,6 +59,7 @@ export async function withFileChanges(
   };
   const specs = plan.operations.flatMap((item) => (item.kind === 'service' && item.spec) || []);
   const warnings = new Map<string, string[]>();
+  /** The volumes whose previously deployed fileset the managers no longer have. */
   const lostVolumes = new Set<string>();
   const addFileChanges = async (operation: PlanOperation): Promise<PlanOperation> => {
     if (operation.kind !== 'service' || !operation.spec) return operation;
@@ -103,7 +108,7 @@ export async function sendFilesets(
   if (digests.length === 0) return;
   const { missing } = await cluster.commitFilesets({ stack, digests, assembled_manifest: Buffer.alloc(0) }, call);
   const toUpload = missing.flatMap((digest) => filesets.find((item) => item.digest === digest) ?? []);
-  // A data folder, whose content tasks write, needs its fileset only before its first task.
+  // A data folder needs its fileset only before its first task, so it does not count as lost.
   const isLost = ({ digest, is_data }: ProjectMount): boolean =>
     !is_data && missing.includes(digest) && !toUpload.some((item) => item.digest === digest);
   if (mounts.some(isLost)) throw swarmError('FILESET_MISSING', { stack });

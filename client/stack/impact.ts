@@ -42,9 +42,12 @@ export async function predictPlanImpact(
   const services = serviceOperations.flatMap(({ spec, current }) =>
     spec ? [{ spec, before: current?.spec ?? null }] : [],
   );
+  /** A second database server would run on a volume that already has one. */
   const conflict = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
   if (conflict) throw swarmError('VOLUME_HAS_SERVER', { conflict: conflict.text });
+  /** The changes that would give a service older data than it last wrote. */
   const olderData = forecast.dataProblems.flatMap(({ kind, text }) => (kind === 'older_data' ? text : []));
+  /** The volumes into which this deploy copies host folders (`--convert-folders`). */
   const filled = (plan.converted ?? []).map(({ volume }) => volume);
   const warnings = await collectWarnings({ services, removed, filled, networks, forecast }, access);
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);

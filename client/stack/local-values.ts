@@ -2,6 +2,9 @@
  * Compares the variables in the deploying machine's shell and env files with those that the cluster stores for the
  * stack. The stored values take precedence, so a difference is reported. The value of a sealed (secret) variable cannot
  * be read, and is compared through the managers.
+ * A local value has several `readings` if its text can be parsed in more than one way. "The import" is an earlier
+ * `swarm stack env import`, which has stored the variables of an env file. The origin `derived` means that such a file
+ * computes the value from the shell, and `login` that the variable is one that every login sets.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -21,7 +24,7 @@ type StoredByName = ReadonlyMap<string, StoredVariable>;
 
 /**
  * Returns warnings. Throws VARIABLE_CONFLICT if the shell contradicts a stored value, unless the cluster still has the
- * defaults of an earlier release.
+ * defaults of an older swarmd. `settings`: the variables that this deploy sets with `--set-env`.
  */
 export async function checkLocalValues(
   context: DeployContext,

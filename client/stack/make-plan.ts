@@ -1,4 +1,8 @@
-/** Reads the cluster's current state, and computes the plan that deploys a stack. Changes nothing. */
+/**
+ * Reads the cluster's current state, and computes the plan that deploys a stack. Changes nothing. A revision is a
+ * stored deploy in the stack's history, "payloads" are secrets and configs, and stored variables are the values that
+ * the cluster keeps for a stack's `${VAR}` references.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { collectItems } from '../../lib/listing.js';
 import { evaluateConvergence } from '../../model/convergence/converge.js';
@@ -34,6 +38,7 @@ export type RegistryAuthLookup = (image: string) => Promise<string>;
 
 export interface DeployRequest {
   stack: string;
+  /** The objects that the stack files declare. */
   wanted: StackSpecs;
   /** Also remove the stack's services, secrets and configs that `wanted` does not have. */
   prune: boolean;
@@ -85,6 +90,10 @@ export async function planDeploy(
   const { services, networks, secrets, configs: listedConfigs } = await fetchClusterObjects(context);
   checkDatabasesRecognized(stack, wanted, services);
   const configs = await withConfigData(context, listedConfigs, request);
+  /**
+   * Secrets and configs must stay while live tasks or stored revisions use them (`ofRevisions`: the ids that revisions
+   * use).
+   */
   const hasPayloads = secrets.length + configs.length > 0;
   const [sameSecrets, tasks, ofRevisions, images, failedJobs, backupWarnings] = await Promise.all([
     matchSecrets(context, listSecretsToMatch(wanted, stack, secrets)),
@@ -118,6 +127,7 @@ export async function planDeploy(
     ...variableWarnings,
     ...lostValueWarnings,
   ];
+  /** `converted`: the host folders that this deploy copies into volumes (`--convert-folders`). */
   const annotatedPlan = {
     ...basePlan,
     ...(warnings.length > 0 && { warnings }),
@@ -165,6 +175,7 @@ function withConfigData(
 const fetchRevisionPayloadIds = async (context: DeployContext): Promise<string[]> =>
   (await fetchRevisionNeeds(context)).payloads.map(({ id }) => id);
 
+/** Returns the ids of the secrets that already have the given data. Only the managers can compare it. */
 async function matchSecrets(
   { cluster, call }: DeployContext,
   pairs: readonly { id: string; data: Buffer }[],
@@ -190,6 +201,7 @@ async function fetchLiveTasks(
   return collectItems((await cluster.listTasks({ filters }, call)).tasks);
 }
 
+/** Returns the names of the stack's failed migrations: the jobs that must succeed before other services are updated. */
 async function findFailedMigrations(
   { cluster, call }: DeployContext,
   stack: string,
@@ -243,6 +255,9 @@ async function resolveImages(
         const { image = '' } = current.get(name)?.task_template.container_spec ?? {};
         return image.includes('@') && matchesImageReference(image, asked);
       };
+      /**
+       * Whether all these services are already pinned to a digest of the image, which they keep if the registry fails.
+       */
       const isKept = specs.every((spec) => hasSameImage(spec) && hasDigest(spec));
       const reusesPlatforms = isDryRun && response.warning === '' && response.platforms.length === 0;
       const currentPlacement = reusesPlatforms ? current.get(specs[0]?.name ?? '')?.task_template.placement : undefined;

@@ -1,4 +1,8 @@
-/** Reads the cluster's current state, and computes the plan that rolls a stack back to a revision. Changes nothing. */
+/**
+ * Reads the cluster's current state, and computes the plan that rolls a stack back to a revision (a stored earlier
+ * deploy). Changes nothing. The removal of a stack is recorded as a revision too, so a rollback can bring a removed
+ * stack back.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { getFolderVersions } from '../../model/project/folder-versions.js';
@@ -17,8 +21,8 @@ import { fetchClusterObjects, type RegistryAuthLookup, type PlannedDeploy } from
 export interface RollbackRequest {
   stack: string;
   /**
-   * The number of the target revision. Default: the last good revision other than the current one or, for a removed
-   * stack, the revision that served until the removal.
+   * The number of the target revision. Default: the last successful revision other than the current one or, for a
+   * removed stack, the revision that served until the removal.
    */
   to?: number | undefined;
   credentials: RegistryAuthLookup;
@@ -32,8 +36,13 @@ export async function makeRollbackPlan(
   const revisions = requireRevisions(history, stack);
   const objects = await fetchClusterObjects(context);
   const stackExists = objects.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  /** The number of the revision that was running when the stack was last removed. */
   const numberBeforeRemoval = revisions.findLast(stackExists ? isRemoval : ({ removal }) => removal)?.removal?.target;
   const latest = revisions.at(-1);
+  /**
+   * Whether the latest revision has begun to bring the removed stack back, but has not applied all its steps. It is
+   * then repeated.
+   */
   const isRestoreUnfinished =
     latest && latest.steps_done < latest.steps.length && findRemovalAfter(revisions, latest.restores);
   const number = to ?? (!stackExists ? numberBeforeRemoval : isRestoreUnfinished ? latest.restores : undefined);

@@ -1,6 +1,6 @@
 /**
- * Executes a plan's operations on networks, secrets and configs. These operations do no harm if the rest of the plan is
- * never executed. "Payload" means a secret or a config.
+ * Executes a deploy plan's operations on networks, secrets and configs. These operations do no harm if the rest of the
+ * plan is never executed. "Payload" means a secret or a config.
  */
 import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { withSuccessors } from '../../model/revision/successors.js';
@@ -56,7 +56,7 @@ export async function prepareObjects(
 
 /**
  * For the rollback of a removed stack: asks the managers to recreate its objects, since only they have the secrets'
- * data. Returns the new objects by their old ids.
+ * data. Returns the new objects (`successors`) by their old ids.
  */
 async function recoverRemovedObjects(
   context: DeployContext,
@@ -74,9 +74,9 @@ async function recoverRemovedObjects(
 }
 
 /**
- * Removes the secrets and configs that the plan has found unused, except those that a stored revision needs. This is
- * checked again here, because the managers may have stored the state before this deploy as a revision after the plan
- * was made.
+ * Removes the secrets and configs that the plan has found unused, except those that a stored revision (an earlier
+ * deploy, kept for rollbacks) needs. This is checked again here, because the managers may have stored the state before
+ * this deploy as a revision after the plan was made.
  */
 export async function removeUnusedPayloads(
   context: DeployContext,

@@ -1,6 +1,8 @@
 /**
  * Builds the error for a deploy whose shell environment contradicts the variables that the cluster stores for the
- * stack. Each suggested command works exactly as it is printed. Pure.
+ * stack. A stored variable is plain, or sealed (secret). "The import" is an earlier `swarm stack env import` of an env
+ * file, in which some variables (`dependents`) may be computed from others (`sources`). Each suggested command works
+ * exactly as it is printed. Pure.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -62,6 +64,7 @@ function describeDerivation(local: ShellValue): string {
   return local.dependents.length > 0 ? ` (the import has built ${formatShortList(local.dependents)} from it)` : '';
 }
 
+/** Describes one conflict. `readings` are the ways to parse the local value, of which the first is shown. */
 function describeValue({ name, readings: [value = ''] }: ShellValue, { stored, setNames }: ShellConflict): string {
   const variable = stored.get(name);
   if (setNames.includes(name)) return `${name}: --set-env changes it`;

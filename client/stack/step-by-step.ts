@@ -1,6 +1,7 @@
 /**
  * Applies the service changes of a plan from the client, one after the other. This is the fallback for a deploy that
- * cannot be stored as a revision. Normally the leader does the same work (manager/services/deploys/steps.ts).
+ * cannot be stored as a revision in the stack's history. Normally the leader does the same work
+ * (manager/services/deploys/steps.ts).
  */
 import { hasCode } from '../../lib/errors.js';
 import { isJob } from '../../model/service/mode.js';
@@ -23,6 +24,7 @@ export async function applyStepByStep(
   report: DeployReporter,
   consent: DataConsent = {},
 ): Promise<{ id: string; name: string }[] | undefined> {
+  /** By service name: the services that must release a port before this service can take it. */
   const portHolders = computePortWaits(operations.filter((operation) => operation.action !== 'remove'));
   const services: { id: string; name: string }[] = [];
   const removed: Service[] = [];

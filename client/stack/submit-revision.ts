@@ -1,6 +1,6 @@
 /**
- * Submits the service changes of a plan to the managers in one request. They store it as a revision, which the leader
- * applies.
+ * Submits the service changes of a plan to the managers in one request. They store it as a revision (an entry of the
+ * stack's history), which the leader applies.
  */
 import { Backoff } from '../../lib/backoff.js';
 import { sleep, type Nanos } from '../../lib/clock.js';
@@ -21,7 +21,7 @@ export interface DeployOptions extends DataConsent {
   rollbackOnFailure?: boolean;
   /** How long after the deploy a detected fault still triggers a rollback. Implies `rollbackOnFailure`. */
   rollbackWithin?: Nanos;
-  /** The name of the release. */
+  /** A name for the revision. */
   message?: string;
   /** The deploy fails if it is not done after this time. 0: no limit. */
   timeout?: Nanos;
@@ -46,6 +46,12 @@ export async function submitRevision(
   // During an earlier deploy, the leader may have changed services since they were read. That must not cause a
   // conflict, so versions are only checked if no deploy was in progress.
   const wasIdle = !revisions.some(isRevisionInProgress);
+  /**
+   * `follows`: the managers refuse the request if another deploy has come in since the plan was made. `restores`: the
+   * revision that a rollback returns to, or 0. `run_skipped`: the job must not run again. `lost_folders`: the volumes
+   * whose deployed project files the managers no longer have. `convert_folders`: host folders to copy into volumes.
+   * `sources`: what the deploy was made from.
+   */
   const request: DeployStackRequest = {
     stack: plan.stack,
     id: generateId(context.random),

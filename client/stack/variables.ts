@@ -14,7 +14,7 @@ import { NO_VARIABLES } from '../../stackfiles/variables/stored.js';
 import type { DeployContext } from '../context.js';
 import type { StackHistory } from '../history.js';
 
-/** Returns an empty list if the manager is of an earlier release, which stores no variables. */
+/** Returns an empty list if the manager runs an older swarmd, which stores no variables. */
 export async function fetchStoredVariables(
   { cluster, call }: DeployContext<'listStackVariables'>,
   stack: string,
@@ -27,7 +27,7 @@ export async function fetchStoredVariables(
   }
 }
 
-/** Returns the variables as they would be after a deploy with these settings. Changes nothing. */
+/** Returns the variables as they would be after a deploy that sets the values in `set`. Changes nothing. */
 export const previewSettings = (context: DeployContext, stack: string, set: VariableSetting[]): Promise<VariableList> =>
   set.length > 0
     ? context.cluster.setStackVariables({ stack, set, remove: [], imported_file: '', dry_run: true }, context.call)
@@ -59,7 +59,8 @@ export async function withLatestVariables(
 
 /**
  * Throws VARIABLE_UNSET if the plan would lose a running value because a variable or an env file is missing. In a
- * cluster with the defaults of an earlier release, returns warnings instead.
+ * cluster with the defaults of an older swarmd, or if each loss is only suspected (`isDoubtful`), returns warnings
+ * instead. `absent`: what was already missing at the last deploy.
  */
 export async function checkNoValuesLost(
   { cluster, call }: DeployContext,

@@ -59,6 +59,7 @@ export const hasDriver = ({ Driver: driver, Options: options }: EngineVolume): b
 export const isPlainVolume = (volume: EngineVolume): boolean =>
   !hasDriver(volume) && !lstatSync(volume.Mountpoint, { throwIfNoEntry: false })?.isSymbolicLink();
 
+/** The uid and gid on the host of the user that is root inside containers. They are 0 without userns-remap. */
 interface RootUser {
   uid: number;
   gid: number;
@@ -73,8 +74,8 @@ export interface VolumeFolder {
 
 /**
  * Returns the volume's folder, or undefined if only the engine can access it. `container` is the id of any container of
- * the engine, and proves that the engine's paths are valid here. It may be omitted if no other engine can have a volume
- * of this name.
+ * the engine: if its folder exists here, swarmd sees the engine's file system. It may be omitted if no other engine can
+ * have a volume of this name.
  */
 export async function findVolumeFolder(
   engine: Pick<EngineClient, 'find'>,
@@ -203,9 +204,9 @@ export async function unpackInto(folder: string, archive: Readable, clock: Clock
 }
 
 /**
- * Waits until a folder's data is on the disk, since the other copy of the data may be removed next. Without `folder`,
- * syncs every file system of this host, since only the engine knows where its volumes are. That hangs if the server of
- * a network mount is gone, hence the timeout.
+ * Waits until a folder's data is on the disk, since the caller may next remove the source of the data. Without
+ * `folder`, syncs every file system of this host, since only the engine knows where its volumes are. That hangs if the
+ * server of a network mount is gone, hence the timeout.
  */
 export async function syncToDisk(clock: Clock, folder?: string): Promise<void> {
   const syncing = execFileAsync('sync', folder === undefined ? [] : ['-f', folder]);

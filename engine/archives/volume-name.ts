@@ -1,4 +1,7 @@
-/** Validates volume names before a copy, since the errors that a bad name would cause later do not show the cause. */
+/**
+ * Validates the volume names given to `swarm volume cp`. Without this check, a bad name would fail later with a
+ * misleading error.
+ */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 
 /** The engine's local driver makes a folder with this name, so it has at most 255 characters. */

@@ -55,6 +55,7 @@ export async function openArchive(archive: Readable, rootName: string): Promise<
   };
 }
 
+/** Returns a copy of a tar header with another file name, and with its checksum updated. */
 function renameHeader(header: Buffer, name: string): Buffer {
   const copy = Buffer.from(header);
   copy.fill(0, FIELDS.name.at, FIELDS.name.at + FIELDS.name.length).write(name, FIELDS.name.at);
@@ -64,7 +65,10 @@ function renameHeader(header: Buffer, name: string): Buffer {
 
 const REASON_PREFIX = 'incomplete: ';
 
-/** Returns the block that ends an incomplete archive, and tells the receiver why data is missing. */
+/**
+ * Returns the block that a sender appends to an archive it cannot complete. `requireCompleteArchive` reads the reason
+ * from it.
+ */
 export function createFailureBlock(reason: string): Buffer {
   const block = Buffer.alloc(BLOCK_BYTES);
   block.write(`${REASON_PREFIX}${reason}`);

@@ -1,3 +1,4 @@
+/** Reads and parses the bodies of requests to the Docker API, within limits on their size and nesting. */
 import type { IncomingMessage } from 'node:http';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

@@ -1,8 +1,9 @@
 /** Rewrites the `swarm` commands quoted in messages as `docker` commands, for users of the Docker API. */
 
-/** Our flags that Docker's command of the same name lacks, separated by spaces. */
+/** Flags of our `service create` and `service update` that Docker's commands lack, separated by spaces. */
 const EXTRA_SERVICE_FLAGS =
   'accept-older-data annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull quorum rebalance runtime schedule security-opt shared-volume shm-size sticky storage-opt userns';
+/** Flags of our `init` and `join` that Docker's commands lack. */
 const EXTRA_HOST_FLAGS =
   'allow api api-name engine host metrics no-service state-dir ui ui-cert ui-key ui-name ui-proxy yes';
 /** The commands that Docker has too, each with those of our flags that Docker lacks. */

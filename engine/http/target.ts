@@ -1,4 +1,7 @@
-/** Parses the URL of a request. */
+/**
+ * Parses the URL of a request to swarmd's Docker API. The prefix `/node/REF` sends a request to the engine of another
+ * node.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { splitVersion } from '../versions.js';
 

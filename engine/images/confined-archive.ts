@@ -22,7 +22,7 @@ export function confineArchive(archive: Readable, checkName: (name: string) => v
   });
 }
 
-/** Like `confineArchive`, for an archive of one image, whose names are replaced by `names`. */
+/** Like `restrictArchiveImageNames`, for an archive of one image, whose names are replaced by `names`. */
 export const renameArchive = (archive: Readable, ...names: string[]): Readable => rewriteArchive(archive, () => names);
 
 /** Maps an image's names in the old archive to its names in the new archive. */

@@ -14,6 +14,7 @@ import { BLOCK_BYTES, isHeader } from '../archives/tar-header.js';
 import { GZIP_MAGIC, peek } from '../archives/peek.js';
 import { readImageArchive, type SavedImage } from './archive.js';
 
+/** Matches a JSON string, and the colon after it if the string is a key. */
 const JSON_STRING = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g;
 
 /**
@@ -32,6 +33,7 @@ export interface ContentPart {
   /** For a layer: `files` is the digest of its files without build metadata, `bytes` that of its uncompressed bytes. */
   files?: string;
   bytes?: string;
+  /** For a configuration: its JSON text. */
   text?: string;
 }
 
@@ -63,9 +65,9 @@ export function computeDigestFromParts(configText: string, layers: readonly Cont
 }
 
 /**
- * Returns every content digest that an untrusted image may have been given on the host that built it. There are
- * several, since its lowest layers may have been unreadable there, and then counted with their ids. Returns none if an
- * engine could find different content in the archive than we do.
+ * Returns every content digest that the host which built an untrusted image may have computed for it. There are
+ * several: that host may have been unable to read some of the lowest layers, and then hashed their ids instead of their
+ * files. Returns none if an engine could find different content in the archive than we do.
  */
 export function listProvenDigests(image: SavedImage<ContentPart>): string[] {
   const { config, ids } = parseConfig(image.config.text ?? '') ?? {};
@@ -75,7 +77,8 @@ export function listProvenDigests(image: SavedImage<ContentPart>): string[] {
     id.startsWith('sha256:') && id === (image.layers[index]?.bytes ?? id);
   if (!ids.every(matchesContent)) return [];
   const fileDigests = ids.map((id, index) => (id === EMPTY_LAYER ? EMPTY_FILES_DIGEST : image.layers[index]?.files));
-  // On the building host, a layer without files was readable only if it was compressed. So try both cases.
+  // The building host could read a layer without files only if it was compressed. So try with and without such layers'
+  // digests.
   const layerLists = [
     fileDigests,
     fileDigests.map((files) => (files === EMPTY_FILES_DIGEST ? undefined : files)),
@@ -145,7 +148,7 @@ export function createContentReader(): (file: TarEntry) => Promise<ContentPart> 
   };
 }
 
-/** Computes only `ContentPart.files` for a layer, which takes half as long as `createContentReader`. */
+/** Computes only `ImageArchivePart.files` for a layer, which takes half as long as `createContentReader`. */
 export async function computeLayerFilesDigest(layer: AsyncIterable<Buffer>): Promise<string | undefined> {
   const tar = toTarStream(...(await peek(layer, BLOCK_BYTES)));
   return tar && computeFilesDigest(tar).catch(ignoreUnreadable);

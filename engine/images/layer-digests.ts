@@ -9,7 +9,10 @@ import type { TarEntry } from '../archives/tar-entries.js';
 import { BLOCK_BYTES, isHeader } from '../archives/tar-header.js';
 import { createContentReader, computeFilesDigest, type ContentPart } from './content-digest.js';
 
-/** `bytes` is the layer's id. `files` is the digest of its files, and is missing if the tar file is unreadable. */
+/**
+ * `bytes` is the SHA-256 of the uncompressed tar file, which is the layer's id. `files` is a digest of the files in it
+ * without their timestamps, and is missing if the tar file is unreadable.
+ */
 export type LayerDigests = Pick<ContentPart, 'files'> & { bytes: string };
 
 /** Reads the tar file to its end, whatever it contains. */
@@ -66,7 +69,10 @@ export async function detectFileFormat({
   return [head.subarray(0, GZIP_MAGIC.length).equals(GZIP_MAGIC) ? 'gzip' : 'other', stream];
 }
 
-/** Like `createContentReader`, but computes the id of every tar or gzip layer, even if its files are unreadable. */
+/**
+ * Returns a function that reads one file of an image archive. For every tar or gzip layer it computes the id, even if
+ * the layer's files are unreadable. Other files, such as the configuration, are left to `createContentReader`.
+ */
 export function createVerifyingReader(): (file: TarEntry) => Promise<ContentPart> {
   const readOther = createContentReader();
   return async (file) => {

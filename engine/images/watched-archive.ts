@@ -5,10 +5,16 @@ import type { TarEntry } from '../archives/tar-entries.js';
 import { readImageArchive, type SavedImage } from './archive.js';
 
 export interface ArchiveInspector<Part> {
+  /**
+   * Called for each layer and configuration file in the archive. Its results are passed to `accept`, grouped by image.
+   */
   read: (file: TarEntry) => Promise<Part>;
   /** Throws to refuse the archive. */
   accept: (images: SavedImage<Part>[]) => void;
-  /** Forwards an unreadable archive, such as a compressed one, as if it had no images. Only for archives from root. */
+  /**
+   * Forwards an unreadable archive, such as a compressed one, as if it had no images. Only for archives that the root
+   * user sends.
+   */
   isLenient: boolean;
 }
 

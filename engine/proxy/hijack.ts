@@ -40,7 +40,7 @@ export async function hijack(
     call = httpRequest({ ...connectOptions, method: request.method, path, headers });
     if (client.destroyed) call.destroy();
     return call.end(body);
-  }, true); // safe to retry, since an engine starts a program only once
+  }, true); // `true`: may be retried, as an engine starts a program only once
   const { statusCode, statusMessage, rawHeaders } = response;
   const statusLine = `HTTP/1.1 ${statusCode} ${statusMessage}`;
   if (stream) {

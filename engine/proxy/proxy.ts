@@ -21,6 +21,9 @@ import { dialEngine, EngineAgent } from './socket.js';
 export interface EngineConnector extends Omit<EngineTransport, 'addr'> {
   /** Opens a connection that supports half-close. Default: the connections of `agent`, which support it. */
   dial?: () => Duplex;
+  /**
+   * Awaited before each request. Rejects while the engine must not be contacted, e.g. because systemd is stopping it.
+   */
   guard?: EngineGuard | undefined;
 }
 
@@ -33,7 +36,7 @@ export function createDirectConnector(addr: string, guard?: EngineGuard): Engine
 
 export class EngineProxy {
   readonly addr: string;
-  /** For our own requests to the same engine. It shares the proxy's connections, guard and versions. */
+  /** For our own requests to the same engine. It shares the proxy's connections, guard and choice of API version. */
   readonly client: EngineClient;
   readonly versions: VersionNegotiator;
   readonly #connector: EngineConnector;
@@ -72,6 +75,7 @@ export class EngineProxy {
     if (response.destroyed) return;
     const framing = body?.length ?? parseFraming(request);
     const headers = buildForwardedHeaders(request, framing);
+    /** A request without a body can be sent again if its keep-alive connection was closed. */
     const isEmpty = !body && framing === 0;
     let call: ClientRequest | undefined;
     response.on('close', () => call?.destroy()); // the client has disconnected, or has everything

@@ -1,9 +1,12 @@
-/** Lists and inspects the engine's containers, with the cluster's own names for their networks. */
+/**
+ * Serves `docker ps` and `docker inspect` from the engine. The engine knows each overlay network only as a local
+ * bridge, so the responses are rewritten to show the cluster's names and ids of these networks.
+ */
 import { findNetwork, type EngineContainer, type OverlayTranslator } from '../overlays.js';
 import { parseFilters, formatFilters } from '../http/query.js';
 import { forwardTranslated, type EngineQueryContext } from './translate.js';
 
-/** Used for clients of the Docker API, and when a node shows its tasks' containers to managers. */
+/** A request from a client of the Docker API, or from a manager that asks this node about its tasks' containers. */
 interface ContainerQueryContext extends EngineQueryContext {
   overlays: OverlayTranslator;
   query: URLSearchParams;

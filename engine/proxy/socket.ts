@@ -1,4 +1,7 @@
-/** Sockets to the container engine that deliver the engine's last data, whichever side hangs up first. */
+/**
+ * Sockets to the container engine that do not lose the engine's last data, even if the engine hangs up while we still
+ * write.
+ */
 import { Agent, type AgentOptions, type RequestOptions } from 'node:http';
 import { Socket } from 'node:net';
 

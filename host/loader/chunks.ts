@@ -37,7 +37,7 @@ export class ChunkLoader {
     this.#cache = cache;
     this.#saveAt = saveAt;
     this.#requireOther = requireOther;
-    // Also with "load": `swarmd --version` exits while it is being loaded.
+    // Saves at the exit even if `saveAt` is "load": `swarmd --version` exits while it is being loaded.
     process.once('exit', () => this.#save());
   }
 

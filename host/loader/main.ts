@@ -1,4 +1,7 @@
-/** The main file of each bundled program. scripts/bundle.ts builds it as CommonJS, with that program's `PROGRAM`. */
+/**
+ * The main file of each bundled program. It loads the program's JavaScript chunks, with V8's code cache for a faster
+ * start. scripts/bundle.ts builds this file as CommonJS, and defines `PROGRAM` for each program.
+ */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { trySystemCall } from '../../lib/system-errors.js';
@@ -12,6 +15,7 @@ export interface BundledProgram {
   bundle: string;
   /** The first chunk. Its name has a hash of the whole program. */
   chunk: string;
+  /** When the compiled code is saved to the cache: after loading, or at the exit. */
   saveAt: CacheSaveTime;
 }
 declare const PROGRAM: BundledProgram;
@@ -26,7 +30,8 @@ const runtimeBytes = trySystemCall(
 );
 const runtime = [process.version, process.arch, runtimeBytes, ...process.execArgv, process.env['NODE_OPTIONS']];
 const bundle = join(__dirname, PROGRAM.bundle);
-// Compiled code contains the path of its source, for stack traces.
+// Everything that the compiled code depends on. It includes the folder, because compiled code contains the path of its
+// source, for stack traces.
 const variant = [bundle, PROGRAM.chunk, ...runtime].join('\n');
 const cache = new CodeCache(join(bundle, CACHE_FOLDER), PROGRAM.name, variant);
 new ChunkLoader(join(bundle, CHUNK_FOLDER), cache, PROGRAM.saveAt, require).require(`./${PROGRAM.chunk}`);

@@ -1,4 +1,7 @@
-/** The lines for `ip -batch` and `tc -batch` that create the devices of a network. Pure. */
+/**
+ * The lines for `ip -batch` and `tc -batch` that create the devices of an overlay network. `safeLine` throws if a value
+ * is unsafe in a command. Pure.
+ */
 import { safeLine } from './safe-line.js';
 import { getBridgeName, getErrorInletName, getErrorPortName, getVxlanName } from './device-names.js';
 
@@ -52,8 +55,8 @@ export function buildErrorPairLines(vni: number, { exists = false } = {}): strin
     ...[port, inlet].map((name) => safeLine`link set dev ${name} addrgenmode none`),
     safeLine`link set dev ${port} master ${bridge}`,
     safeLine`link set dev ${port} type bridge_slave learning off flood off`,
-    // The network's broadcasts leave by the inlet. The host must not answer them there: see also the chain `guard` in
-    // table.ts.
+    // The network's broadcasts leave by the inlet. The host must not answer them there: our nftables rules also drop
+    // what arrives there.
     safeLine`link set dev ${inlet} arp off up`,
     safeLine`link set dev ${port} up`,
   ];

@@ -13,8 +13,8 @@ export const getVxlanName = (vni: number): string => `vx-${formatVni(vni)}`;
  */
 export const getTunnelVxlanName = (vni: number): string => `vw-${formatVni(vni)}`;
 /**
- * The ends of the veth pair for ICMP errors (mtu-errors.ts): the port of the bridge, and the "inlet" into which the
- * errors are sent.
+ * The ends of the veth pair through which ICMP "too big" errors re-enter a network's bridge: the port of the bridge,
+ * and the "inlet" into which the errors are sent.
  */
 export const getErrorPortName = (vni: number): string => `icmp-${formatVni(vni)}`;
 export const getErrorInletName = (vni: number): string => `${ERROR_INLET_PREFIX}${formatVni(vni)}`;
@@ -44,7 +44,10 @@ export const isOwnDevice = (device: string): boolean =>
 
 export const BRIDGE_OPTION = 'com.docker.network.bridge.name';
 
-/** Returns the name under which the engine knows an overlay network. */
+/**
+ * Returns the name under which the engine knows an overlay network. An `extension` is a network that adds addresses to
+ * the ingress network.
+ */
 export function getEngineNetworkName({
   name,
   ingress,

@@ -1,4 +1,7 @@
-/** The nftables rules and matches for DNS queries, which table.ts and agent/network/firewall.ts use. Pure. */
+/**
+ * The nftables rules and matches for DNS queries, which table.ts and agent/network/firewall.ts use. The set `gateways`
+ * has each bridge with its gateway, `bridges` our bridges, and `ranges` the addresses of standalone containers. Pure.
+ */
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 
 /**

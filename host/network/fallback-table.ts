@@ -15,9 +15,11 @@ const SERVFAIL = '0x8182';
 export const FALLBACK_REMOVAL_SCRIPT = `table ${FALLBACK_TABLE}\ndelete table ${FALLBACK_TABLE}\n`;
 
 /**
- * Runs after the chain `input` of table.ts, which decides who may send queries. `socket` matches only if a socket would
- * receive the packet. The first query that finds no socket at a gateway starts that gateway's wait, so a crash is
- * covered too. After the wait, the query itself becomes the reply, and `dup` sends it. UDP over IPv4 needs no checksum.
+ * Runs after our main table, which decides who may send queries. "sw-*" are our bridges. The set `missed` has the
+ * gateways at which a query has found no socket, and `awaited` those whose wait is not over yet. `socket` matches only
+ * if a socket would receive the packet. The first query that finds no socket at a gateway starts that gateway's wait,
+ * so a crash is covered too. After the wait, the query itself becomes the reply, and `dup` sends it. UDP over IPv4
+ * needs no checksum.
  */
 export const FALLBACK_TABLE_SCRIPT = `${FALLBACK_REMOVAL_SCRIPT}table ${FALLBACK_TABLE} {
   set missed { type ipv4_addr; flags dynamic; }

@@ -10,7 +10,10 @@ import { parseIpAddress } from '../../lib/ip.js';
  */
 export const MARK_MASK = 0x00ffffff;
 
-/** Returns the lower bytes of the other node's ingress address. So marks need no allocation. */
+/**
+ * Returns the mark for another node: the lower bytes of its address in the ingress network. So marks need no
+ * allocation.
+ */
 export const computeConnmark = (ingressAddress: string): number =>
   Number((parseIpAddress(ingressAddress)?.value ?? 0n) & BigInt(MARK_MASK));
 

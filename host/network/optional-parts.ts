@@ -1,6 +1,6 @@
 /**
- * The optional features of overlay networks, which a host's kernel may lack. Networks work without them. Only a trial
- * (trial.ts) or a real failure shows that a feature is missing. Pure.
+ * The optional features of overlay networks, which a host's kernel may lack. Networks work without them. Only a test in
+ * a scratch namespace (trial.ts) or a real failure shows that a feature is missing. Pure.
  */
 import { adviseModules, adviseTool, type DistributionPackaging, type Tool } from '../distributions.js';
 
@@ -11,9 +11,14 @@ interface OptionalPart {
   kernel: string;
   /** Set if `kernel` is a build option of the kernel, which no package of modules can add. */
   isBuiltIn?: true;
+  /** The program that the part needs, if any. */
   tool?: Tool;
 }
 
+/**
+ * The parts are short conntrack `timeouts`, the handling of DNS queries while swarmd is down (`names`), `resets` of TCP
+ * connections to lost tasks, and the `tc` filters for path MTU discovery.
+ */
 const PARTS = {
   timeouts: {
     loss: 'some new connections may hang or break when a task ends or its node fails',

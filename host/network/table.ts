@@ -2,6 +2,9 @@
  * Our nftables table, `inet swarm`: its sets, maps and rules. The rules are the same on every node and never change.
  * Only the elements differ. The table balances virtual IPs and published ports over their backends (tasks), and
  * isolates the overlay networks. Pure. docs/internals/networking.md follows a packet through it.
+ *
+ * Names that end in 6 are for IPv6. "Plain" VXLAN is not encrypted, and "the tunnel" is WireGuard between the nodes. A
+ * "probe" is a UDP datagram by which another node tests its connectivity to this one, and expects an ICMP refusal.
  */
 import { limits } from '../../lib/limits.js';
 import { LOCAL_QUERY_MATCH, STANDALONE_DNS_RULE, GATEWAY_DNS_RULE, REDIRECTED_QUERY_MATCH } from './dns-rules.js';
@@ -110,14 +113,17 @@ export const SETS = {
   port_at_backends: defineBackendMap('ipv4_addr . inet_proto . inet_service'),
   idle_at: defineSet('ipv4_addr . inet_proto . inet_service'),
   /**
-   * The virtual IPs and published ports that have backends. If a packet to one of them reaches this node itself, no
-   * rule has translated it.
+   * The `led` sets have the virtual IPs and published ports that lead to backends. If a packet to one of them reaches
+   * this node itself, no rule has translated it.
    */
   led_vips: defineSet('ifname . ipv4_addr', [0]),
   led: defineSet('inet_proto . inet_service'),
   led6: defineSet('inet_proto . inet_service'),
   led_at: defineSet('ipv4_addr . inet_proto . inet_service'),
-  /** Containers of this node, each as a pair with itself. */
+  /**
+   * Containers of this node, each as a pair with itself. They identify a container's connections to itself through a
+   * virtual IP.
+   */
   self: defineSet('ipv4_addr . ipv4_addr'),
   self6: defineSet('ipv6_addr . ipv6_addr'),
   /** Addresses of containers that have exited. They expire in case no daemon runs that could remove them. */
@@ -211,6 +217,7 @@ export function buildChainRules(name: string): string[] {
   return families.map((family) => buildChoice(`jhash ${family} saddr mod ${backends} seed 0x5357`));
 }
 
+/** Whether this is one of the chains that are added and removed at runtime. */
 export const isOwnChain = (name: string): boolean =>
   BALANCER_CHAIN.test(name) || CLAMP_CHAIN.test(name) || /^from_[0-9a-f]+$/.test(name);
 
@@ -243,8 +250,9 @@ export function buildTableScript({ hasTimeouts = true } = {}): string {
 }
 
 const CHAINS: Record<string, string[]> = {
-  // Before connection tracking. Answers to this node have its own address, so no packet from a container needs a
-  // loopback address. The inlets for ICMP errors lead into networks, never out of them (mtu-errors.ts).
+  // Before connection tracking. Containers answer this node at its own address, so no packet from a container needs a
+  // loopback destination. An "inlet" is a veth device that passes ICMP errors into a network
+  // (agent/network/mtu-errors.ts), and no packet may leave the network through it.
   guard: [
     'type filter hook prerouting priority -300',
     'iifname @bridges ip daddr 127.0.0.0/8 drop',
@@ -275,7 +283,8 @@ const CHAINS: Record<string, string[]> = {
     'ct state new ip6 saddr . ip6 saddr != @self6 tcp flags & (syn | ack) == syn drop',
     'reject with tcp reset',
   ],
-  // Before the engine's rules, which take a port in host mode at every address, even at gateways and virtual IPs.
+  // Before the engine's rules, which capture a port that is published in host mode at every address, even at gateways
+  // and virtual IPs.
   pre: [
     'type nat hook prerouting priority -101',
     GATEWAY_DNS_RULE,
@@ -351,8 +360,8 @@ const CHAINS: Record<string, string[]> = {
     'iifname @ingress ct state new ip6 saddr @nets6 ip6 saddr != @nodes6 drop',
     'accept',
   ],
-  // Before most chains of other programs, so that refused clients get an answer even if a firewall drops incoming
-  // packets.
+  // Packets to this host. Before most chains of other programs, so that refused clients get an answer even if a
+  // firewall drops incoming packets.
   input: [
     'type filter hook input priority -10',
     `iifname "${WIREGUARD_DEVICE}" goto decrypted`,
@@ -370,8 +379,9 @@ const CHAINS: Record<string, string[]> = {
   ],
   // Connections of this host itself. Once the first packet has left, the kernel remembers that it was not translated.
   asked_here: ['type filter hook output priority 0', 'ct state new jump missed'],
-  // A rule that runs while elements change may find neither the old nor the new elements. A client without an answer
-  // repeats its request, which is then translated. Connections that other programs have translated are left alone.
+  // Drops new connections to published ports that have missed their translation: a rule that runs while elements change
+  // may find neither the old nor the new elements. A client without an answer repeats its request, which is then
+  // translated. Connections that other programs have translated are left alone.
   missed: [
     'ct status dnat return',
     'ip daddr @nets return',
@@ -396,7 +406,7 @@ const CHAINS: Record<string, string[]> = {
     'drop',
   ],
   // Encrypted packets from other nodes are for networks, never for a program of this host. The refusal shows the sender
-  // that this node answers (paths/).
+  // that this node has got its probe.
   decrypted: [
     'udp dport @vxlan_ports accept',
     'meta l4proto udp reject',
@@ -405,8 +415,8 @@ const CHAINS: Record<string, string[]> = {
   ],
   // WireGuard authenticates its packets itself, and a peer behind NAT may send from any address.
   underlay: ['udp dport @tunnel_ports accept', 'ip saddr @plain accept', 'ip6 saddr @plain6 accept', 'drop'],
-  // A datagram that begins with 0 is no VXLAN packet, but a probe. The refusal shows that it has arrived (paths/).
-  // After the host's firewall, which must get the chance to drop it.
+  // A datagram that begins with 0 is no VXLAN packet, but a probe. The refusal shows that it has arrived. This chain
+  // runs after the host's firewall, which must get the chance to drop it.
   probed: [
     'type filter hook input priority 200',
     'udp dport @vxlan_ports udp dport != @tunnel_ports @th,64,8 0 reject',

@@ -1,7 +1,7 @@
 /**
- * Builds a script that tests whether this host supports overlay networks, and parses its output. The script creates the
- * same rules and devices as a node does, in a new network namespace. The namespace is isolated and ends with the
- * script, so nothing stays behind except modules that the kernel has loaded. Pure.
+ * Builds a script (the "trial") that tests whether this host supports overlay networks, and parses its output. The
+ * script creates the same rules and devices as a node does, in a new network namespace. The namespace is isolated and
+ * ends with the script, so nothing stays behind except modules that the kernel has loaded. Pure.
  */
 import { adviseModules, type DistributionPackaging } from '../distributions.js';
 import { buildBridgeFilterLine, buildErrorFilterLines, buildErrorPairLines, buildVxlanLines } from './device-lines.js';
@@ -31,7 +31,10 @@ const VNI = 4096;
 const ADDRESS = '192.0.2.1'; // RFC 5737
 const MTU = 1450;
 const SOCKET = { address: ADDRESS, port: '1', peer: ADDRESS, peerPort: '2', responder: ADDRESS };
-/** One chain of each kind that is added to the table at runtime. */
+/**
+ * One chain of each kind that is added to the table at runtime: two that choose a backend, one that sets a conntrack
+ * mark, and one that clamps the MSS.
+ */
 const CHAINS = [
   formatBalancerChainName('n', [], 1, false),
   formatBalancerChainName('p', [], 2, true),
@@ -47,6 +50,11 @@ const buildAddChainLines = (name: string): string[] => [
   ...buildChainRules(name).map((rule) => `add rule ${SWARM_TABLE} ${name} ${rule}`),
 ];
 
+/**
+ * The commands that test each part. Networks work without the last four: short conntrack `timeouts`, the handling of
+ * DNS queries while swarmd is down (`names`), `resets` of the connections to lost tasks, and the `tc` filters for path
+ * MTU discovery.
+ */
 const STEPS: Record<TrialPart, () => string[]> = {
   rules: () => [buildNftLoad(buildTableScript({ hasTimeouts: false }), ...CHAINS.flatMap(buildAddChainLines))],
   devices: () => [

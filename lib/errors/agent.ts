@@ -1,6 +1,6 @@
 import { defineError } from './row.js';
 
-/** Errors of the agent. */
+/** Errors of the agent. "The proxy" is the HTTP reverse proxy (HAProxy) that the agent runs on its node. */
 export const agentErrors = {
   OUT_OF_SEQUENCE: defineError('task updates from the managers arrived out of order: {got} after {last}', 'ABORTED', {
     retryable: true,

@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Errors of the Docker API and of the tunnels to nodes. */
+/**
+ * Errors of the Docker API that swarm-ts serves, and of the tunnels through which a manager reaches the containers,
+ * images and volumes of other nodes.
+ */
 export const apiErrors = {
   BODY_UNREADABLE: defineError('{problem}', 'INVALID_ARGUMENT'),
   BODY_TOO_LARGE: defineError('the body of a request is limited to {mebibytes} MiB', 'INVALID_ARGUMENT', {

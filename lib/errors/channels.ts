@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Errors of alert channels. No message contains any part of a channel's URL. */
+/**
+ * Errors of alert channels: the destinations, such as webhooks, to which alerts are sent. No message contains any part
+ * of a channel's URL.
+ */
 export const channelErrors = {
   CHANNEL_URL_INVALID: defineError('invalid URL of an alert channel: {why}', 'INVALID_ARGUMENT'),
   CHANNEL_EXISTS: defineError('the alert channel {name} already has this URL', 'ALREADY_EXISTS'),

@@ -1,8 +1,11 @@
 import { defineError } from './row.js';
 
-/** Errors of the `swarm` command and its stack files. */
+/**
+ * Errors of the `swarm` command and its stack files. A revision is a stored version of a stack, to which a rollback can
+ * return. The timeline is the cluster's event history.
+ */
 export const cliErrors = {
-  // stackfiles/
+  // Errors about stack files and the revisions of stacks.
   FILE_UNREADABLE: defineError('cannot read {path}: {detail}', 'NOT_FOUND'),
   STACK_FILE_INVALID: defineError('{problems}', 'INVALID_ARGUMENT'),
   SECRET_NOT_FOUND: defineError('secret not found: {name}', 'NOT_FOUND'),
@@ -44,7 +47,7 @@ export const cliErrors = {
     'services {names} exchange published ports, which one deploy cannot do: first deploy one of them without the port, then with the new one',
     'INVALID_ARGUMENT',
   ),
-  // cli
+  // Errors of the other commands.
   NO_CONTAINER: defineError('{ref} has no running task: "swarm service ps {ref}" shows why', 'FAILED_PRECONDITION'),
   TAR_FAILED: defineError('tar failed: {detail}', 'FAILED_PRECONDITION'),
   DOCKER_MISSING: defineError(

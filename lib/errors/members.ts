@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Errors about the managers and their unlock key. */
+/**
+ * Errors about the managers, their versions and their unlock key. A feature level is a number that says which options a
+ * version of swarm-ts knows.
+ */
 export const memberErrors = {
   MANAGER_UNREACHABLE: defineError(
     'the managers cannot reach this host at {addr}: {detail}. If the address is right, check the firewalls. If it is wrong, join with "--advertise-addr" and "--listen-addr"',

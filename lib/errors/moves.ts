@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Errors of moves of volumes between nodes. */
+/**
+ * Errors of moves of volumes between nodes. A move copies the files in several incremental passes while the tasks run,
+ * and stops the tasks only for the last pass (the "pause").
+ */
 export const moveErrors = {
   MOVE_REFUSED: defineError('cannot move the volume {name}: {why}', 'FAILED_PRECONDITION'),
   MOVE_NEEDLESS: defineError('the volume {name} is already on {node}', 'ALREADY_EXISTS'),

@@ -1,6 +1,10 @@
 import { defineError } from './row.js';
 
-/** Errors of revisions, deploys and canaries. */
+/**
+ * Errors of deploys, of revisions (stored versions of a stack, to which a rollback can return), of canaries, of `swarm
+ * run`, and of the variables that the cluster stores for a stack. A "sealed" variable is one whose value only tasks
+ * get.
+ */
 export const releaseErrors = {
   DEPLOY_OVERTAKEN: defineError(
     'another deploy of stack {stack} came first: revision {number}{by}. This deploy changed no service. See that revision with "swarm stack history {stack}", and run the command again to deploy over it',

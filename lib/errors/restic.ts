@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Failures of restic on a node, and of the commands that run with it. */
+/**
+ * Failures of the backup program restic on a node, and of the commands that run with it. A target is the place that
+ * stores the backups: S3, SFTP or a folder.
+ */
 export const resticErrors = {
   RESTIC_IMAGE: defineError(
     'cannot pull the image of restic: {detail}. Load it on the node, or give the backup target another image',

@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Errors about HTTP routes. */
+/**
+ * Errors about HTTP routes. Like an Ingress rule, a route sends the requests for a host name and a path to a service,
+ * through the reverse proxy on each node.
+ */
 export const routeErrors = {
   INVALID_ROUTE: defineError('invalid route "{route}": {why}', 'INVALID_ARGUMENT'),
   ROUTE_IN_USE: defineError(

@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Errors of operations on the data of volumes. */
+/**
+ * Errors of operations on the data of volumes. Several nodes may each have a local volume of the same name. These are
+ * its "copies", and the "true copy" is the authoritative one, which tasks use.
+ */
 export const volumeErrors = {
   VOLUME_AMBIGUOUS: defineError(
     '{count} nodes have separate data in a volume {name}. Name one of them: {refs}',

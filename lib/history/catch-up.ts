@@ -1,6 +1,6 @@
 /**
- * Fills the gaps in this manager's copy of a history (the timeline, or the resource usage) from the other managers.
- * Histories are not replicated by raft: each manager stores its own copy.
+ * Fills the gaps in this manager's copy of a history (the log of cluster events, or the recorded resource usage) from
+ * the other managers. Histories are not replicated by raft: each manager stores its own copy.
  */
 import { Backoff } from '../backoff.js';
 import type { Cancel, Clock, Millis } from '../clock.js';
@@ -9,7 +9,10 @@ import type { Log } from '../log.js';
 import type { Random } from '../random.js';
 import { SingleFlight } from '../single-flight.js';
 
-/** A connection to another manager with a copy of the history. Its calls reject with a SwarmError. */
+/**
+ * A connection to another manager with a copy of the history. `Calls` are the RPC methods of that history. They reject
+ * with a SwarmError.
+ */
 export type HistoryPeer<Calls> = Calls & { readonly addr: string; close(): void };
 
 export interface CatchUpOptions<Calls> {

@@ -1,6 +1,7 @@
 /**
- * An encrypted LevelDB for history data, such as the timeline, whose loss is acceptable. Values are sealed (encrypted)
- * with the owner's cipher. Keys are not, and must sort before "~".
+ * An encrypted LevelDB for a history (the log of cluster events, or the recorded resource usage), whose loss is
+ * acceptable. Values are sealed (encrypted) with the cipher of the database's owner (the component that uses it). Keys
+ * are not, and must sort before "~".
  *
  * The database owns its folder, and at most one damaged predecessor beside it, which is also encrypted. It opens on
  * first use, and again after a failure. It never stops the process, and never makes a key rotation fail. It discards
@@ -195,7 +196,7 @@ export class SealedDb {
     const reason = getErrorMessage(error);
     await this.#closeDb();
     if (isDamageError(error)) {
-      const keep = cipher !== NO_ENCRYPTION; // no key rotation would ever remove that copy
+      const keep = cipher !== NO_ENCRYPTION; // an unencrypted copy would stay readable forever
       log.error({ dir, reason, ...(keep && { kept_in: this.#damagedDir }) }, 'a history is damaged, and begins again');
       if (await this.#discard({ keep })) return;
     } else if (
@@ -208,7 +209,10 @@ export class SealedDb {
     this.#failure = { until: clock.monotonic() + RETRY_DELAY, detail: reason };
   }
 
-  /** Returns whether the folder is gone. */
+  /**
+   * Deletes the database, or with `keep` moves it aside for inspection if the disk has room. Returns whether the folder
+   * is gone.
+   */
   async #discard({ keep }: { keep: boolean }): Promise<boolean> {
     const { dir, log, onLost } = this.#options;
     try {

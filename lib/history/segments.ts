@@ -1,6 +1,6 @@
 /**
- * A history, such as the timeline, is stored as a series of segments. A segment consists of a small head record with
- * its metadata, and of the records with its content.
+ * A history, such as the log of cluster events, is stored in LevelDB as a series of segments. A segment consists of a
+ * small head record with its metadata, and of the records with its content.
  */
 import type { HistoryDb, HistoryWrite } from './sealed-db.js';
 
@@ -21,10 +21,7 @@ export interface SegmentLayout<Head> {
 
 const HEAD_BATCH_SIZE = 500;
 
-/**
- * A series of segments that stays within a size limit by deleting the oldest. The heads are cached in memory, as a part
- * of the index of a HistoryStore.
- */
+/** A series of segments that stays within a size limit by deleting the oldest. The heads are cached in memory. */
 export class SegmentSeries<Head> {
   readonly #db: HistoryDb;
   readonly #layout: SegmentLayout<Head>;
@@ -90,8 +87,8 @@ export class SegmentSeries<Head> {
     return this.delete(this.#heads.slice(0, count), writes);
   }
   /**
-   * Like `deleteOldest`, for any segments, which must be sorted by id. The compaction rewrites the content between
-   * them.
+   * Like `deleteOldest`, for any segments, which must be sorted by id. To free their space, LevelDB rewrites all
+   * content between the first and the last of them.
    */
   async delete(heads: readonly Head[], writes: readonly HistoryWrite[] = []): Promise<void> {
     const layout = this.#layout;

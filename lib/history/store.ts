@@ -3,8 +3,9 @@ import { Mutex } from '../mutex.js';
 import type { HistoryDb, OpenHistoryDb } from './sealed-db.js';
 
 /**
- * The database of a history (such as the timeline), with an in-memory index of its records. The index is loaded on
- * first use, and again after a failure or a loss of the content, so it never describes records that do not exist.
+ * The database of a history (such as the log of cluster events), with an in-memory index of its records. The index is
+ * loaded on first use, and again after a failure or a loss of the content (a damaged database starts again empty, and
+ * calls `onLost`), so it never describes records that do not exist.
  */
 export class HistoryStore<Index> {
   /** Write to the database only inside `use`. */

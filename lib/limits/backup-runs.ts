@@ -1,6 +1,14 @@
-/** Limits and timing of the backups, restores, WAL archives and database standbys of volumes. */
+/**
+ * Limits and timing of the backups and restores of volumes, which use restic and a backup target (S3, SFTP or a
+ * folder). For PostgreSQL, they also cover standby servers and the WAL archive: a receiver service streams the WAL to
+ * another node, from where it is shipped to the target. A restore test restores a backup only to check it. Names such
+ * as `max_pause` are backup settings in a stack file.
+ */
 export const backupRunLimits = {
-  /** Default of `max_pause`. Enough for a database to stop, and for a second pass over some gigabytes. */
+  /**
+   * Default of `max_pause`, the longest time for which a backup may stop tasks. Enough for a database to stop, and for
+   * a second, incremental pass over some gigabytes.
+   */
   backup_pause_default_ms: 2 * 60_000,
   /** Default of `timeout`. Enough for a first backup of 100 GB at 5 MB/s. */
   backup_timeout_default_ms: 6 * 3600_000,
@@ -14,8 +22,8 @@ export const backupRunLimits = {
   /** A scheduled backup that has not begun this long after its time is overdue. */
   backup_overdue_ms: 3600_000,
   /**
-   * A backup below this fraction of the last good backup's size is suspect, and does not count as good. Cleaning up or
-   * compacting a database often halves it, but seldom leaves less than a quarter.
+   * A backup below this fraction of the last good backup's size is "suspect" of having lost data, and does not count as
+   * good. Cleaning up or compacting a database often halves it, but seldom leaves less than a quarter.
    */
   backup_suspect_share: 0.25,
   /** A dump up to this size counts as empty. Without any input, gzip prints 20 bytes, xz 32, and `openssl enc` 32. */
@@ -34,7 +42,10 @@ export const backupRunLimits = {
    * the whole restore within this time.
    */
   restore_pause_ms: 15 * 60_000,
-  /** With `x-on-loss: restore`, a leader must have seen the node down for this long. A host restarts in less time. */
+  /**
+   * With `x-on-loss: restore`, a leader must have seen a volume's node down for this long before it restores the volume
+   * elsewhere. A host restarts in less time.
+   */
   restore_after_loss_ms: 10 * 60_000,
   /** The delays before the retries of a failed automatic restore. The last delay repeats. */
   restore_retry_ms: [60_000, 5 * 60_000, 15 * 60_000],
@@ -53,7 +64,10 @@ export const backupRunLimits = {
   restore_test_disk_ms: 250,
   /** The size of `test_query`, which is passed as an argument of a command. */
   restore_test_query_bytes_max: 16 * 1024,
-  /** Default of `max_log_size`. Days of a small shop's writes, and four times what PostgreSQL keeps anyway. */
+  /**
+   * Default of `max_log_size`, the most WAL that may wait to be archived. Days of a small shop's writes, and four times
+   * what PostgreSQL keeps anyway.
+   */
   archive_log_default_bytes: 4 * 2 ** 30,
   /** The minimum of `max_log_size`: four WAL segments of the usual size. */
   archive_log_bytes_min: 64 * 2 ** 20,
@@ -89,8 +103,8 @@ export const backupRunLimits = {
   /** Replication becomes synchronous only when the standby lags by at most this much WAL. */
   standby_join_lag_bytes: 16 * 2 ** 20,
   /**
-   * The WAL that each reconciliation hashes, to notice a primary that has been reset to an earlier state. Stored
-   * histories depend on it.
+   * The leader hashes this much of the primary's WAL in each reconciliation (its "fingerprint"), to notice a primary
+   * that has been reset to an earlier state. Fingerprints that are already stored depend on this size.
    */
   standby_fingerprint_bytes: 256 * 1024,
   /**
@@ -123,6 +137,9 @@ export const backupRunLimits = {
    * the copy.
    */
   standby_room_factor: 1.2,
-  /** This many stale copies of a database are reported as a problem. One round of reboots leaves up to three. */
+  /**
+   * This many stale copies of a database's volume (left on nodes where another copy has replaced them) are reported as
+   * a problem. One round of reboots leaves up to three.
+   */
   standby_stale_copies: 3,
 } as const;

@@ -1,4 +1,7 @@
-/** Limits of backup sets, which are backups of whole stacks, and of their restores. */
+/**
+ * Limits of backup sets, which are backups of whole stacks, and of their restores. Sets are stored at a backup target
+ * (S3, SFTP or a folder), whose recovery key is a second password that encrypts the secrets in them.
+ */
 export const backupSetLimits = {
   /** Volumes in one set. Their records change in one transaction. */
   set_volumes_max: 100,
@@ -7,8 +10,8 @@ export const backupSetLimits = {
   /** The specifications, secrets and configs of a set, which a manager holds in memory. */
   set_manifest_bytes_max: 64 * 2 ** 20,
   /**
-   * Smaller volumes may shrink without making the set suspect (not counted as good). Queues and session folders shrink
-   * all the time.
+   * A set does not count as good if one of its volumes has shrunk a lot, unless the volume is smaller than this. Queues
+   * and session folders shrink all the time.
    */
   set_suspect_bytes_min: 64 * 1024,
   /** A backup waits this long for a deploy to finish. Canaries may wait for days. */
@@ -20,10 +23,11 @@ export const backupSetLimits = {
   /** A restore test tries for this long to remove the volumes of its temporary stack. */
   set_removal_ms: 2 * 60_000,
   /**
-   * For a stack without x-backup, the record of an operation is kept this long, so that clients can read the result.
+   * For a stack without backup settings (`x-backup`), the record of an operation is kept this long, so that clients can
+   * read the result.
    */
   set_result_kept_ms: 3600_000,
-  /** A worker can read the encrypted data, and could try to guess a short key. */
+  /** The length of a recovery key. A worker can read the encrypted data, and could try to guess a short key. */
   recovery_key_length_min: 20,
   recovery_key_length_max: 1024,
   /** Recovery keys that a target remembers. Trying one key takes a tenth of a second. */

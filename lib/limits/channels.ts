@@ -1,4 +1,4 @@
-/** Limits of the channels for alerts. */
+/** Limits of alert channels: the destinations, such as webhooks, to which alerts are sent. */
 export const channelLimits = {
   alert_channels_max: 20,
   channel_url_bytes_max: 2_048,

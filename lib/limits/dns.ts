@@ -1,4 +1,7 @@
-/** Limits of the DNS records that the leader maintains at DNS providers. */
+/**
+ * Limits of the DNS records that the leader maintains at DNS providers. They point the host names of HTTP routes at the
+ * nodes whose reverse proxy works.
+ */
 export const dnsLimits = {
   dns_zones_max: 100,
   /** Names in each list of a zone's settings. */

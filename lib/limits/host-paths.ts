@@ -1,4 +1,7 @@
-/** Limits and timeouts for host paths, which are the sources of bind mounts, and for their conversion to volumes. */
+/**
+ * Limits and timeouts for host paths, which are the sources of bind mounts, and for their conversion to volumes (a
+ * deploy that copies the folders into volumes). A plan is the dry run that precedes a deploy.
+ */
 export const hostPathLimits = {
   /** Paths in one request to a node, which starts a process for each. */
   host_paths_asked_max: 200,
@@ -7,7 +10,8 @@ export const hostPathLimits = {
   /** A manager waits this long for a node's answer. Plans and new tasks are delayed by as much. */
   host_path_answer_ms: 3000,
   /**
-   * A node searches folders for sockets for this long, before a copy of a stack gets them. The search lists every file.
+   * A node searches folders for sockets for this long, before a copy of a stack may mount those folders. The search
+   * lists every file.
    */
   host_socket_search_ms: 20_000,
   /** Nodes that a manager queries concurrently. Each needs a connection of its own. */
@@ -29,7 +33,8 @@ export const hostPathLimits = {
    */
   host_paths_unused_max: 1000,
   /**
-   * A node keeps this many records of which service has written to which directory. It drops the oldest unused records.
+   * A node keeps this many "write records", which say which service has written to which directory. It drops the oldest
+   * unused records.
    */
   write_records_max: 500,
   /**
@@ -38,8 +43,9 @@ export const hostPathLimits = {
    */
   write_records_bytes_max: 96 * 1024,
   /**
-   * A data epoch, which orders a service's directories, is a time in milliseconds. Managers neither accept nor issue a
-   * higher epoch.
+   * A service's data epoch is a number that rises when the service gets other data directories, and so tells newer
+   * directories from older ones. It is a time in milliseconds. Managers neither accept nor issue a higher value than
+   * this.
    */
   data_epoch_max: 2 ** 52,
   /** No event reports that a user has removed a volume, so a node checks its unused write records this often. */

@@ -71,7 +71,7 @@ export const hostLimits = {
   log_pending_bytes_max: 1024 * 1024,
   /**
    * Free bytes on the disk with the state directory: the threshold for a warning, and the minimum that a manager needs
-   * to start again after the disk was full. Its log alone takes up to twice `raft_snapshot_bytes` before it is
+   * to start again after the disk was full. Its raft log alone takes up to twice `raft_snapshot_bytes` before it is
    * compacted.
    */
   disk_free_advised_bytes: 2e9,
@@ -88,7 +88,7 @@ export const hostLimits = {
   report_log_bytes_max: 1024 * 1024,
   /** Milliseconds that `swarm report` waits for a daemon's first answer, which needs neither disk nor quorum. */
   report_answer_ms: 15_000,
-  /** The largest consumers of disk space that a node's sample lists. A message shows three. */
+  /** The largest consumers of disk space that a node lists in its periodic usage report. A message shows three. */
   disk_fillers_max: 8,
   /**
    * A container log without a size limit is reported from this size on, or from a tenth of a small disk. Smaller logs

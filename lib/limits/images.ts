@@ -1,4 +1,9 @@
-/** Limits of images on the nodes. */
+/**
+ * Limits of images on the nodes. Images are either pulled, or "built": `swarm stack deploy --build` (the command)
+ * builds them on the user's machine, and uploads them through a manager to the nodes, without a registry. Managers keep
+ * the uploaded layers in a cache, and reach the nodes' engines through tunnels (connections that a node opens on
+ * request).
+ */
 export const imageLimits = {
   /**
    * A pull fails after this many milliseconds without progress. Stalls of registries and disks, and the unpacking of

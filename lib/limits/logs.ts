@@ -1,4 +1,7 @@
-/** Limits of the logs of tasks. */
+/**
+ * Limits of the logs of tasks. Each node copies its tasks' logs from the engine into a store of compressed blocks,
+ * where they outlive the containers and can be searched. A purge deletes a service's stored logs.
+ */
 export const logLimits = {
   /** Bytes of a log line. A longer line is truncated, and marked as such. */
   log_line_bytes_max: 1024 * 1024,

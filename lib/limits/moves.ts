@@ -3,7 +3,10 @@
  * stops the tasks only for the last pass.
  */
 export const moveLimits = {
-  /** A staging volume without a call for this long is removed. Between two calls, an operation may wait for a job. */
+  /**
+   * A staging volume that gets no call from the leader for this long is removed. Between two calls, an operation may
+   * wait for a job that uses the volume.
+   */
   staging_idle_ms: 3 * 3600_000,
   /**
    * The margin for comparing file times. The coarsest resolution of file systems is a second, and the kernel's clock

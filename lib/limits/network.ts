@@ -1,4 +1,8 @@
-/** Limits of the networks of a node. */
+/**
+ * Limits of the networks of a node. Overlay traffic between two nodes is VXLAN, inside a WireGuard tunnel where
+ * possible. A path is the connectivity to one other node. A node's description is what it reports about itself to the
+ * managers.
+ */
 export const networkLimits = {
   /**
    * Text of the differences that `network verify` reports for one node. Enough for a thousand differences, and a
@@ -11,8 +15,8 @@ export const networkLimits = {
    */
   network_paths_per_turn: 16,
   /**
-   * Paths that a node probes at once because they are suspect, or for a command. All nodes may do so together, and Linux
-   * answers at most 50 datagrams in a burst (net.ipv4.icmp_msgs_burst).
+   * Paths that a node probes at once because they seem broken, or for a command. All nodes may do so together, and
+   * Linux answers at most 50 datagrams in a burst (net.ipv4.icmp_msgs_burst).
    */
   network_paths_probed_max: 32,
   /** Broken paths in a node's description, which is stored. More paths would not reveal another cause. */

@@ -3,8 +3,8 @@ export const orchestrationLimits = {
   /** Tasks that the scheduler places before it stores them, and reads the changes of the cluster. */
   placements_per_pass_max: 5_000,
   /**
-   * Additional replicas that one deploy plan places in a dry run. Each needs memory. Further replicas count as
-   * unplaceable if others of their service are.
+   * Additional replicas that the dry run of one deploy places. Each needs memory. Further replicas count as unplaceable
+   * if others of their service are.
    */
   preview_replicas_max: 20_000,
   /**
@@ -33,7 +33,10 @@ export const orchestrationLimits = {
   member_unchecked_ms: 10_000,
   /** Milliseconds that the move of a volume waits for an unavailable member of a clustered store. */
   member_wait_ms: 10 * 60_000,
-  /** Milliseconds between two reports of a task's OOM kills. Each is a raft write, and a pool may lose workers all day. */
+  /**
+   * Milliseconds between two reports of a task's OOM kills. Each is a raft write, and a server's process pool may lose
+   * workers all day.
+   */
   oom_report_ms: 60_000,
   /**
    * Milliseconds that tasks of jobs, and tasks with local volumes, wait for a node that is down. Most virtual machines

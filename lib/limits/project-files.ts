@@ -4,8 +4,8 @@
  */
 export const projectFileLimits = {
   /**
-   * The size of one fileset. Each edit sends all of it again, managers keep it for each revision, and each task gets a
-   * copy. More belongs in an image or a volume.
+   * The size of one fileset. Each edit sends all of it again, managers keep it for each revision (stored version of the
+   * stack), and each task gets a copy. More belongs in an image or a volume.
    */
   fileset_bytes_max: 100 * 1024 * 1024,
   /** Files, folders and links in one fileset. A manager validates their list in one turn of its event loop. */

@@ -1,4 +1,8 @@
-/** Limits of revisions and deploys. */
+/**
+ * Limits of deploys and revisions. A revision is a stored version of a stack or service, to which a rollback can
+ * return. A release is what one deploy rolls out. A route sends HTTP requests to a port of a service, through the
+ * reverse proxy on each node. Stored variables are values that the cluster keeps for a stack's files.
+ */
 export const releaseLimits = {
   /** Revisions that are kept of each service and each stack, as in Helm. The last good revision is kept in addition. */
   revisions_kept: 10,
@@ -19,8 +23,8 @@ export const releaseLimits = {
   /** How long a deploy whose tasks are running waits for the evaluation of its routes' HTTP responses. */
   deploy_answers_ms: 60_000,
   /**
-   * Proxies that a deploy queries directly for response statistics. Each needs a tunnel. With more proxies, the deploy
-   * waits for their next samples.
+   * Proxies that a deploy queries directly for response statistics. Each needs a connection to its node. With more
+   * proxies, the deploy waits for their nodes' next periodic reports.
    */
   proxies_asked_max: 50,
   /** How long after its deploy a failure counts against a release, unless `--rollback-within` is longer. */
@@ -111,8 +115,8 @@ export const releaseLimits = {
    */
   prepared_batch_margin_ms: 220,
   /**
-   * The most by which a head start (the time between a task's first quick check and its first engine health check)
-   * extends the trial of a version. This is the engine's default health check interval.
+   * A task that passes a quick check counts as running before the engine's first health check: it has a head start. An
+   * update waits longer by that time, but by at most this much, which is the engine's default health check interval.
    */
   head_start_hold_ms_max: 30_000,
   /**

@@ -1,4 +1,4 @@
-/** Limits and timeouts of restic on a node, and of the commands that run with it. */
+/** Limits and timeouts of the backup program restic on a node, and of the commands that run with it. */
 export const resticLimits = {
   /** restic keeps a repository's index in memory. */
   restic_memory_bytes: 2 * 1024 ** 3,
@@ -38,6 +38,9 @@ export const resticLimits = {
   loader_ready_checks: 3,
   /** The minimum time that a database gets to write the loaded data, and to exit. */
   loader_stop_ms: 2 * 60_000,
-  /** Output of a command that is buffered in memory for a slow reader. agent/backups/exec-output.ts has the reason. */
+  /**
+   * Output of a command that is buffered in memory for a slow reader. The engine may drop the end of output that is not
+   * read in time.
+   */
   exec_output_bytes_max: 64 * 1024 ** 2,
 } as const;

@@ -1,4 +1,8 @@
-/** Limits of routes, and of the proxies that serve them. */
+/**
+ * Limits of HTTP routes, and of the proxies that serve them. Like an Ingress rule, a route sends the requests for a
+ * host name and a path to a service. Each node runs HAProxy as its proxy, and the leader gets the certificates through
+ * ACME.
+ */
 export const routeLimits = {
   /** Routes in the whole cluster. Every proxy has all of them, and their certificates, in memory. */
   routes_max: 5_000,
@@ -6,7 +10,7 @@ export const routeLimits = {
   trusted_networks_max: 1_000,
   /** Networks that one route allows. */
   route_networks_max: 1_000,
-  /** Users in one secret. HAProxy tries each hash at every reload. */
+  /** Users in one secret for HTTP basic authentication. HAProxy tries each hash at every reload. */
   route_users_max: 100,
   /** The highest bcrypt cost. HAProxy blocks a thread while it hashes: about 15 ms at this cost. */
   route_bcrypt_cost_max: 8,
@@ -29,7 +33,7 @@ export const routeLimits = {
    * long.
    */
   route_hold_ms: 60_000,
-  /** Requests that a proxy holds for one route. */
+  /** Requests that a proxy holds (queues until a task is back) for one route. */
   route_held_max: 1_000,
   /** Requests that a proxy holds for all routes together. Each takes buffers and five sockets. */
   proxy_held_max: 5_000,

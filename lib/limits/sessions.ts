@@ -1,6 +1,12 @@
-/** Limits of nodes and their sessions with the managers. */
+/**
+ * Limits of nodes and their sessions with the managers. A session is an agent's stream to a manager, which relays it to
+ * the leader: heartbeats and statuses go up, and assignments come down. Before a task stops, it is "withdrawn": all
+ * nodes stop sending new connections to it.
+ */
 export const sessionLimits = {
-  /** Tasks in one sample of a node: far more containers than a host runs, and a message of under 1 MB. */
+  /**
+   * Tasks in one resource usage report of a node: far more containers than a host runs, and a message of under 1 MB.
+   */
   sample_tasks_max: 5_000,
   /**
    * Nodes of one cluster, including those that are down. Anybody with a join token can create nodes, and every manager
@@ -76,9 +82,9 @@ export const sessionLimits = {
    */
   assignments_bytes_max: 4 * 1024 * 1024,
   /**
-   * The size of the dictionary of values that packed network records share: one value for each node, and one for each
-   * service in each of its networks. A manager and its agents also keep the values of removed objects. At this size,
-   * they reset the dictionary.
+   * Network records for agents are compressed with a dictionary of shared values: one for each node, and one for each
+   * service in each of its networks. A manager and its agents also keep the values of removed objects. At this many
+   * values, they reset the dictionary.
    */
   packed_words_max: 32_768,
   /**
@@ -88,7 +94,7 @@ export const sessionLimits = {
    */
   node_description_bytes_max: 128 * 1024,
   node_attached_bytes_max: 512 * 1024,
-  /** Opt-ins (`swarmd --allow`) in a node's description. This version knows four. */
+  /** Extra privileges for tasks (`swarmd --allow`) in a node's description. This version knows four. */
   node_allowed_max: 64,
   /** Problems that a host can report. `swarm check` tests about ten things. */
   node_shortcomings_max: 64,

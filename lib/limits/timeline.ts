@@ -14,7 +14,10 @@ export const timelineLimits = {
    * shows what led to the full disk.
    */
   history_kept_bytes: 4 * MIB,
-  /** The retention of the timeline's two kinds of entries, by age and by size on the disk. */
+  /**
+   * The retention of the timeline's two kinds of entries (changes, and routine activity), by age and by size on the
+   * disk.
+   */
   timeline_changes_ms: 90 * DAY,
   timeline_changes_bytes: 64 * MIB,
   timeline_activity_ms: 14 * DAY,
@@ -23,7 +26,7 @@ export const timelineLimits = {
   timeline_page_bytes: 128 * 1024,
   /** Entries that are buffered in memory for the disk, or for a reader. */
   timeline_waiting_max: 20_000,
-  /** Differences in one entry, and the length of a value or a fact. Anything more is truncated. */
+  /** Changed fields that one entry lists, and the length of each text in it. Anything more is truncated. */
   timeline_differences_max: 100,
   timeline_text_bytes_max: 500,
   /**

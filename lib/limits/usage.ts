@@ -3,8 +3,8 @@ const MIB = 2 ** 20;
 /** Limits of the history of resource usage. docs/internals/usage.md explains them. */
 export const usageLimits = {
   /**
-   * The limit for the database's folder. The two budgets below leave a quarter of it to LevelDB, which frees space
-   * late.
+   * The limit for the database's folder. The two budgets below, for data with a resolution of one minute and of half an
+   * hour, leave a quarter of it to LevelDB, which frees space late.
    */
   usage_disk_bytes: 256 * MIB,
   usage_minutes_bytes: 112 * MIB,

@@ -1,4 +1,8 @@
-/** Limits and timeouts for the store's records of local volumes, and for operations on their data. */
+/**
+ * Limits and timeouts for the store's records of local volumes, and for operations on their data (moves, backups and
+ * restores). Several nodes may each have a copy of a volume. Tasks use the authoritative one. A plan is the dry run
+ * that precedes a deploy.
+ */
 export const volumeLimits = {
   /** A new task waits this long for the nodes to report who has its volume. A slower node counts as not having it. */
   volume_survey_ms: 5000,
@@ -16,14 +20,14 @@ export const volumeLimits = {
    * Records of volumes are compared with their nodes this often. An unused record is dropped when its volume is gone.
    */
   volume_recheck_ms: 24 * 3600_000,
-  /** How often the true (authoritative) copy of a service's volume is checked while no task runs on it. */
+  /** How often the authoritative copy of a service's volume is checked while no task runs on it. */
   volume_watch_ms: 60_000,
   /**
-   * A task whose copy of a volume a user has replaced has this long to stop, besides its grace period. Later writes
-   * mark the old copy as split (diverged).
+   * When a user chooses another copy of a volume, a task on the old copy has this long to stop, besides its grace
+   * period. If it writes later, the old copy counts as diverged.
    */
   volume_stop_ms: 30_000,
-  /** Warnings of one operation. Each volume of a backup set stores the warnings of all its volumes. */
+  /** Warnings of one operation. Each volume of a backup of a whole stack stores the warnings of all its volumes. */
   volume_warnings_max: 5,
   /** `swarm volume rm` waits this long for a node to delete the files of a volume. */
   volume_removal_ms: 3600_000,
@@ -38,13 +42,13 @@ export const volumeLimits = {
   anonymous_kept_per_node_max: 200,
   /** A node scans its anonymous volumes for this long for a plan or a list. It is well within `findings_ms`. */
   anonymous_listing_ms: 1000,
-  /** Anonymous volumes with data in one sample of a node. The smaller ones are left out. */
+  /** Anonymous volumes with data in one periodic report of a node. The smaller ones are left out. */
   sample_anonymous_volumes_max: 50,
   /** A plan waits this long for the nodes to report what their engines have. */
   findings_ms: 3000,
   /** The same wait if the plan gives no service new data or ports, as in an unchanged deploy. */
   findings_quick_ms: 750,
-  /** Nodes that a plan queries, each through its own tunnel. */
+  /** Nodes that a plan queries, each through a connection of its own. */
   findings_nodes_max: 100,
   /** Names of removed services that a volume remembers. */
   volume_former_services_max: 20,

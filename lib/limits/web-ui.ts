@@ -15,9 +15,9 @@ export const webUiLimits = {
   page_reading_ms: 20_000,
   page_reading_mib: 256,
   /**
-   * The size of the stack that the uploaded files describe. Its plan is made in the server's own process, which may be
-   * a manager's. Objects are services, networks, secrets and configs. The bytes are those of their specifications,
-   * without data.
+   * The size of the stack that the uploaded files describe. Its deploy is planned (a dry run) in the server's own
+   * process, which may be a manager's. Objects are services, networks, secrets and configs. The bytes are those of
+   * their specifications, without data.
    */
   page_stack_objects_max: 200,
   page_stack_bytes_max: 256 * 1024,
@@ -27,7 +27,7 @@ export const webUiLimits = {
   page_probe_ms: 3_000,
   /** How long the link for a sign-in works. */
   page_link_ms: 600_000,
-  /** Timeline items that one view holds, and the stored entries that one query reads to build them. */
+  /** Items of the event history that one view holds, and the stored entries that one query reads to build them. */
   page_happenings_max: 1_000,
   page_entries_max: 5_000,
   /** Unauthenticated connections to the web UI. A browser opens up to six for the static files. */

@@ -86,12 +86,16 @@ interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions {
   registry: ImageRegistry;
   dialer: ManagerDialer;
   logs: LogBroker;
+  /** Publishes and receives the audit events for access to containers, such as `swarm exec`. */
   visits: Pick<TaskContainerAccess, 'publishAuditEvent' | 'onAuditEvent' | 'recordImageLoad'>;
   dial: TaskContainerAccess['dial'];
   callNode: CallNode;
   uploads: ClusterApi['uploads'];
+  /** The manager's store of filesets, which are the project files that deploys upload. */
   filesets: FilesetApiOptions['filesets'];
+  /** This manager's member of the raft group. */
   group: GroupMember;
+  /** Streams the cluster's event history and audit log. */
   timeline: ClusterApi['timeline'];
   getUsage: ClusterApi['getUsage'];
   /** Default: the features of this version. */
@@ -111,6 +115,7 @@ export function createClusterApi(options: ClusterApiOptions): ClusterApi {
       const attributedStore = withOrigin(store, () => ({ author: call.author ?? '' }));
       return createMethod({ ...options, store: attributedStore }, row)(servedRequest, call, servedSink);
     };
+    /** The calling user (the holder of a certificate or sign-in), if their role is below `admin`. */
     const restrictedUser = findRestrictedHolder(call.caller);
     return restrictedUser
       ? runGuardedCall(options, { name: row.method, holder: restrictedUser, request, sink }, serve)
@@ -139,7 +144,10 @@ function createMethod(options: ClusterApiOptions, { name, method }: ControlCallI
   };
 }
 
-/** Waits for the read barrier, unless `wait` skips it. Then throws if the caller is not authorized. */
+/**
+ * Waits for the read barrier, unless `wait` skips it. Then throws if the caller is not in `audience`. The audience
+ * `readers` also includes nodes whose labels allow them to read.
+ */
 async function syncAndAuthorize(
   options: ClusterApiOptions,
   { caller }: ClusterCall,
@@ -353,6 +361,10 @@ type SpecialMethods = Pick<
  */
 function createSpecialMethods(options: ClusterApiOptions): SpecialMethods {
   const { store, clock, barrier } = options;
+  /**
+   * A request with `own_copy` accepts this manager's possibly stale state, so it skips the barrier and works without a
+   * quorum.
+   */
   const chooseBarrier = ({ own_copy }: { own_copy?: boolean }) => (own_copy ? () => Promise.resolve() : barrier);
   return {
     getHealth: (_, call) => getHealth(options, call),

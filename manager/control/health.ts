@@ -17,6 +17,10 @@ import type { LeaderForwardingOptions } from './leader-forwarding.js';
 
 const LEADER_TIMEOUT_MS = 5_000;
 
+/**
+ * `measured` has the nodes' recent resource usage. `findSince` returns when the leader first saw a problem, and
+ * `wasExplained` whether it has recently found an external cause for a service's problems.
+ */
 export interface HealthOptions
   extends
     Pick<LeaderForwardingOptions, 'leaderAddr' | 'leaderLink'>,
@@ -44,6 +48,10 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
   return { ...health, leader_id: outage === undefined ? (group.status().leader ?? '') : '' };
 }
 
+/**
+ * Builds the report as a generator, which can pause between steps. With a quorum, it adds hints about services whose
+ * tasks are unevenly spread.
+ */
 function* assessHealth(
   view: StoreView,
   input: HealthContext,

@@ -17,7 +17,9 @@ import { servePlanReboot, type RebootOptions } from '../services/reboots/request
 import type { LeaderLink } from './leader-link.js';
 
 /**
- * Network checks that query all nodes. Only the leader can run them, since only it knows which manager has each node's
+ * Forwards to the leader the control calls that only the leader can serve.
+ *
+ * These network checks query all nodes. Only the leader can run them, since only it knows which manager has each node's
  * session.
  */
 export interface NetworkDiagnostics {

@@ -74,7 +74,9 @@ export class SettingsApi {
       if (request.rotate_worker_token) ca.worker_join_token = rotateJoinToken(ca.digest, this.#random);
       if (request.rotate_manager_token) ca.manager_join_token = rotateJoinToken(ca.digest, this.#random);
       const requested = request.spec ?? cluster.spec;
-      // Docker's clients do not know these settings, and must not reset them.
+      // Docker's clients do not know the following settings, and must not reset them. `on_loss` is the default for what
+      // happens to a volume whose node is lost, and `defaults` names the version whose default behavior the cluster
+      // uses.
       const on_loss = requested.on_loss === 'inherit' ? cluster.spec.on_loss : requested.on_loss;
       const alert_delay = requested.alert_delay || cluster.spec.alert_delay;
       const log_retention = requested.log_retention ?? cluster.spec.log_retention;

@@ -187,7 +187,7 @@ function toWatchEvent(event: StoreEvent, { kinds, services, stack }: WatchScope)
     case 'service':
       return isWatched(object.id) && matchesStack(stack, object.spec.labels) ? { action, service: object } : undefined;
     case 'task':
-      if (object.run) return undefined; // clients expect each task to have a service
+      if (object.run) return undefined; // `swarm run`: clients expect a service
       return isWatched(object.service_id) && matchesStack(stack, object.service_labels)
         ? { action, task: object }
         : undefined;
@@ -205,7 +205,7 @@ function toWatchEvent(event: StoreEvent, { kinds, services, stack }: WatchScope)
 
 /**
  * Converts an event of a secret or config. Its removal is reported when the user requests it, although the data may be
- * kept for a while.
+ * kept for a while. Secrets that only hold the values of a stack's variables are hidden.
  */
 function toPayloadEvent(event: Extract<StoreEvent, { kind: PayloadObjectKind }>): QueuedEvent | undefined {
   const { action, kind, object } = event;

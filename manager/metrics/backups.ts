@@ -1,4 +1,8 @@
-/** Metrics about backups, and about diverged copies of volumes. */
+/**
+ * Metrics about backups, and about diverged ("split") copies of volumes: a copy on another node that may have data
+ * which the authoritative ("true") copy lacks. A stack's "sets" are its backups as a whole, and a backup target is the
+ * storage that they go to.
+ */
 import { parseTime } from '../../lib/clock.js';
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
 import { formatSetsRepositoryId, findStackBackupPolicy } from '../../model/stack/backup.js';

@@ -1,4 +1,4 @@
-/** The metrics about the certificates of sites. */
+/** The metrics about the TLS certificates of the host names that the HTTP proxy serves. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
 import { buildCertificateReport } from '../../model/route/certificate-report.js';

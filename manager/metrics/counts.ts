@@ -1,4 +1,7 @@
-/** Counters and histograms of the outcomes of task starts, updates, job runs, deploys and backups. */
+/**
+ * Counters and histograms of the outcomes of task starts, updates, job runs, deploys and backups. A count is kept for
+ * each topic (such as `update`), subject (the service, stack or volume concerned) and outcome (such as `paused`).
+ */
 import {
   defineCounter,
   DurationHistogram,
@@ -128,6 +131,10 @@ export class OutcomeCounters {
     if (took !== undefined) this.#durations.get(topic)?.observe(took);
   }
 
+  /**
+   * Drops the counts of subjects that no longer exist. A subject is a service, a volume, a backup target, a deployed
+   * stack, or the repository of a stack's backups.
+   */
   forgetRemoved({ services, volumes, backupTargets, stackRevisions, stackBackups }: StoreView): void {
     for (const id of this.#counts.keys()) {
       const stored =

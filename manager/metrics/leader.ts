@@ -1,4 +1,8 @@
-/** The metrics that only the leader exports. */
+/**
+ * The metrics that only the leader exports: agent sessions, runs of jobs, alerts, and resource usage. An incident is a
+ * group of open problems with one cause, a channel is a destination for alerts, and a notice is an alert message that
+ * waits for delivery.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import {
   defineCounter,

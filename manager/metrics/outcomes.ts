@@ -34,6 +34,7 @@ export type CountedOutcome = {
   [T in OutcomeTopic]: { topic: T; subject: string; outcome: TopicOutcome<T>; took?: Millis };
 }[OutcomeTopic];
 
+/** One-off tasks (`run`) are not counted. A stack revision is the stored record of one deploy. */
 export function classifyEvent(event: StoreEvent): CountedOutcome | undefined {
   if (event.action === 'remove') return undefined;
   if (event.kind === 'stack_revision')
@@ -77,6 +78,7 @@ function classifyUpdate(
   return { topic: 'update', subject, outcome, ...timing };
 }
 
+/** A revision with the cause `found` is no deploy: it records services that existed before. */
 function classifyDeploy(old: StackRevision | undefined, current: StackRevision): CountedOutcome | undefined {
   const { stack: subject, state, cause } = current;
   if (cause === 'found' || state === 'applying' || state === 'converging' || state === old?.state) return undefined;

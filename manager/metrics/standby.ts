@@ -1,4 +1,7 @@
-/** The metrics about databases with `x-standby`. */
+/**
+ * The metrics about PostgreSQL databases that have a standby server (`x-standby` in the stack file). The standby's
+ * state is stored with the database's volume.
+ */
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
 import { isStandbyInSync, shouldHaveStandby } from '../../model/volume/standby.js';
 import type { Volume } from '../../proto/types.js';

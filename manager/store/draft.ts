@@ -64,6 +64,7 @@ class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
   byNetwork(networkId: string): Service[] {
     return this.values().filter((service) => listIdsInBothSpecs(service, ['network']).includes(networkId));
   }
+  /** Returns the services that name this secret or config in their current or previous specification. */
   byPayload(id: string): Service[] {
     return this.values().filter((service) => listIdsInBothSpecs(service, ['secret', 'config']).includes(id));
   }

@@ -11,7 +11,14 @@ import {
   VolumeTable,
 } from './tables.js';
 
-/** In the order of the fields of `StoreSnapshot`. The store keeps the names in a `NamedTable` unique. */
+/**
+ * In the order of the fields of `StoreSnapshot`. The store keeps the names in a `NamedTable` unique.
+ *
+ * The less obvious kinds: a revision is a stored version for rollbacks. An incident is an open alert, a notice an alert
+ * message that waits for delivery, and a grant the record of a user's credential. An issuer signs the certificates of
+ * websites. A variable set holds a stack's stored variables. A removed object is kept so that a rollback can recover
+ * it.
+ */
 const KIND_TABLES = {
   cluster: { table: 'clusters', Table: ObjectTable<objects.Cluster> },
   node: { table: 'nodes', Table: ObjectTable<objects.Node> },

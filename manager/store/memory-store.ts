@@ -86,8 +86,9 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   }
 
   /**
-   * See Store.update. Rejects with the reason why the transaction was refused, LIMIT_REACHED, RAFT_ENTRY_TOO_LARGE, or
-   * the proposer's error.
+   * Calls `decide` for changes, and commits them through raft as one transaction. If another write came first, decides
+   * again. Rejects with the reason why the transaction was refused, LIMIT_REACHED, RAFT_ENTRY_TOO_LARGE, or the
+   * proposer's error.
    */
   update(decide: (view: StoreView) => readonly StoreChange[], options: WriteOptions = {}): Promise<void> {
     return this.#update(decide, options, { asLeader: false });
@@ -102,6 +103,9 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     for (let attempt = 1; ; attempt++) {
       const decidedAt = this.#tables.index;
       const changes = decide(this.#tables);
+      /**
+       * The author and the notes for the cluster's event history. They are left out unless all managers support them.
+       */
       const timelineInfo = supportsOrigins(this.#tables) ? options : undefined;
       if (changes.length === 0 && !timelineInfo?.notes?.length) return;
       for (const change of changes) this.#check?.(this.#tables, change);
@@ -143,6 +147,10 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     this.#emit({ index: restored.index, events: [], reset: true });
   }
 
+  /**
+   * The log leaves out the parts of tasks and service revisions that are already stored. `expandTask` and
+   * `expandRevision` fill them in.
+   */
   #write(change: LoggedChange, index: number): StoreEvent {
     const tables = this.#tables;
     switch (change.kind) {
@@ -211,7 +219,10 @@ function withSpecVersion<C extends { action: StoreChange['action']; object: Serv
   return { ...change, object: { ...object, spec_version: { index }, job_status } };
 }
 
-/** A revision is created in the transaction that changes its service, whose index the writer cannot know. */
+/**
+ * A revision (a stored version of a service) is created in the transaction that changes its service, whose index the
+ * writer cannot know.
+ */
 function withFirstSpecVersion<C extends { action: StoreChange['action']; object: ServiceRevision }>(
   change: C,
   index: number,

@@ -1,6 +1,6 @@
 /**
- * What a transaction records for the timeline besides its changes: its origin (the time, and the user or loop that
- * wrote it), and notes (facts that no stored object shows, such as an exec).
+ * What a transaction records for the timeline (the cluster's event history) besides its changes: its origin (the time,
+ * and the user or loop that wrote it), and notes (facts that no stored object shows, such as an exec).
  */
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { MONITORING_LEVEL } from '../../model/features/table.js';
@@ -20,11 +20,14 @@ export function withOrigin(store: Store, getOrigin: () => Pick<WriteOptions, 'au
   };
 }
 
-/** Adds facts to the timeline of every manager. Does nothing below MONITORING_LEVEL. Rejects as `update` does. */
+/** Adds facts to the timeline of every manager. Does nothing unless `supportsOrigins`. Rejects as `update` does. */
 export const writeNotes = (store: Pick<Store, 'update'>, ...notes: TimelineNote[]): Promise<void> =>
   store.update(() => [], { notes });
 
-/** A restored backup reuses raft indexes, so each recovery begins a new epoch of the timeline. */
+/**
+ * A restored backup reuses raft indexes, so the timeline's keys begin with an epoch: the time of the cluster's last
+ * recovery, or 0.
+ */
 export const getTimelineEpoch = (cluster: Cluster | undefined): Millis =>
   cluster?.recovered_at ? parseTime(cluster.recovered_at) : 0;
 

@@ -31,7 +31,10 @@ export interface ReferenceLookup {
  */
 export const isPayloadRemoved = ({ spec }: Secret | Config): boolean => spec.name === '';
 
-/** Whether users see the secret or config, and can name it. */
+/**
+ * Whether users see the secret or config, and can name it. The secrets that hold a stack's stored variables are
+ * internal.
+ */
 export const isPayloadListed = (payload: Secret | Config): boolean =>
   !isPayloadRemoved(payload) && !isVariableSecret(payload);
 
@@ -97,7 +100,7 @@ export function findDanglingReference(
   return undefined;
 }
 
-/** Returns the network of the routing mesh, and not one of its extensions. */
+/** Returns the network of the routing mesh, and not one of its extensions, which add addresses to it. */
 export function findIngress(networks: Iterable<Network>): Network | undefined {
   for (const network of networks) if (network.spec.ingress && !network.spec.extension) return network;
   return undefined;

@@ -112,7 +112,10 @@ class Overlay implements ReferenceLookup, RouteLookup {
     for (const [key, object] of this.#changedNamedObjects)
       if (object && key.startsWith(`${kind} `)) yield object as ObjectOf[K];
   }
-  /** Refuses a new task if the spec of its service is not the expected one. */
+  /**
+   * An "abridged" new task has no spec in the log, and takes that of its service. So it is refused if the service's
+   * spec is not the expected version.
+   */
   #checkSpecVersion(id: string, expected: number): SwarmError | undefined {
     const stored = this.#view.services.get(id)?.spec_version.index;
     if (stored === expected && !this.#isChanged('service', id)) return undefined;
@@ -149,7 +152,10 @@ class Overlay implements ReferenceLookup, RouteLookup {
     if (network.spec.extension) return other ? undefined : swarmError('NOT_FOUND', { kind: 'network', ref: 'ingress' });
     return other && other.id !== network.id ? swarmError('INGRESS_EXISTS', { id: other.id }) : undefined;
   }
-  /** Refuses to remove the ingress network while a service or an extension needs it. */
+  /**
+   * Refuses to remove the ingress network while a service or an extension (a network that adds addresses to it) needs
+   * it.
+   */
   #checkIngressRemoval(id: string): SwarmError | undefined {
     const removed = this.#view.networks.get(id)?.spec;
     if (!removed?.ingress || removed.extension) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Which services have which routes. Checked when the log is applied, like ports: two services that are written at the
- * same time must not both get one host and path, nor may one get a route while the other publishes a port that the
- * proxies need.
+ * Which services have which HTTP routes (host and path). Checked when the log is applied, like ports: two services that
+ * are written at the same time must not both get one host and path, nor may one get a route while the other publishes a
+ * port that the proxies need.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -27,8 +27,8 @@ export interface RouteLookup {
 }
 
 /**
- * Returns the routes that `rival` may not get. They include those that a rollback may soon restore. Former routes may
- * only move within their stack.
+ * Returns the routes of `service` that the service with `otherSpec` may not get. They include those that a rollback may
+ * soon restore. `former_routes`, which the service has just given up, may only be taken by a service of the same stack.
  */
 function listClaimedRoutes(service: Claimant, rival: ServiceSpec): Route[] {
   const isForeign = service.spec.labels[STACK_LABEL] !== rival.labels[STACK_LABEL];
@@ -66,8 +66,9 @@ export function findRouteConflict(
 }
 
 /**
- * Returns ROUTE_RESERVED if a confined service (one deployed by the role `deploy`) gains a route that would block
- * undoing the removal of another stack.
+ * Returns ROUTE_RESERVED if a service that a user with the role `deploy` has written gains a route that is reserved, so
+ * that the removal of another stack can be undone. The service's `confinement` has that user's stacks, and the reserved
+ * routes that the user may take anyway.
  */
 export function findReservedRoute(
   { spec, confinement }: Service,

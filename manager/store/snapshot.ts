@@ -63,8 +63,8 @@ export async function decodeSnapshot(snapshot: Pieces): Promise<StoreTables> {
 }
 
 /**
- * Makes tasks of one version share one spec in memory, as when they were created (see `expandTask`). A snapshot has a
- * copy in each task, and has the services before the tasks.
+ * Makes tasks of one version share one spec in memory, as when they were created. A snapshot has a copy in each task,
+ * and has the services before the tasks.
  */
 function withSharedSpec(task: Task, view: StoreView): Task {
   const service = view.services.get(task.service_id);

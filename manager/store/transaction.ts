@@ -1,6 +1,7 @@
 /**
- * Encodes and decodes transactions for the raft log. Tasks and service revisions are "abridged" there: they leave out
- * what every manager has already stored, such as the spec, and are expanded again when the log is applied.
+ * Encodes and decodes transactions for the raft log. Tasks and service revisions (stored versions of services) are
+ * "abridged" there: they leave out what every manager has already stored, such as the spec, and are expanded again when
+ * the log is applied.
  */
 import { must } from '../../lib/assert.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
@@ -33,8 +34,9 @@ export type LoggedChange = StoreChange & {
 
 /**
  * Returns the bytes to propose. `now` (RFC 3339) becomes the time of the change. `view`: the state from which the
- * changes were decided; what it already contains is left out of the bytes. Throws LIMIT_REACHED or RAFT_ENTRY_TOO_LARGE
- * if there are too many. A transaction is never split without its author's knowledge: see `fitTransaction`.
+ * changes were decided; what it already contains is left out of the bytes. `timelineInfo`: the author and notes for the
+ * cluster's event history. Throws LIMIT_REACHED or RAFT_ENTRY_TOO_LARGE if there are too many. A transaction is never
+ * split without its author's knowledge: see `fitTransaction`.
  */
 export function encodeTransaction(
   changes: readonly StoreChange[],
@@ -178,7 +180,8 @@ const collectServiceIds = (changes: readonly StoreChange[]): Set<string> =>
 
 /**
  * Leaves out the specification of a revision that is written after its service, since an entry has room for only two
- * large specifications. A new revision then has that of the service, and a stored one keeps its own.
+ * large specifications. A new revision then has that of the service, and a stored one keeps its own. A new revision of
+ * the service's new spec has the `spec_version` 0, which the store fills in.
  */
 function abridgeRevision(
   change: StoreChange,

@@ -33,17 +33,14 @@ export interface Commit {
   index: number;
   events: readonly StoreEvent[];
   reset?: boolean;
-  /**
-   * Who wrote the transaction, and when. Like `notes`, it is missing if the cluster's feature level is below
-   * MONITORING_LEVEL.
-   */
+  /** Who wrote the transaction, and when. Like `notes`, it is missing while some managers are too old to support it. */
   origin?: Origin;
   notes?: readonly TimelineEntry[];
 }
 
 /**
- * What a transaction records for the timeline (the event history). It is dropped below MONITORING_LEVEL, and the store
- * does not keep it.
+ * What a transaction records for the timeline (the event history). It is dropped while some managers are too old to
+ * support it, and the store does not keep it.
  */
 export interface WriteOptions {
   /** The user who requested the write. */

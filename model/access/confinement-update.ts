@@ -11,8 +11,10 @@ import { listServiceViolations } from './confinement.js';
 import { listVolumeSources } from './volume-owners.js';
 
 /**
- * Returns the confinement after the change. Null: the service is not confined. `rollbackRevisions`: the service's
- * history if the change is a rollback, and otherwise empty.
+ * Returns the confinement after the change, or null if the service is not confined. A rollback to a confined version
+ * keeps the service confined. Any other change that adds something the role may never do ends the confinement.
+ * Otherwise the volumes and routes that the change adds are recorded as allowed. `rollbackRevisions`: the service's
+ * stored versions if the change is a rollback, and otherwise empty.
  */
 export function computeNextConfinement(
   stored: Service | undefined,
@@ -26,6 +28,11 @@ export function computeNextConfinement(
   if (!confinement || listAdded(listServiceViolations(spec), listServiceViolations(next)).length > 0) return null;
   const addedSources = listAdded(listVolumeSources(spec), listVolumeSources(next));
   const extend = (sources: readonly string[]): string[] => [...new Set([...sources, ...addedSources])];
+  /**
+   * The volumes that the service may mount although another stack has created them. An empty `stacks` (the user's
+   * stacks) marks a confinement from an older version, for which neither volume owners nor route reservations are
+   * checked.
+   */
   const inherited_volumes = confinement.stacks.length > 0 ? extend(confinement.inherited_volumes) : [];
   return allowAddedRoutes({ ...confinement, volumes: extend(confinement.volumes), inherited_volumes }, spec, next);
 }

@@ -1,8 +1,8 @@
 /**
- * The rules that confine the limited role `deploy` to its own stacks: its specifications may contain nothing that
- * reaches a node's host or another stack. Every field of a specification has a rule, so the compiler demands a decision
- * for each new field. A rule returns what is always forbidden, and the resources whose owner the caller must still
- * check.
+ * The rules that confine users with the limited role `deploy` to their own stacks: their specifications may contain
+ * nothing that reaches a node's host or another stack. Every field of a specification has a rule, so the compiler
+ * demands a decision for each new field. A rule returns what is always forbidden, and the resources whose owner the
+ * caller must still check.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
@@ -21,7 +21,10 @@ import { listRouteSecrets, type SecretIdentity } from '../route/secrets.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isCoveredByStackBackup } from '../stack/backup.js';
 
-/** The kinds of resources that an administrator can share with a user (`--share KIND:NAME`). */
+/**
+ * The kinds of resources that an administrator can share with a user (`--share KIND:NAME`). `host` is the host name of
+ * an HTTP route, and `target` a backup target.
+ */
 export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port', 'host', 'target'] as const;
 
 /** A resource that a specification refers to. Only the store knows which stack owns the resource. */
@@ -96,7 +99,7 @@ const CONTAINER_RULES: FieldRules<ContainerSpec> = {
   pull_options: allowAny,
   never_pull: allowAny,
   variables: allowAny, // no service may refer to another stack's variables
-  project_mounts: allowAny, // files come from its own stack; volumes are checked in `mounts`
+  project_mounts: allowAny, // the stack's own files; their volumes are checked in `mounts`
 
   labels: (labels) => checkLabels(labels),
   mounts: (mounts, { name }) => mounts.flatMap((mount) => checkMount(mount, name)),
@@ -141,6 +144,7 @@ const TASK_RULES: FieldRules<TaskSpec> = {
   container_spec: (container, spec) => applyRules(CONTAINER_RULES, container, spec),
   log_driver: (driver) =>
     allowOnly('logging.driver', ...ALLOWED_LOG_DRIVERS)(driver?.name ?? '').concat(checkLogOptions(driver)),
+  /** The service whose network namespace the tasks join (`network_mode: service:NAME`), or "". */
   network_owner: (name) => (name === '' ? [] : [{ kind: 'service', name, isJoined: true }]),
   networks: (networks, { task_template }) =>
     networks.length === 0 && task_template.network_owner === ''
@@ -153,7 +157,8 @@ const TASK_RULES: FieldRules<TaskSpec> = {
 
 const SERVICE_RULES: FieldRules<ServiceSpec> = {
   name: allowAny,
-  // With this label, the service would get the variables, files and names of the stack that the label names.
+  // This label links a standby database to the stack of its primary. With it, the service would get that stack's
+  // variables, files and names.
   labels: (labels) => forbidIf(STANDBY_STACK_LABEL in labels, `has the label ${STANDBY_STACK_LABEL}`),
   mode: allowAny,
   update_config: allowAny,
@@ -165,7 +170,7 @@ const SERVICE_RULES: FieldRules<ServiceSpec> = {
   auto_update: allowAny,
   autoscale: allowAny,
   sticky: allowAny,
-  quorum: allowAny, // a quorum group never spans stacks
+  quorum: allowAny, // replicas that keep a quorum together are always in one stack
   canary: allowAny,
   keep_logs_off: allowAny,
 
@@ -265,6 +270,10 @@ function checkMount(
   return [...checkLabels(volume?.labels ?? {}), ...(source === '' ? [] : [checkVolumeSource(source, service)])];
 }
 
+/**
+ * Returns the use of the named volume, or a violation if its name has a template that cannot be checked. A name that
+ * varies by slot or node counts as a use of all names that begin with its fixed part.
+ */
 function checkVolumeSource(source: string, service: string): ConfinementFinding {
   const [name = '', ...suffixes] = source
     .replace(/\{\{ *\.Service\.Name *\}\}/g, () => service)

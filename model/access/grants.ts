@@ -35,7 +35,10 @@ const SHARED_RESOURCE = new RegExp(
   String.raw`^((${SHARED_KINDS.filter((kind) => kind !== 'port').join('|')}):\w[\w.-]{0,254}|host:\*\.[\w.-]{1,251}|port:[1-9]\d{0,4})$`,
 );
 
-/** Validates a grant's role, stacks and shared resources. Throws INVALID_FIELD, USAGE or LIMIT_REACHED. */
+/**
+ * Validates a grant's role, and for the role `deploy` the stacks that the user may change and the resources outside
+ * them that the user may use (`shared`). Throws INVALID_FIELD, USAGE or LIMIT_REACHED.
+ */
 export function validateGrantScope({ role, stacks, shared }: Pick<Grant, 'role' | 'stacks' | 'shared'>): void {
   if (!ROLES.includes(normalizeRole(role))) throw invalidFieldError('--role', String(role), ROLES.join(', '));
   if (role === 'deploy' && stacks.length === 0)
@@ -61,9 +64,9 @@ export function validateGrantScope({ role, stacks, shared }: Pick<Grant, 'role' 
 }
 
 /**
- * Returns the cluster's current epoch for a kind of credential. Grants of another epoch are invalid. Certificates end
- * when the API's root CA changes. Other grants end when the cluster is recovered, since the recovered state may lack
- * revocations.
+ * Returns the current epoch for a kind of credential: a string that each grant stores when it is issued, and whose
+ * change invalidates all those grants at once. For certificates, it is the hash of the API's root CA. For other grants,
+ * it is the time of the cluster's last recovery, since the recovered state may lack revocations.
  */
 export function computeGrantEpoch(view: GrantStoreView, credential: Grant['credential']): string {
   const { recovered_at = '', api_ca } = view.cluster() ?? {};

@@ -1,6 +1,6 @@
 /**
  * Hides the addresses of backup targets, which only the role `admin` may see. Error messages quote these addresses, and
- * end up in volume statuses, alerts and the timeline.
+ * end up in volume statuses, alerts and the event history.
  */
 import type { BackupTarget } from '../../proto/types.js';
 

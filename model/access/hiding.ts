@@ -118,6 +118,10 @@ const hidePolicyValues = (policy: VolumePolicy, hide = hideAlways): VolumePolicy
   backup: policy.backup && hideBackupValues(policy.backup, withPathPrefix(hide, `volumes.${policy.source}`)),
 });
 
+/**
+ * Hides all such values in a service's specification. `environment_recipe`, the stack file's template for the
+ * environment variables, is dropped entirely.
+ */
 export const hideSpecValues = (spec: ServiceSpec, hide = hideAlways): ServiceSpec => ({
   ...spec,
   labels: hideValues(spec.labels, withPathPrefix(hide, 'labels')),
@@ -139,6 +143,7 @@ export const hideTaskValues = (task: Task): Task => ({
   networks: task.networks.map((network) => ({ ...network, driver_opts: hideValues(network.driver_opts) })),
 });
 
+/** Hides the labels of a secret or config, and drops its data. */
 export const hidePayloadValues = <Payload extends Secret | Config>(payload: Payload): Payload => ({
   ...payload,
   spec: { ...payload.spec, labels: hideValues(payload.spec.labels), data: Buffer.alloc(0) },

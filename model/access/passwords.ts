@@ -17,6 +17,7 @@ export const isPasswordName = (name: string): boolean =>
 
 const maskUnlessHarmless = (value: string): string => (HARMLESS_VALUE.test(value) ? value : HIDDEN);
 
+/** Matches the value that follows a `VALUE_PREFIX`: a quoted string, or one word. */
 const VALUE = /\\"(?:(?!\\").)*\\"|"(?:[^"\\]|\\.)*"|'[^']*'|(?:(?!, |\]$)[^\s"'])+/y;
 /** What comes before a value: `NAME=`, `"name": `, `--name `, or SQL's `PASSWORD '`. */
 const VALUE_PREFIX =
@@ -46,7 +47,10 @@ export function maskPasswords(input: string): string {
   return masked + text.slice(offset);
 }
 
-/** Masks a value, or the passwords within it. `key`: a stack file key, or the name of a variable or label. */
+/**
+ * Masks a value, or the passwords within it, unless even the lowest role (`view`) may see the key's value. `key`: a
+ * stack file key, or the name of a variable or label.
+ */
 export function maskValue(key: string, value: string): string {
   if (canSeeValue('view', key)) return value;
   const name = /\[([^\]]*)\]$/.exec(key)?.[1] ?? key.replace(/^volumes\[[^\]]*\]/, '');
@@ -60,6 +64,9 @@ export const maskDifferences = <Difference extends KeyChange>(differences: reado
     ...(typeof difference.new === 'string' && { new: maskValue(difference.key, difference.new) }),
   }));
 
+/**
+ * Masks the passwords in an entry of the event history: in the command that a user has run, and in the changed values.
+ */
 export function maskTimelineEntry<Entry extends TimelineEntry>(entry: Entry): Entry {
   const { command } = entry.facts;
   return {

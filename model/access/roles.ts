@@ -4,7 +4,10 @@ import { roleIncludes, type Role } from '../../lib/roles.js';
 import type { Caller, GrantHolder } from '../../proto/rpc/caller.js';
 import type { Grant } from '../../proto/types.js';
 
-/** The web UI of 0.5.0 and 0.6.0 stored `admin` as "operate". */
+/**
+ * Translates the legacy role name "operate", which the web UI of 0.5.0 and 0.6.0 stored for `admin`. A grant is the
+ * stored record of a holder's access.
+ */
 export const normalizeRole = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);
 
 export const toHolder = ({ id, name, role, stacks, shared }: Grant): GrantHolder => ({

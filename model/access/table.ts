@@ -1,5 +1,6 @@
 /**
- * The minimum role for each API call. The CLI, the Docker API and the web UI all go through these calls.
+ * The minimum role for each API call. In ascending order, the roles are `view`, `deploy` and `admin`. The CLI, the
+ * Docker API and the web UI all go through these calls.
  *
  * Responses to roles below `admin` hide the values in which people put passwords (hiding.ts). The role `deploy` can
  * change only its own stacks, and only while their services cannot reach beyond these stacks (confinement.ts).

@@ -6,7 +6,9 @@ import type { Service, ServiceSpec } from '../../proto/types.js';
 
 const listRouteHosts = ({ routes }: ServiceSpec): string[] => [...new Set(routes.map(({ host }) => host))];
 
-/** A service has a `confinement` if the role `deploy` has deployed it. Then none of its hosts is approved. */
+/**
+ * A service has a `confinement` if a user with the role `deploy` has deployed it. Then none of its hosts is approved.
+ */
 const listUnapprovedHosts = ({ spec, confinement, unapproved_hosts }: Service): string[] =>
   confinement ? listRouteHosts(spec) : unapproved_hosts;
 
@@ -17,7 +19,8 @@ export function listApprovedHosts(service: Service): string[] {
 
 /**
  * Returns `Service.unapproved_hosts` after a change. An administrator's deploy approves all hosts in the stack file, an
- * update approves the hosts that it adds, and a rollback approves none.
+ * update approves the hosts that it adds, and a rollback approves none. The list is empty while the service has a
+ * `confinement`, which already implies that no host is approved.
  */
 export function computeNextUnapprovedHosts(
   stored: Service,

@@ -17,8 +17,8 @@ export interface MountedVolume {
 }
 
 /**
- * Names the stack on a volume whose data was set aside. With the normal stack label, the volume would count as one of
- * the stack's volumes.
+ * The label that names the stack on a volume which only preserves data that was set aside from one of the stack's
+ * volumes. With the normal stack label, the volume would count as one of the stack's volumes.
  */
 export const ASIDE_STACK_LABEL = 'com.docker.swarm.set-aside-from-stack';
 
@@ -31,7 +31,8 @@ export const listVolumeSources = ({ task_template }: ServiceSpec): string[] =>
 
 /**
  * Returns the volume sources that the service may keep, whichever stack created them: an administrator has mounted
- * them, or a user with the role `deploy` did before feature level 21.
+ * them, or a user with the role `deploy` did so before the cluster checked the owners of volumes (feature level 21). A
+ * confinement from that time has an empty `stacks`, the list of the user's stacks.
  */
 export function listInheritedVolumes(stored: Service | undefined): string[] {
   if (!stored) return [];
@@ -49,7 +50,8 @@ export function isForeignVolume(
   serviceLabels: Record<string, string>,
 ): boolean {
   if (!confinement?.stacks.length || creator === '') return false;
-  // A stack that is restored as a copy keeps the confinements of the original, so they may not list its name.
+  // When a stack's backup is restored under another stack name, its services keep their `confinement`, whose `stacks`
+  // may lack the new name.
   if (creator === serviceLabels[STACK_LABEL] || coversStack(confinement.stacks, creator)) return false;
   return ![...confinement.volumes, ...confinement.inherited_volumes].some(
     (allowed) => allowed === name || allowed === source,

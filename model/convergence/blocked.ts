@@ -1,6 +1,7 @@
 /**
- * Ends waits that cannot succeed. Finds services that crash repeatedly, and services whose dependencies (depends_on)
- * have failed, are stopped or wait for a canary promotion, so that nothing will start them automatically.
+ * Ends a command's wait for services to converge, when the wait cannot succeed. Finds services that crash repeatedly,
+ * and services whose dependencies (depends_on) have failed, are stopped or wait for a canary promotion, so that nothing
+ * will start them automatically. A verdict is the progress of one service: `verdicts[i]` belongs to `serviceIds[i]`.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isDesiredToRun } from '../task/state.js';
@@ -124,8 +125,10 @@ function listAwaitedDependencies(observed: ObservedState, { id, spec, update_sta
   const statuses = [...tasks.map(({ status }) => status).filter(({ state }) => state === 'new'), update_status];
   const awaited = new Set(statuses.flatMap((status) => (status ? listAwaitedServices(status) : [])));
   const direct = spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
+  /** The member of a clustered data store (such as etcd) that must be available again before these tasks may stop. */
   const member = findMemberWait(tasks);
   const peers = member && isMemberBroken(member) && member.service !== spec.name ? [member.service] : [];
-  // After a stop, tasks also wait for the dependencies of the jobs that they depend on.
+  // After a user has stopped the services and starts them again, tasks also wait for the dependencies of the jobs that
+  // they depend on.
   return [...new Set([...direct, ...peers, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
 }

@@ -18,7 +18,10 @@ import {
 } from './observed.js';
 import { findRollbackScope } from './paused.js';
 
-/** `tasks`: the service's tasks on nodes that are up. */
+/**
+ * `tasks`: the service's tasks on nodes that are up. `isSynced`: the watch has delivered its initial snapshot, so
+ * `tasks` is complete.
+ */
 export function assessCanaries(service: Service, tasks: readonly Task[], isSynced: boolean): ConvergenceVerdict {
   const replicas = service.spec.mode.replicated?.replicas ?? 0;
   const wanted = Math.min(service.spec.canary?.tasks || replicas, replicas);

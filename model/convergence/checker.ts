@@ -139,8 +139,8 @@ export class ConvergenceChecker {
 }
 
 /**
- * Adds what the service waits for: a member of its quorum group, or anything else if no error or pause explains the
- * wait.
+ * Adds what the service waits for: another member of its clustered data store (such as etcd), or anything else if no
+ * error or pause explains the wait.
  */
 function withWaitReason(verdict: ConvergenceVerdict, observed: ObservedState, id: string): ConvergenceVerdict {
   const service = observed.services.get(id);
@@ -175,6 +175,7 @@ export function describeServiceWait(observed: ObservedState, service: Service): 
     const node = observed.nodes.get(node_id);
     return node ? ` on ${getNodeName(node)}` : '';
   };
+  /** A task that is `prepared_ahead` belongs to a slot whose turn in the update has not come yet. */
   const desired = active.filter((task) => isDesiredToRun(task) && !task.prepared_ahead);
   const lost = desired.find((task) => isOnDownNode(observed, task));
   if (lost) return `waiting for a task${formatLocation(lost)}, which is down`;
@@ -186,6 +187,7 @@ export function describeServiceWait(observed: ObservedState, service: Service): 
   const notRunning = upToDate.find(({ status }) => status.state !== 'running');
   if (notRunning) return `waiting for a task${formatLocation(notRunning)} ${describeNextStep(notRunning)}`;
   if (isJob(service.spec) && upToDate[0]) return `waiting for a task${formatLocation(upToDate[0])} to complete`;
+  /** An unconfirmed task has passed an early health check by its node, but the engine has not called it healthy yet. */
   const unconfirmed = upToDate.find(({ status }) => status.unconfirmed);
   if (unconfirmed) return `waiting for further health checks of a task${formatLocation(unconfirmed)}`;
   if (isUpdating(service) && upToDate.length > 0) return 'watching the new tasks before the update continues';

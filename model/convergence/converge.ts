@@ -28,7 +28,8 @@ import { adviseOnPausedUpdate } from './paused.js';
 import { assessStop } from './stop.js';
 
 /**
- * Returns the progress of a service.
+ * Returns the progress of a service. The phase `ended` means that the missing tasks have exited successfully and will
+ * not restart. `observed.synced` is false until the watch has delivered its initial snapshot.
  * - `isRollback`: the user requested a rollback, so a completed rollback is a success.
  * - `endsEarly`: a task counts as healthy once it has passed its quick checks (the health checks that its node runs
  *   ahead of the normal interval).
@@ -44,6 +45,7 @@ export function evaluateConvergence(
   if (!service) return { ...empty, phase: observed.synced ? 'removed' : 'waiting' };
   if (service.stopped) return assessStop(observed, service);
   if (isJob(service.spec) || service.run_skipped) return assessJob(observed, service);
+  /** A task that is `prepared_ahead` belongs to a slot whose turn in the update has not come yet. */
   const tasks = [...(observed.tasks.get(serviceId)?.values() ?? [])].filter((task) => !task.prepared_ahead);
   const reachable = tasks.filter((task) => isFinished(task) || !isOnDownNode(observed, task));
   if (isInCanaryTrial(service)) return assessCanaries(service, reachable, observed.synced);
@@ -74,6 +76,7 @@ export function evaluateConvergence(
   };
   const mayEndEarly =
     endsEarly && [...bySlot.values()].every(({ best }) => best.quick_checks !== 'never') && running === slots.length;
+  /** Describes a delay that the update's own settings cause, for progress output. */
   const pause =
     update.busy && !mayEndEarly
       ? describeUpdateDelay(
@@ -87,6 +90,7 @@ export function evaluateConvergence(
   if (update.failed || update.busy || !observed.synced || verdict.noNode) return verdict;
   const missing = slots.map((slot) => bySlot.get(slot)).filter((slot) => !slot?.running);
   if (missing.length === 0) {
+    /** Whether the task has only passed quick checks, and its engine has not called it healthy yet. */
     const isUnconfirmed = ({ best: { status }, running: isRunning }: SlotState): boolean =>
       isRunning && status.unconfirmed && !(endsEarly && status.passed_quick_checks);
     if (!hasSurplusTasks && ![...bySlot.values()].some(isUnconfirmed))
@@ -124,7 +128,10 @@ function listDesiredSlots(service: Service, tasks: readonly Task[], bySlot: Read
   return lowest.map(String);
 }
 
-/** Whether the task has completed and will not be replaced, regardless of the state of its node. */
+/**
+ * Whether the task has completed and will not be replaced, regardless of the state of its node. `unheard` marks a task
+ * that only ended because its node or engine did.
+ */
 const isFinished = ({ status, spec }: Task): boolean =>
   status.state === 'complete' && !status.unheard && (spec.restart_policy?.condition ?? 'any') !== 'any';
 
@@ -140,6 +147,7 @@ interface SlotState {
 const getSlotTaskState = (slot: SlotState | undefined): TaskState => (slot ? getApparentState(slot.best) : 'new');
 
 const NO_ROOM_FOR_BOTH = 'the old task stops first: no node has room for both';
+/** Whether a start-first update has had to stop the task before starting its replacement, for lack of room. */
 const isStoppedFirst = ({ status }: Task): boolean =>
   getTaskReason(status) === 'stopped_first' && !isTerminal(status.state);
 
@@ -183,7 +191,10 @@ const isEarlierAttempt = (service: Service, task: Task, tasks: readonly Task[], 
       !isUpToDate(other, service, nodes),
   );
 
-/** Whether a slot will stay empty, because its task has exited and the restart policy does not restart it. */
+/**
+ * Whether a slot will stay empty, because its task has exited and the restart policy does not restart it, or because a
+ * replacement would fail in the same way (`final`).
+ */
 function hasGivenUp({ best }: SlotState): boolean {
   const { state } = best.status;
   if (state !== 'complete' && state !== 'failed' && state !== 'rejected') return false;

@@ -1,6 +1,6 @@
 /**
- * Tracks the tasks that start during a wait, to detect a version that runs for a while and then crashes. At most
- * moments, such a version looks healthy.
+ * Tracks the tasks that start while a command waits for services to converge, to detect a version that runs for a while
+ * and then crashes. At most moments, such a version looks healthy.
  */
 import { nanosToMillis, parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import { formatDuration } from '../../lib/units.js';
@@ -18,8 +18,9 @@ import { getSlotKey, type ObservedState } from './observed.js';
 const FAILURE_LIMITS = { any: 5, late: 3 };
 const LATE_FAILURE_MS = 10_000;
 /**
- * The wait gives up after an attempt that had this much extra start time and still did not become healthy. That is
- * usually the third attempt.
+ * A task that is still unhealthy after its start period may get extra time to start (`extra_start_time`). The wait
+ * gives up after an attempt that had this much extra time and still did not become healthy. That is usually the third
+ * attempt.
  */
 const AMPLE_EXTRA_START_NANOS = 120e9;
 /** To count as stable, a task must run this much longer than the tasks that failed in its slot. */
@@ -107,7 +108,10 @@ export class CrashTracker {
 
 const computeUptime = ({ running_since, updated_at }: Task): Millis => parseTime(updated_at) - parseTime(running_since);
 
-/** A new service has no update that monitors its tasks. So the wait monitors them, if `monitor` exceeds the default. */
+/**
+ * A new service has no update that monitors its tasks. So the wait monitors them, if `update_config.monitor` exceeds
+ * the default.
+ */
 function getInitialMonitorMs({ spec, previous_spec, update_status }: Service): Millis {
   const monitor = spec.update_config?.monitor ?? 0;
   return !previous_spec && !update_status && monitor > DEFAULT_MONITOR_NANOS ? nanosToMillis(monitor) : 0;

@@ -17,13 +17,17 @@ export interface DrainObstacle {
 }
 
 /**
- * Whether a drain starts a replacement before it gives up the task. A task that shares another task's network namespace
- * (`owner_task`) just follows that task.
+ * Whether a drain starts a replacement before it gives up the task. That excludes tasks of global services (slot 0),
+ * jobs, one-off tasks of `swarm run`, and canaries. A task that shares another task's network namespace (`owner_task`)
+ * just follows that task.
  */
 export const isReplacedByDrain = (task: Task): boolean =>
   task.slot > 0 && !task.job_iteration && !task.run && !task.canary && !task.owner_task;
 
-/** Returns the newest task in the slot of `task`, which may be `task` itself. On a tie, the desired task wins. */
+/**
+ * Returns the newest task in the slot of `task`, which may be `task` itself. On a tie, the desired task wins. Skips
+ * tasks that an update has created before the slot's turn (`prepared_ahead`).
+ */
 export function findNewestSlotTask(task: Task, tasks: readonly Task[]): Task | undefined {
   return tasks
     .filter(({ service_id, slot, canary }) => service_id === task.service_id && slot === task.slot && !canary)
@@ -40,6 +44,7 @@ export function findDrainObstacle(
 ): DrainObstacle | undefined {
   if (isDesiredToRun(task) && task.move_failure !== '')
     return { task, text: `its replacement could not run: ${task.move_failure}` };
+  /** The member of a clustered data store (such as etcd) that must be available again before this task may stop. */
   const member = findMemberWait([task]);
   if (member && isMemberBroken(member)) return { task, text: `it waits for ${describeMemberWait(member)}` };
   const replacement = findNewestSlotTask(task, tasks);

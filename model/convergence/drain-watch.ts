@@ -53,6 +53,7 @@ export class DrainMonitor {
       .map(([, task]): Task => ({ ...task, desired_state: 'shutdown' }));
     if (remaining.length + unreplaced.length === 0) return { is: 'done' };
 
+    /** A task with an `owner_task` shares that task's network namespace, and just follows it. */
     const pending = [...remaining.filter((task) => !task.owner_task), ...unreplaced];
     const tasksByService = [...groupBy(pending, ({ service_id }) => service_id).values()];
     const reasons = tasksByService.flatMap((serviceTasks) =>
@@ -72,7 +73,10 @@ export class DrainMonitor {
       : { is: 'moving', unreplaced };
   }
 
-  /** Whether the task's replacement has been serving long enough. Also true if the slot no longer needs a task. */
+  /**
+   * Whether the task's replacement has been serving long enough (`move_trial_ms`) to count as stable. Also true if the
+   * slot no longer needs a task.
+   */
   #isReplaced(task: Task, tasks: readonly Task[], now: Millis): boolean {
     const replacement = findNewestSlotTask(task, tasks.filter(isDesiredToRun)) ?? findNewestSlotTask(task, tasks);
     if (!replacement || replacement.desired_state === 'remove') return true;

@@ -48,7 +48,10 @@ export function formatDrainProgress(
   ]);
 }
 
-/** Returns what keeps a task on the node, or undefined if its move has not begun yet. */
+/**
+ * Returns what keeps a task on the node, or undefined if its move has not begun yet. `awaited_member` is another member
+ * of the task's clustered data store (such as etcd), which must be available before the task may stop.
+ */
 function describeDrainWait(
   task: Task,
   tasks: readonly Task[],

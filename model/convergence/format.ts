@@ -2,7 +2,10 @@
 import { listSlotErrors } from './converge.js';
 import type { ConvergenceVerdict } from './observed.js';
 
-/** Returns a summary such as "2 out of 3 tasks". */
+/**
+ * Returns a summary such as "2 out of 3 tasks". `active` is set only for a job, `isSkipped` for a job that a rollback
+ * has restored without running it, and `ofCanaries` if the numbers count canary tasks.
+ */
 export function formatProgressSummary(
   { running, wanted, rollingBack, active, scheduleNote: outlook, isSkipped, ofCanaries, stopped }: ConvergenceVerdict,
   noun = 'tasks',
@@ -15,7 +18,10 @@ export function formatProgressSummary(
   return `${rollingBack ? 'rolling back update: ' : ''}${running} out of ${wanted} ${noun}`;
 }
 
-/** Returns what keeps the tasks from running. */
+/**
+ * Returns what keeps the tasks from running. `noNode` is set for a global service or job that has no task on any node
+ * yet.
+ */
 export function listProgressBlockers(verdict: ConvergenceVerdict): string[] {
   if (verdict.noNode && verdict.phase === 'waiting')
     return ['waiting for new tasks, one for each node that meets its constraints'];

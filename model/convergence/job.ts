@@ -1,6 +1,8 @@
 /**
  * The progress of a job's current run. The run is complete when each slot of a replicated job, or each node where a
- * global job was started, has a completed task. Tasks of earlier runs do not count.
+ * global job was started, has a completed task. Tasks of earlier runs do not count. A run is identified by its
+ * `job_iteration`: the version of the specification at which it began. `run_skipped` marks a job that a rollback has
+ * restored, and that does not run again.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { describeNextRun } from '../service/schedule.js';
@@ -116,7 +118,10 @@ function findJobCrashLoop(incomplete: readonly (readonly Task[])[], maxActive: n
   return isSaturated && loops.every((loop) => loop !== undefined) ? loops[0] : undefined;
 }
 
-/** Returns whether the last attempt has failed, and there is no retry. */
+/**
+ * Returns whether the last attempt has failed, and there is no retry. A status is `final` if a retry would fail in the
+ * same way.
+ */
 function hasGivenUp(tasks: readonly Task[]): boolean {
   const last = findNewest(tasks);
   if (!last || !isTerminal(last.status.state)) return false;

@@ -10,6 +10,10 @@ export interface MovesByOutcome {
   waiting: TaskMove[];
 }
 
+/**
+ * A move is done once the old task is gone or told to stop. It is pending while the task still has its request to move
+ * (`relocation`).
+ */
 export function classifyMoves(moves: readonly TaskMove[], tasks: readonly Task[]): MovesByOutcome {
   const byId = new Map(tasks.map((task) => [task.id, task]));
   const outcomes: MovesByOutcome = { moved: [], stayed: [], waiting: [] };

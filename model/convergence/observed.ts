@@ -14,7 +14,7 @@ export interface ObservedState {
   /** Tasks by service id, then by task id, so that an event of one service costs nothing for the others. */
   tasks: Map<string, Map<string, Task>>;
   nodes: Map<string, Node>;
-  /** The revisions by number, if a stack is watched. */
+  /** The stack's revisions (one for each deploy) by number, if a stack is watched. */
   revisions: Map<number, StackRevision>;
   /** Whether the initial snapshot is complete. */
   synced: boolean;
@@ -33,9 +33,8 @@ export interface SlotProgress {
 /** How far a service is from its desired state. */
 export interface ConvergenceVerdict {
   /**
-   * - `lastTerminal`: the tasks that do not run have completed successfully and will not restart, so nothing more will
-   *   happen.
-   * - `awaits_promotion`: nothing happens until a user promotes the canaries. This is neither success nor failure.
+   * - "ended": the tasks that do not run have completed successfully and will not restart, so nothing more will happen.
+   * - "awaits_promotion": nothing happens until a user promotes the canaries. This is neither success nor failure.
    */
   phase: 'waiting' | 'converged' | 'ended' | 'awaits_promotion' | 'failed' | 'removed';
   /** The number of running tasks. For a job, the number of completed tasks. */

@@ -24,7 +24,8 @@ export function adviseOnRollback(service: Service, toRevision?: number): string 
 
 /**
  * Returns what to roll back to undo the service's current version: its stack if a deploy has created that version, and
- * otherwise the service.
+ * otherwise the service. The other name in the result is "". `stack_revision` numbers the stack's deploys, so after the
+ * first deploy there is no earlier stack to return to.
  */
 export function findRollbackScope(service: Service): { stack: string; service: string } | undefined {
   const { spec, previous_spec: previousSpec, stack_revision: stackRevision } = service;
@@ -52,7 +53,10 @@ export function describeNextSteps(service: Service, toRevision?: number): string
   return `${diagnosis}, and ${rollback ?? `"swarm service update ${name}" to try again`}`;
 }
 
-/** Like `describeNextSteps`, but adds what the tasks reveal about the cause. */
+/**
+ * Like `describeNextSteps`, but adds what the tasks reveal about the cause: a failed image pull, or a new task that
+ * failed while the old task of its slot still ran.
+ */
 export function adviseOnPausedUpdate(
   service: Service,
   tasks: readonly Task[],

@@ -19,6 +19,10 @@ const STABLE_AFTER_FAILURE_MS = 5_000;
 export class StabilityTimer {
   readonly #clock: Clock;
   readonly #serviceIds: readonly string[];
+  /**
+   * Whether a task counts as running once it has passed its node's early health check, although the engine has not
+   * called it healthy yet (`unconfirmed`).
+   */
   readonly #endsEarly: boolean;
   /** When each task that is still starting was first seen starting, by id. */
   readonly #startingSince = new Map<string, number>();

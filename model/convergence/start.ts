@@ -1,4 +1,4 @@
-/** The progress of a service that was started after a stop. */
+/** Assesses how far a service is from its desired state, after a user has stopped it and then started it again. */
 import type { Service } from '../../proto/types.js';
 import { isInCanaryTrial } from '../service/canary.js';
 import { isUpdateDeferred, isRollingBack, isUpdating } from '../service/update-state.js';

@@ -1,4 +1,7 @@
-/** The progress of a stopped service. It has converged when none of its tasks runs, regardless of its update status. */
+/**
+ * The progress of a service that a user has stopped. It has converged when none of its tasks runs, regardless of its
+ * update status. `observed.synced` says that the watch has delivered its initial snapshot.
+ */
 import type { Service, Task } from '../../proto/types.js';
 import { isAtLeast, isTerminal, isDesiredToRun } from '../task/state.js';
 import { isOnDownNode, type ObservedState, type ConvergenceVerdict } from './observed.js';

@@ -6,7 +6,7 @@ import { cleanPath } from '../host-paths/entries.js';
 import { resolveStableVolumeName, type MountingTask } from '../volume/names.js';
 
 export interface DataDirectory {
-  /** The volume's name, or "" for a folder of the host. */
+  /** The volume's name, "TYPE:SERVER" for an export of a file server, or "" for a folder of the host. */
   volume: string;
   /** An absolute path: on the host, or within the volume. */
   path: string;

@@ -2,6 +2,9 @@
  * Finds mounts that would give a service older data than it last wrote, e.g. a volume that it stopped using earlier.
  * The evidence is the write records: each node records on its own disk which service has run there with which writable
  * directory. So the evidence survives the loss of the managers' state.
+ *
+ * A project folder is a folder beside the user's stack file. A deploy can replace its bind mount with a volume that
+ * starts as a copy of the folder: a project volume, whose records have `is_project_folder`.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatHumanDuration } from '../../lib/human.js';
@@ -38,7 +41,7 @@ export interface OlderDataMount {
   /** The directory that the service would mount. */
   directory: DataDirectory;
   target: string;
-  /** False if the directory is probably a cache, or the code of a release. Then a warning is enough. */
+  /** False if the directory is probably a cache, or deployed code. Then a warning is enough. */
   isData: boolean;
   /** The last write to `directory`, or undefined if unknown. */
   older: NodeWriteRecord | undefined;
@@ -48,7 +51,7 @@ export interface OlderDataMount {
 
 /**
  * Returns the mounts that get write records. A source that contains the slot counts as one directory for all slots. The
- * cluster's own services (standbys and WAL receivers) get no records.
+ * cluster's own services (PostgreSQL standbys and WAL receivers) get no records.
  */
 export function listTrackedMounts(task: MountingTask): DirectoryMount[] {
   if (isStandby(task.service_labels) || isWalReceiver(task.service_labels)) return [];
@@ -178,7 +181,10 @@ const getLastWrite = ({ in_use, last_write }: WriteRecord): Millis =>
 
 export const compareByTime = (a: WriteRecord, b: WriteRecord): number => getLastWrite(a) - getLastWrite(b);
 
-/** The epoch (which rises when a service gets other directories) orders one service's records despite clock skew. */
+/**
+ * The epoch (a time in milliseconds, which rises when a service gets other directories) orders one service's records
+ * despite clock skew.
+ */
 const compareByEpoch = (a: WriteRecord, b: WriteRecord): number => a.epoch - b.epoch || compareByTime(a, b);
 
 export const findLatestWrite = <Write extends WriteRecord>(

@@ -29,7 +29,7 @@ import {
 } from './directory.js';
 import { isDatabasePath, isDataTarget, recognizeServer, type DatabaseServer } from './servers.js';
 
-/** An existing task, or the task that would be created from a specification. */
+/** A workload is an existing task, or the task that would be created from a specification. */
 export interface Workload {
   service: string;
   stack: string | undefined;
@@ -43,7 +43,7 @@ export interface WorkloadMount extends DirectoryMount {
    * The mount is writable, belongs to a long-running task rather than a job, and no user has allowed a second writer.
    */
   mayConflict: boolean;
-  /** Like `mayConflict`, but the volume is marked `x-shared`. */
+  /** Like `mayConflict`, but the stack file marks the volume `x-shared`. */
   isSharedWriter: boolean;
   isLocalVolume: boolean;
   /**
@@ -76,6 +76,7 @@ export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
   const directoryMounts = listDirectoryMounts(task);
   const words = [...container.command, ...container.args];
   const server = directoryMounts.length > 0 ? recognizeServer({ ...container, words }) : undefined;
+  /** Whether the task is a one-off task of `swarm run`, or belongs to a job. */
   const isTemporary = Boolean(task.run ?? task.job_iteration) || (spec !== undefined && isJob(spec));
   const multiWriterTargets = [labels, container.labels]
     .flatMap((labelSet) => labelSet[MULTI_WRITER_LABEL]?.split(',') ?? [])
@@ -229,7 +230,7 @@ function holdsState([own, { directory, target }]: MountedWorkload, other: Worklo
 
 /**
  * Whether the cluster must keep the two workloads apart. The verdict `copy` is a guess that could stop a working setup,
- * so it counts only if the cluster has opted in to the newer defaults.
+ * so it counts only if the cluster has enabled it, with `swarm update --defaults`.
  */
 export const isConflict = ({ verdict }: MountOverlap, cluster: Cluster | undefined): boolean =>
   verdict === 'server' ||

@@ -47,7 +47,10 @@ export function listQuorumMembers(view: MemberLookup, service: Service, now: Mil
   return listGroupServices(view, service).flatMap((groupService) => listServiceMembers(view, groupService, now));
 }
 
-/** Returns the services of the service's quorum group, sorted by name. */
+/**
+ * Returns the services of the service's quorum group, sorted by name. Only a group that the user has named
+ * (`quorum.group`) can span several services.
+ */
 export function listGroupServices(view: MemberLookup, service: Service): Service[] {
   const group = findQuorumGroup(service.spec, view.cluster());
   if (!group) return [];
@@ -79,7 +82,10 @@ export function findUnavailableMember(
     .sort((a, b) => STATES_BY_SEVERITY.indexOf(a.state) - STATES_BY_SEVERITY.indexOf(b.state))[0];
 }
 
-/** Whether the data store may rely on the task, so that stopping the task would cost a member. */
+/**
+ * Whether the data store may rely on the task, so that stopping the task would cost a member. A `withdrawn` task is
+ * unhealthy, and is being stopped.
+ */
 export function servesAsMember(task: Task, view: Pick<MemberLookup, 'nodes'>): boolean {
   if (!isDesiredToRun(task) || task.canary || !isRunningAndReady(task) || task.status.withdrawn) return false;
   return !isOnLostNode(task, view);
@@ -104,6 +110,11 @@ function listServiceMembers(view: MemberLookup, service: Service, now: Millis): 
     });
 }
 
+/**
+ * Returns the state of one member. `task`: the task that represents its slot. `tasks`: all tasks of the slot. A volume
+ * has a `hold` while its tasks must stop for a move, a backup or a restore. A status is `unheard` if it is only the
+ * last one known from before the node went down.
+ */
 function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly Task[], now: Millis): MemberStatus {
   if (!task) return { state: 'down' };
   const node = view.nodes.get(task.node_id);

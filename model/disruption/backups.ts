@@ -13,8 +13,8 @@ export interface StoppingBackup {
   /** "" if the backup only runs on request. */
   schedule: string;
   /**
-   * Whether all tasks stop together. They do for a backup set. Per-slot or per-node volumes are otherwise backed up in
-   * turn.
+   * Whether all tasks stop together, as they do for the backup of a whole stack. Otherwise, per-slot or per-node
+   * volumes are backed up in turn.
    */
   stopsAll: boolean;
   /** Whether the volume is part of a backup set: the backup of a whole stack at one moment. */
@@ -22,8 +22,9 @@ export interface StoppingBackup {
 }
 
 /**
- * Returns the backup that stops the most tasks. `hasRecord`: whether a task has written to a volume that was filled
- * with project files.
+ * Returns the backup that stops the most tasks. A volume that a deploy has filled with files from the user's project
+ * folder can be recreated, so it is backed up only once a task has written to it. `hasBeenWritten` says whether that
+ * has happened.
  */
 export function findStoppingBackup(
   spec: ServiceSpec,

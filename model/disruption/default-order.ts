@@ -1,4 +1,7 @@
-/** Chooses the update order (start-first or stop-first) of a service whose user has not set one. */
+/**
+ * Chooses the update order (start-first or stop-first) of a service whose user has not set one. The rules depend on
+ * which of the newer defaults the cluster has enabled (`hasDefault`).
+ */
 import { makeUpdateConfig } from '../../proto/blank.js';
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
@@ -43,8 +46,9 @@ export function shouldDefaultToStartFirst(
 /** Whether two tasks of the service can run on one host at once, because they need no exclusive resource. */
 export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): boolean {
   const { mounts, devices, project_mounts } = spec.task_template.container_spec;
-  // A single project file counts as state only once a task has written to it: a deploy then adds a policy for its
-  // volume. Folders always count, because they often get their data later.
+  // A deploy can ship files and folders from beside the stack file into volumes (`project_mounts`). A single such file
+  // counts as state only once a task has written to it: a deploy then adds a policy for its volume. Folders always
+  // count, because they often get their data later.
   const isUnwritten = (source: string): boolean =>
     hasDefault(cluster, 'called_start_first') &&
     !spec.volumes.some((policy) => policy.source === source) &&
@@ -89,7 +93,8 @@ export function computeDefaultOrders(
       ]),
     );
   }
-  // `order_unset` only matters for moves between nodes, and only the tasks of replicated services move.
+  // `order_unset` records that the user chose no order. It only matters for moves between nodes, and only the tasks of
+  // replicated services move. The cluster's `feature_level` says whether its version can store the field.
   const canRecord = context.cluster.feature_level >= UNSET_ORDER_LEVEL && spec.mode.replicated;
   return update && !isUpdateOrderExplicit && canRecord ? { update_config: { ...update, order_unset: true } } : {};
 }

@@ -46,7 +46,10 @@ const STOP_REASONS = {
 
 const isStoppingAction = (action: DisruptiveAction): action is StoppingAction => action in STOP_REASONS;
 
-/** For a stopping action, `context.exclusion` can give a more specific reason. */
+/**
+ * Returns the kind of disruption and its reason. For a stopping action, `context.exclusion` can give a more specific
+ * reason why the old and new tasks cannot run at once.
+ */
 export function assessDisruption(
   spec: ServiceSpec,
   action: DisruptiveAction,
@@ -63,7 +66,8 @@ export function assessDisruption(
     return { kind: membersDown >= members / 2 ? 'outage' : membersDown > 1 ? 'rolling' : 'one_member', reason };
   }
   if (Math.min(affectedTasks, getBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
-  // A node stays away for longer than the proxy queues a request, and a restore stops the service itself.
+  // A node stays away for longer than the proxy queues a request. A restore marks the service itself as stopped, and
+  // not just its tasks.
   const isHeld = action !== 'node_stop' && action !== 'restore' && holdsRequests(spec);
   return { kind: isHeld ? 'held' : 'outage', reason };
 }
@@ -76,5 +80,8 @@ function getBatchSize(spec: ServiceSpec, action: DisruptiveAction): number {
   return config ? config.parallelism || Infinity : 1;
 }
 
+/**
+ * Whether the proxy queues requests to one of the service's HTTP routes while no task serves. `hold_off` disables that.
+ */
 const holdsRequests = (spec: ServiceSpec): boolean =>
   withAllRoutes(spec).routes.some((route) => leadsToTasks(route) && !route.hold_off);

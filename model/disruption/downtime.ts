@@ -24,6 +24,10 @@ const ACTION_EFFECTS = {
 } as const satisfies Record<string, DisruptiveAction>;
 export type DowntimeAction = keyof typeof ACTION_EFFECTS;
 
+/**
+ * Codes for the advice on how to avoid a downtime. format.ts has their texts. `room` means free resources for a second
+ * task, `dump` a backup by a database dump, and `same_dump` one dump for all replicas.
+ */
 export type DowntimeRemedy =
   | 'parallelism'
   | 'start_first'
@@ -90,13 +94,21 @@ function withoutRoom(spec: ServiceSpec, action: DowntimeAction, context: Downtim
   };
 }
 
-/** Returns the longest time, in nanoseconds, for which the proxy queues a request while no task serves. */
+/**
+ * Returns the longest time, in nanoseconds, for which the proxy queues a request while no task serves. Such a downtime
+ * has the kind `held`. A route with `hold_off` queues nothing.
+ */
 function findLongestHold({ routes }: ServiceSpec): number {
   const maxHold = millisToNanos(limits.route_hold_ms);
   const holdingRoutes = routes.filter((route) => leadsToTasks(route) && !route.hold_off);
   return Math.min(maxHold, Math.max(...holdingRoutes.map(({ idle_timeout }) => idle_timeout || maxHold), 0) || maxHold);
 }
 
+/**
+ * Returns undefined if there is no simple remedy. The reason `pod` means that the service shares a network namespace
+ * with another service. `context.members` is the size of the service's clustered data store, and `context.exclusion` a
+ * reason why the old and new tasks cannot run at once.
+ */
 function chooseRemedy(
   spec: ServiceSpec,
   action: DowntimeAction,

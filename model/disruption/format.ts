@@ -1,5 +1,7 @@
 /**
- * Formats the warning that announces a downtime. The managers may be newer, and send codes that are not listed here.
+ * Formats the warning that announces a downtime, from codes that the managers send. `members` is the size of the
+ * clustered data store (such as etcd) to which the service belongs, or 0. `subject` names what the reason is about,
+ * such as a volume or a port. The managers may be newer, and send codes that are not listed here.
  */
 import { nanosToMillis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';

@@ -16,8 +16,9 @@ export interface QuorumGroup {
 }
 
 /**
- * Returns undefined if the service is in no group. Without `x-quorum`, the group is a guess that could slow down a
- * working setup, so the guess applies only if the cluster has opted in to the newer defaults.
+ * Returns undefined if the service is in no group. Unless the stack file names a group with `x-quorum`, the group is a
+ * guess that could slow down a working setup. So the guess applies only if the cluster has enabled it, with `swarm
+ * update --defaults`.
  */
 export function findQuorumGroup(
   spec: ServiceSpec,

@@ -32,7 +32,10 @@ export interface TaskOrderContext {
   cluster: Pick<Cluster, 'spec'> | undefined;
   /** Set if the two tasks cannot run at once, regardless of the configured order. */
   exclusion?: DisruptionReason | undefined;
-  /** Whether a volume contains only deployed project files, which no task has modified. */
+  /**
+   * Whether a volume contains only the files that a deploy has copied into it from the user's project folder, and no
+   * task has modified them.
+   */
   isUnwritten: (source: string) => boolean;
 }
 
@@ -41,6 +44,7 @@ export interface TaskOrder {
   reason: DisruptionReason;
 }
 
+/** `order_unset` records that the user has chosen no order, although `order` always has a value. */
 export function decideTaskOrder(spec: ServiceSpec, action: ReplacingAction, context: TaskOrderContext): TaskOrder {
   if (context.exclusion) return { isStartFirst: false, reason: context.exclusion };
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
@@ -52,7 +56,10 @@ export function decideTaskOrder(spec: ServiceSpec, action: ReplacingAction, cont
   return { isStartFirst: !exclusiveResource && action === 'move', reason: exclusiveResource ?? { code: 'default' } };
 }
 
-/** Returns a resource that two tasks of the service cannot both have. Returns undefined if the service is stateless. */
+/**
+ * Returns a resource that two tasks of the service cannot both have. Returns undefined if the service is stateless.
+ * `network_owner` names the service whose network namespace the tasks join.
+ */
 export function findExclusiveResource(
   spec: ServiceSpec,
   { cluster, isUnwritten }: TaskOrderContext,

@@ -96,7 +96,10 @@ export function computeAddressHealth(nodes: Iterable<Node>): Map<string, Address
 export const listPublishedAddresses = (pool: readonly DnsAddress[]): string[] =>
   pool.filter((entry) => entry.is_published).map((entry) => entry.address);
 
-/** Returns the time from which an address that has failed may be published again. The delay grows with each failure. */
+/**
+ * Returns the time from which an address that has failed may be published again. The delay grows with each failure.
+ * `lapses` counts how often the address was taken out of DNS for a failure, and `lapsed_at` is the last time.
+ */
 export const computeRepublishTime = ({ lapsed_at, lapses }: DnsAddress): Millis =>
   lapses === 0
     ? -Infinity

@@ -13,14 +13,18 @@ export const isInZone = (name: string, zone: string): boolean => name === zone |
 export const findDnsZone = (name: string, zones: Iterable<DnsZone>): DnsZone | undefined =>
   [...zones].filter(({ spec }) => isInZone(name, spec.name)).sort((a, b) => b.spec.name.length - a.spec.name.length)[0];
 
-/** Whether the leader manages the name's records, and so removes the addresses of dead nodes from them. */
+/**
+ * Whether the leader manages the name's records (the state "kept"), and so removes the addresses of dead nodes from
+ * them.
+ */
 export const isManagedName = (name: string, zones: Iterable<DnsZone>): boolean =>
   findDnsZone(name, zones)?.status.names.some((entry) => entry.name === name && entry.state === 'kept') ?? false;
 
 /**
- * Whether the zone's credential may be used for the host of a route. A route alone is not enough, because the limited
- * role `deploy` can write any route, even for mail.example.com. A name that the swarm already manages stays allowed,
- * whoever deploys next.
+ * Whether the zone's credential may be used for the host name of an HTTP route. An administrator must have allowed the
+ * name, in the zone's `deploy_names` or by approving the route. A route alone is not enough, because a user with the
+ * limited role `deploy` can write any route, even for mail.example.com. A name that the swarm already manages stays
+ * allowed, whoever deploys next.
  */
 export const mayUseZone = (host: string, zone: DnsZone, services: ServiceLookup): boolean =>
   [host, toWildcardHost(host)].some((pattern) => zone.spec.deploy_names.includes(pattern)) ||

@@ -13,6 +13,7 @@ interface RelevantField {
   isMap: boolean;
   /** The field's value when it is not set. */
   unsetValue: unknown;
+  /** The features that the field indicates: by having this `value`, or if `value` is undefined, by being set at all. */
   indicators: { feature: Feature; value: string | undefined }[];
 }
 

@@ -1,8 +1,8 @@
 /**
- * The features that not every version knows. Each version has a feature level, and a feature can be used once all
- * managers have reached the feature's level. Each new kind of object, and each new field or value of a specification,
- * needs a row here: table.test.ts fails without it. Managers and the scheduler enforce the levels
- * (manager/cluster/features).
+ * The features that not every version knows. Each version of swarmd has a feature level, a number that rises with new
+ * features, and a feature can be used once all managers have reached the feature's level. Each new kind of object, and
+ * each new field or value of a specification, needs a row here: table.test.ts fails without it. Managers and the
+ * scheduler enforce the levels (manager/cluster/features).
  */
 
 export interface Feature {
@@ -226,26 +226,32 @@ export const REMOVED_VARIABLES_LEVEL = 21;
 export const VOLUMES_LEVEL = 2;
 /** From this level on, services and stacks have revisions, and the leader carries out deploys. */
 export const REVISIONS_LEVEL = 3;
-/** From this level on, the store has incidents, and all managers keep the timeline and the history of resource use. */
+/**
+ * From this level on, the store has incidents (the records of alerts), and all managers keep the history of events and
+ * of resource use.
+ */
 export const MONITORING_LEVEL = 3;
-/** From this level on, a node can use extensions of the ingress network. */
+/** From this level on, a node can use extensions of the ingress network: networks that add addresses to it. */
 export const EXTENSIONS_LEVEL = 5;
-/** From this level on, each certificate of a client is a grant. */
+/** From this level on, each certificate of a client has a stored name, role and expiry. */
 export const ROLES_LEVEL = 6;
 /** From this level on, a node runs a proxy for the routes of services. */
 export const ROUTES_LEVEL = 7;
 /** From this level on, a proxy applies the rules of routes, and shows maintenance pages. */
 export const ROUTE_RULES_LEVEL = 10;
 /**
- * From this level on, a node keeps the marks of volumes (ids that identify the authoritative copy), and stores suspect
- * backups apart from the good ones.
+ * From this level on, a node keeps the marks of volumes (ids that identify the authoritative copy), and stores empty or
+ * much smaller backups apart from the good ones.
  */
 export const MARKS_LEVEL = 8;
 /** From this level on, the leader records each time that the swarm had no leader. */
 export const OUTAGES_LEVEL = 9;
-/** From this level on, a release has a name, and is checked by its routes' HTTP responses and by its first minutes. */
+/** From this level on, a deploy has a name, and is checked by its routes' HTTP responses and by its first minutes. */
 export const FAULTS_LEVEL = 9;
-/** From this level on, a task says whether the role `deploy` has deployed it, and its node checks such a task. */
+/**
+ * From this level on, a task says whether a user with the limited role `deploy` has deployed it, and its node checks
+ * such a task.
+ */
 export const CONFINEMENT_LEVEL = 9;
 /** From this level on, a volume belongs to the stack that has created it, and removed stacks reserve their routes. */
 export const OWNERS_LEVEL = 21;
@@ -284,20 +290,20 @@ export const FOREIGN_TEMPLATES = { name: 'the templates of other programs ("{{ n
  * No field indicates this feature. An older manager would refuse the user access to all stacks that match the pattern.
  */
 export const STACK_PATTERNS = { name: 'a pattern in --stack', level: 17 };
-/** From this level on, a deploy uploads the files of its project. */
+/** From this level on, a deploy uploads the local files that its stack file mounts. */
 export const PROJECT_FILES_LEVEL = 12;
 /** From this level on, a swarm can encrypt all its networks. */
 export const ENCRYPTION_LEVEL = 12;
 /** From this level on, a node records and checks how far the WAL of a database reaches. */
 export const WAL_VERIFICATION_LEVEL = 13;
 /**
- * From this level on, a service that is no longer restricted by the role `deploy` records which hosts that role has
- * given it.
+ * From this level on, a service that is no longer restricted by the role `deploy` records which host names a user with
+ * that role has given its routes.
  */
 export const UNAPPROVED_HOSTS_LEVEL = 13;
 /** From this level on, the record of a volume says which programs have mounted it where. */
 export const PURPOSES_LEVEL = 13;
-/** From this level on, a node keeps the backups that a stack's backup set names. */
+/** From this level on, a node keeps the backups that belong to the backup of a whole stack. */
 export const BACKUP_SETS_LEVEL = 13;
 /**
  * From this level on, tasks get quick checks (health checks ahead of their interval). An older manager would drop the
@@ -315,7 +321,8 @@ export const STANDBY_LEVEL = 14;
 /** From this level on, the leader can promote a lagging standby. */
 export const FORCED_FAILOVER_LEVEL = 15;
 /**
- * From this level on, a revision records the files of its project folders, and a node can roll a folder back to them.
+ * From this level on, a revision records the files of the local folders that its deploy has uploaded, and a node can
+ * roll a folder back to them.
  */
 export const FOLDER_VERSIONS_LEVEL = 16;
 /** From this level on, a rollback skips the run of a migration that is not a job. An older leader would start it. */
@@ -324,7 +331,10 @@ export const MIGRATION_SERVICES_LEVEL = 17;
 export const FORMER_ROUTES_LEVEL = 17;
 /** From this level on, the removal of a stack can be undone. */
 export const REMOVALS_LEVEL = 17;
-/** From this level on, nodes report which services have written to which directories, and services have a data epoch. */
+/**
+ * From this level on, nodes report which services have written to which directories, and services have a number that
+ * orders these reports.
+ */
 export const WRITE_RECORDS_LEVEL = 18;
 /** From this level on, the record of a volume says when a user has last replaced its data. */
 export const REPLACEMENTS_LEVEL = 20;
@@ -336,7 +346,10 @@ export const UNSET_ORDER_LEVEL = 20;
 export const SYSTEM_IMAGES_LEVEL = 21;
 /** From this level on, a task records which member of a clustered data store its stop waits for. */
 export const QUORUM_LEVEL = 20;
-/** From this level on, every manager relays the coded facts of a node's network report. An older one drops them. */
+/**
+ * From this level on, every manager relays the machine-readable form of a node's network report. An older one drops
+ * them.
+ */
 export const CODED_FACTS_LEVEL = 21;
 /** From this level on, an update prepares its next batch. An older leader would start those tasks at once. */
 export const PREPARE_AHEAD_LEVEL = 21;

@@ -117,6 +117,10 @@ function listExceptions(
 const findZone = ({ entered }: PacketTrace): string | undefined =>
   entered.flatMap((chain) => parseZoneChain(chain) ?? [])[0];
 
+/**
+ * A trace lists the chains that a simulated packet has `entered`, and those that it has `passed` to their end. A rule
+ * that is appended to a passed chain would take effect.
+ */
 function explainRefusal(name: FirewallName, trace: PacketTrace): Pick<BlockedPorts, 'zone' | 'isDenied'> {
   const { passed } = trace;
   if (name === 'ufw') return { zone: undefined, isDenied: !passed.includes(UFW_RULES) };

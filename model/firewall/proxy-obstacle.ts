@@ -6,7 +6,10 @@ import { LISTEN_PORTS } from '../route/ports.js';
 import { PROXY_LABEL } from '../route/settings.js';
 import { adviseOnBlockedPorts, describeBlockedPorts, type BlockedPorts } from './blocked-ports.js';
 
-/** Returns null if the routes use none of the ports. */
+/**
+ * Returns the cause and advice for users, or null if the routes use none of the ports. An entry's `exceptions` are the
+ * interfaces and subnets that the firewall still lets in. If there are any, the block may be intended.
+ */
 export function assessBlockedPorts(
   allBlocked: readonly BlockedPorts[],
   routes: readonly Route[],

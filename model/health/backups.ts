@@ -1,4 +1,8 @@
-/** The health rules for backups of stacks, of volumes, and of the managers' state. */
+/**
+ * The health rules for backups of stacks, of volumes, and of the managers' state. A backup is "suspect" if it is empty,
+ * or much smaller than the last good one. The kinds about the WAL, a gap or a base backup concern continuous archiving
+ * for PostgreSQL.
+ */
 import { parseTime } from '../../lib/clock.js';
 import type { BackupProblem } from '../volume/backup-health.js';
 import type { HealthContext, HealthFinding } from './problem.js';

@@ -24,7 +24,10 @@ export function findBlockedUpdate(state: ServiceHealth, context: HealthContext):
   return finding && !belongsToFailedDeploy(state, context) ? finding : undefined;
 }
 
-/** A failed deploy is reported as a problem of its own, with the reason. */
+/**
+ * A failed deploy is reported as a problem of its own, with the reason. Each deploy is stored as a revision of its
+ * stack.
+ */
 function belongsToFailedDeploy({ service }: ServiceHealth, { view }: HealthContext): boolean {
   const deploy = view.stackRevisions.byStack(service.spec.labels[STACK_LABEL] ?? '').at(-1);
   return (
@@ -32,6 +35,10 @@ function belongsToFailedDeploy({ service }: ServiceHealth, { view }: HealthConte
   );
 }
 
+/**
+ * Finds an update that waits for an unavailable member of the service's clustered data store (such as etcd), because
+ * stopping another member would risk the quorum.
+ */
 function findAwaitedMember({ service }: ServiceHealth, { view, now }: HealthContext): HealthFinding | undefined {
   const member = isUpdating(service) ? findMemberWait(view.tasks.byService(service.id)) : undefined;
   if (!member || !isMemberBroken(member) || now - parseTime(member.since) < BLOCKED_AFTER_MS) return undefined;
@@ -45,6 +52,9 @@ function findAwaitedMember({ service }: ServiceHealth, { view, now }: HealthCont
   };
 }
 
+/**
+ * Finds a slot whose old task still serves, while its new task fits no node, or cannot run on the node with its data.
+ */
 function findUnscheduledReplacement(
   { service, slots }: ServiceHealth,
   context: HealthContext,
@@ -80,6 +90,7 @@ function findUnscheduledReplacement(
   };
 }
 
+/** Whether the task waits for a volume, and no move or restore of that volume is about to end the wait. */
 const isBlockedFromData = (task: Task, { view }: HealthContext): boolean =>
   getTaskReason(task.status) === 'awaits_volume' &&
   !listStableVolumeNames(task).some((name) => [...view.volumes.byName(name)].some(isRelocating));

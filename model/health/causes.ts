@@ -2,6 +2,11 @@
  * Root cause analysis for alerts and `swarm status`. Traces each problem that the health rules have found to its cause,
  * such as a lost node, a dependency that is down or the last deploy, and groups the problems that share a cause. An
  * incident is the stored record of such a group, for which an alert was raised.
+ *
+ * A problem's `rule.code` names the rule that found it, and `rule.topic` the aspect of its subject that several rules
+ * may share. For example, "lost" is a node that is down or does not answer, "tasks" a lack of tasks, "visitors" a
+ * firewall that blocks the reverse proxy, "paths" the network between nodes, "data" an uncertain location of a volume's
+ * data, and "split" two diverged copies of a volume.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -275,7 +280,7 @@ class CauseTracer {
 
   /**
    * Path probes can only guess at a cause. A node at either end may report the cause, unless small packets still get
-   * through.
+   * through (`carried` is the largest size that does).
    */
   #findPathFault(id: string): HealthProblem | undefined {
     const broken = this.#context.view.nodes.get(id)?.description?.paths?.broken ?? [];
@@ -402,6 +407,11 @@ class CauseTracer {
     return volumes.flatMap(({ node_id }) => this.#findNodeLoss(node_id) ?? [])[0];
   }
 
+  /**
+   * Returns the cause key of a problem that nothing else explains. A service's problem is attributed to its stack's
+   * last deploy if that is recent, running or has failed, and otherwise to the service's last change. A revision with
+   * the cause "found" only records an existing state, and is no deploy.
+   */
   #getOwnCauseKey(problem: HealthProblem): string {
     const { subject, key } = problem;
     if (isCertificateProblem(problem)) return key;

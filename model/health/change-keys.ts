@@ -1,6 +1,7 @@
 /**
- * Keys that tie a problem to a deploy or an update, so that the failures of two deploys, or of two updates, count as
- * two problems with two causes. A rollback gets the key of the change that it undoes.
+ * Keys that tie a problem, which a health rule has found, to a deploy or an update, so that the failures of two
+ * deploys, or of two updates, count as two problems with two causes. A rollback gets the key of the change that it
+ * undoes.
  */
 import { toSubjectKey, type HealthContext, type HealthProblem, type HealthSubject } from './problem.js';
 
@@ -21,8 +22,8 @@ export function buildProblemKey(subject: HealthSubject, rule: HealthProblem['rul
 }
 
 /**
- * Returns the number of the last revision that is a change. The cause `found` marks a state that existed before its
- * history began.
+ * Returns the number of the last revision (stored version) that is a change. The cause "found" marks a state that
+ * existed before its history began.
  */
 function findLastChangeNumber({ kind, id }: Pick<HealthSubject, 'kind' | 'id'>, view: HealthContext['view']): number {
   const history: readonly { cause: string; number: number }[] =

@@ -1,6 +1,7 @@
 /**
  * The health rule for wrong clocks. A wrong clock shows in the times that nodes report, and in the certificate dates of
- * nodes that can no longer connect.
+ * nodes that can no longer connect. The rule runs on a manager, whose clock gives `context.now`, and whose node id is
+ * `measured.clocks.ownId`.
  */
 import { HOUR, parseTime } from '../../lib/clock.js';
 import type { Node } from '../../proto/types.js';

@@ -1,6 +1,6 @@
 /**
  * Finds what happened to a service's data before a problem, so that alerts can mention it: a restore, a move, the
- * promotion of a standby, or a user's `volume use` (kind `choice`) or `volume cp` (kind `copy`).
+ * promotion of a standby database, or a user's `volume use` (kind `choice`) or `volume cp` (kind `copy`).
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -34,7 +34,11 @@ export interface DataChange {
   at: Millis;
 }
 
-/** Returns the last change of a service's data before its problem, unless its tasks were changed even later. */
+/**
+ * Returns the last change of a service's data before its problem, unless its tasks were changed even later. A revision
+ * is a stored version of the service. One with the cause "found" only records the state in which its history began, and
+ * is no change.
+ */
 export function findDataChange(
   { subject, since, rule }: HealthProblem,
   { view }: HealthContext,
@@ -46,6 +50,7 @@ export function findDataChange(
   const failed = tasks.filter((task) => hasExitedOnItsOwn(task) && parseTime(task.updated_at) >= since);
   const names = new Set((failed.length > 0 ? failed : tasks.filter(isDesiredToRun)).flatMap(listStableVolumeNames));
   const stack = service.spec.labels[STACK_LABEL];
+  /** Whether the service of this name is in the same stack. */
   const isInStack = (name: string): boolean =>
     stack !== undefined && view.services.byName(name)?.spec.labels[STACK_LABEL] === stack;
   const isRelevant = ({ kind, volume, at }: DataChange): boolean => {
@@ -81,6 +86,10 @@ function listDataChanges(volume: Volume): DataChange[] {
   return [...changes, { kind: volume.replacement.kind, volume, from: at, at }];
 }
 
+/**
+ * An operation with a `stack` is part of the restore of that whole stack. A move with a `promotion` copies nothing, but
+ * promotes the database's standby.
+ */
 function classifyOperation({ kind, state, stack, promotion }: VolumeOperation): DataChange['kind'] | undefined {
   if (state !== 'succeeded') return undefined;
   if (kind === 'restore') return stack === '' ? 'restore' : 'stack_restore';
@@ -107,6 +116,7 @@ export function describeDataChange({ kind, volume }: DataChange): string {
  */
 export function describeFormerData({ kind, volume, from, at }: DataChange, { view }: HealthContext): string[] {
   if (preservesData(kind)) return [];
+  /** Skips the volume of a standby (`isClone`), and a copy that a user has put there (the state "copied"). */
   const isLeftByChange = (copy: VolumeCopy): boolean =>
     !isClone(copy) && parseTime(copy.since) >= from && parseTime(copy.since) <= at && copy.state !== 'copied';
   const copies = volume.copies.filter((copy) => isLeftByChange(copy) && view.nodes.get(copy.node_id));
@@ -122,7 +132,8 @@ export function describeFormerData({ kind, volume, from, at }: DataChange, { vie
 
 /**
  * Returns how to go back to a copy. Returns undefined if that is not possible now, or would stop other replicas, which
- * may be the only ones that still serve.
+ * may be the only ones that still serve. A copy's `name` is "" if it has the volume's own name, and otherwise the name
+ * under which it was set aside.
  */
 function adviseOnRevertingData(volume: Volume, copy: VolumeCopy, view: HealthContext['view']): string | undefined {
   const node = view.nodes.get(copy.node_id);

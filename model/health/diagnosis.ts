@@ -1,7 +1,9 @@
 /**
- * Decides what a group of related problems is attributed to, and so what users are advised. Evidence comes before
- * suspicion: the last change is mentioned, and its rollback offered, only if no lost node or other external cause
- * explains the problems, and the service's data has not changed since.
+ * Decides what a group of related health problems is attributed to, and so what alerts and `swarm status` advise.
+ * Evidence comes before suspicion: the last change is mentioned, and its rollback offered, only if no lost node or
+ * other external cause explains the problems, and the service's data has not changed since. An external cause is an
+ * event outside the service, such as a drained node. The rule topic "lost" stands for a node that is down or does not
+ * answer.
  */
 import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -44,7 +46,8 @@ export function diagnoseProblems(
       advice: [advice, ...(mayBeCausedByChange ? describeFormerData(change, context) : [])].join('. '),
       wayBack: null,
     };
-  // A service in a crash loop stays in backoff for a while after the external cause has ended.
+  // The leader has recently found an external cause for this version's problems. A service in a crash loop stays in
+  // backoff for a while after that cause has ended.
   if (context.wasExplained?.(getChangeKey(subject, context))) return { title, advice, wayBack: null };
   const service = mayBeCausedByChange ? context.view.services.get(subject.id) : undefined;
   const before = describePrecedingChange(lead, context);
@@ -89,6 +92,9 @@ function diagnoseExternalCause(
   return { title: `${describeExternalCause(cause, context)}, and ${lead.title}`, advice, wayBack: null };
 }
 
-/** Whether a service's problem has a known, lasting cause outside the service. */
+/**
+ * Whether a service's problem has a known, lasting cause outside the service. Certificate problems (the topic "https")
+ * do not count, nor does a container that was killed once.
+ */
 export const hasLastingExternalCause = ({ subject, rule, cause, external }: TracedProblem): boolean =>
   subject.kind === 'service' && rule.topic !== 'https' && !isChangeKey(cause) && external?.kind !== 'killed';

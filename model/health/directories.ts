@@ -20,7 +20,8 @@ export const findDirectoryConflict = (state: ServiceHealth, context: HealthConte
   findHeldTask(state, 'directory_in_use', 'waits for a directory that another server uses');
 
 /**
- * Finds a task that is held back for `reason`. Its error has the cause in the first sentence, followed by the remedies.
+ * Finds a task that may not start for `reason`. Its error has the cause in the first sentence, followed by the
+ * remedies.
  */
 function findHeldTask(
   { service, slots }: ServiceHealth,
@@ -37,8 +38,8 @@ function findHeldTask(
 }
 
 /**
- * Finds two servers that already run on one directory. An earlier version, or earlier defaults, allowed that. The
- * service of the newer task gets the finding.
+ * Finds two servers that already run on one directory. An earlier version of swarmd, or earlier default settings,
+ * allowed that. The service of the newer task gets the finding.
  */
 function findSecondServer({ service }: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const { view } = context;

@@ -14,6 +14,10 @@ const listFailedNames = ({ status }: DnsZone) => status.names.filter(({ state })
 const adviseOnProvider = ({ spec, status }: DnsZone): string =>
   status.is_denied ? `Give it a new one with "swarm dns update ${spec.name} --credential-file FILE"` : INSPECT_ADVICE;
 
+/**
+ * Finds addresses that should be out of DNS, but that the provider may still have (`cached_until` is ""), because
+ * writing the records fails.
+ */
 export function findStaleDnsAddresses(zone: DnsZone, { now }: HealthContext): HealthFinding | undefined {
   const stale = zone.status.addresses.filter((entry) => !entry.is_published && entry.cached_until === '');
   const detail = zone.status.failure || listFailedNames(zone)[0]?.detail;

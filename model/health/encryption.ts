@@ -1,6 +1,8 @@
 /**
  * Returns notes for `swarm status` on traffic between nodes that is unencrypted, or takes another route than
- * configured. These are not alerts: the traffic flows, and the swarm's setting allows it.
+ * configured. These are not alerts: the traffic flows, and the swarm's setting allows it. In the mode "on", nodes
+ * encrypt with WireGuard, but two nodes that have never had a tunnel may use plain VXLAN. The mode "required" has no
+ * such exception. A node's data path address is the one at which other nodes should send it overlay traffic.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';

@@ -1,7 +1,7 @@
 /**
  * Finds the event outside a service that explains why it lacks tasks. The evidence is an earlier task of the same
- * version that ran: if the version worked then, something outside the service has changed, so its last release is not
- * to blame.
+ * version that ran: if the version worked then, something outside the service has changed, so its last deploy is not to
+ * blame.
  */
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { getTaskReason } from '../reasons.js';
@@ -46,7 +46,11 @@ export function findExternalCause(
   return undefined;
 }
 
-/** Whether a service has no running task because of its node or its data. The services that need it then fail too. */
+/**
+ * Whether a service has no running task because of its node or its data. The services that need it then fail too. The
+ * data is unavailable if its node no longer has the volume (`missing`), or while an operation such as a move or a
+ * restore runs on it.
+ */
 export const isServiceStranded = ({ service, slots, up }: ServiceHealth, context: HealthContext): boolean =>
   up === 0 &&
   slots.some((slot) => {
@@ -56,6 +60,10 @@ export const isServiceStranded = ({ service, slots, up }: ServiceHealth, context
     return lacksData || findSchedulingCause(slot, service, context) !== undefined;
   });
 
+/**
+ * Finds the node that keeps a slot's task from being scheduled. In the slot state "lost", the task's node is down. In
+ * "awaits_data", the task cannot run where its volume is. In "idle", the slot needs no task.
+ */
 function findSchedulingCause(
   { state, task, tasks }: SlotHealth,
   service: Service,
@@ -93,6 +101,10 @@ function findSchedulingCause(
   return { kind: 'unavailable', node, volume: hasUsableNode ? volume : undefined };
 }
 
+/**
+ * Finds out whether a failed task was killed from outside, or its node cannot start a version that has run before
+ * (`ran_well`).
+ */
 function findFailureCause(
   { state, task, tasks }: SlotHealth,
   service: Service,
@@ -112,7 +124,10 @@ function findFailureCause(
 
 const getConstraints = ({ spec }: Task): readonly string[] => spec.placement?.constraints ?? [];
 
-/** Returns a volume whose data the task needs, preferring a volume whose node is not ready. */
+/**
+ * Returns a volume whose data the task needs, preferring a volume whose node is not ready. Volumes with a driver are
+ * skipped, since any node may reach them.
+ */
 function findNeededVolume(task: Task, { view }: HealthContext): Volume | undefined {
   const volumes = listStableVolumeNames(task)
     .flatMap((name) => [...view.volumes.byName(name)])

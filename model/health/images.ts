@@ -1,6 +1,6 @@
 /**
- * The health rule for images that can be neither pulled nor copied. It reports them before a task needs them. The loop
- * in manager/services/images detects them.
+ * The health rule for images that nodes never pull (`never_pull`), and that the managers cannot copy to a node either.
+ * It reports them before a task needs them. The loop in manager/services/images detects them.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -36,8 +36,8 @@ export function findMissingImage({ service }: ServiceHealth, { view, now }: Heal
 }
 
 /**
- * Returns a note for `swarm status` on revisions whose images no node has. This is not an alert, since nothing that
- * runs depends on these images.
+ * Returns a note for `swarm status` on revisions (stored versions to which a rollback can return) whose images no node
+ * has. This is not an alert, since nothing that runs depends on these images.
  */
 export function buildLostImageNotes({ view }: Pick<HealthContext, 'view'>): string[] {
   const lost = new Set(view.cluster()?.lost_images);

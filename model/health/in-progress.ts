@@ -45,6 +45,7 @@ export function describeWorkInProgress({ services, stacks }: HealthScan, context
   ].filter((line) => line !== undefined);
 }
 
+/** `history`: the stack's revisions, one for each deploy or rollback. */
 function describeStackWork({ name, history }: StackHealthInput, { now }: HealthContext): string | undefined {
   const last = history.at(-1);
   if (!last || !isRevisionInProgress(last)) return undefined;
@@ -67,6 +68,10 @@ function describeNodeWork(node: Node, { view }: HealthContext): string | undefin
   return remaining > 0 ? `node ${name} is being drained: ${formatCount(remaining, 'task')} left` : undefined;
 }
 
+/**
+ * An operation is a move, a backup, a restore or a restore test. `hold` is set while it keeps the volume's tasks
+ * stopped.
+ */
 function describeVolumeWork({ id, operation, hold }: Volume): string | undefined {
   return operation
     ? `a ${getOperationName(operation)} of volume ${id} runs${hold ? ', and its tasks wait for it' : ''}`
@@ -85,6 +90,10 @@ function describeServiceWork(
   if (isInCanaryTrial(service) || isUpdateDeferred(service) || isUpdateOnlyMonitoring(service))
     return `${spec.name}: ${status?.message}`;
   const ready = `${up} of ${formatCount(wanted, 'task')} ready`;
+  /**
+   * The member of the service's clustered data store (such as etcd) that must be available before another task may
+   * stop.
+   */
   const member = findMemberWait(view.tasks.byService(service.id));
   if (isUpdating(service)) {
     const wait = member ? `; it waits for ${explainMemberWait(member, adviseForcedUpdate(service))}` : '';

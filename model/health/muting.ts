@@ -1,6 +1,6 @@
 /**
- * Decides which problems cause no alert: those covered by a silence, a planned reboot, or a label that turns alerts
- * off.
+ * Decides which health problems cause no alert: those covered by a silence (as in Alertmanager), a planned reboot, or a
+ * label that turns alerts off.
  */
 import { nanosToMillis, parseTime, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -30,7 +30,10 @@ export function validateSilence(duration: Nanos, comment: string): void {
 export const describeSilenceScope = ({ scope, name }: Pick<Silence, 'scope' | 'name'>): string =>
   scope === 'cluster' ? 'the whole cluster' : `${scope} ${name}`;
 
-/** A silence also covers all problems that its subject causes. So does a planned reboot. */
+/**
+ * A silence also covers all problems that its subject causes: `causeChain` lists the problems that led to this one. So
+ * does a planned reboot.
+ */
 export function isSilenced(problem: TracedProblem, silences: readonly Silence[], context: HealthContext): boolean {
   // A node that is lost together with another node is not a consequence of that loss.
   const chain = problem.subject.kind === 'node' ? [problem] : [problem, ...problem.causeChain];
@@ -41,7 +44,11 @@ export function isSilenced(problem: TracedProblem, silences: readonly Silence[],
   );
 }
 
-/** Whether a planned reboot explains the problem: the node is away, or it is back and its services are starting. */
+/**
+ * Whether a planned reboot explains the problem: the node is away, or it is back and its services are starting. The
+ * rule topics "lost" and "link" are about a node that does not answer, and "tasks" and "requests" about a service that
+ * lacks tasks or fails requests.
+ */
 function isExplainedByReboot(
   { subject: { kind, id }, rule: { topic } }: HealthProblem,
   { view }: HealthContext,

@@ -1,4 +1,7 @@
-/** The health rules for nodes. A node is "suspect" if it is silent, but not marked down yet. */
+/**
+ * The health rules for nodes. A node is "silent" or "suspect" if its heartbeats are overdue, but it is not marked down
+ * yet. A node that is marked down has `host_reachable` if its host still answers on the network.
+ */
 import { X509Certificate } from 'node:crypto';
 import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
@@ -24,6 +27,7 @@ const HOST_REACHABLE_NOTE = '. Its host answers, so services with no other task 
 export const isOutOfService = ({ spec, status, manager_status }: Node): boolean =>
   manager_status === null && (status.has_left || spec.availability === 'drain');
 
+/** Returns the service tasks that were running when the node went down, without the one-off tasks of `swarm run`. */
 export const listTasksLostWithNode = (node: Node, context: HealthContext): Task[] =>
   [...context.view.tasks.byNode(node.id)].filter(
     (task) => task.service_id !== '' && !task.run && wasLostWithNode(task, context),
@@ -61,7 +65,10 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: readonly string[
   return `${records}${check} gone for good, ${[...steps, removal].join(', then ')}`;
 }
 
-/** Each suspect node gets this problem. They are later grouped under one cause. */
+/**
+ * Reports that most nodes are silent at once. Each silent node gets this problem. They are later grouped under one
+ * cause.
+ */
 export function findMostSilent(node: Node, context: HealthContext): HealthFinding | undefined {
   if (!isSuspect(node)) return undefined;
   const counts = countSilent(context);
@@ -108,6 +115,7 @@ export function findUnreachableNode(node: Node, context: HealthContext): HealthF
   };
 }
 
+/** Finds a node whose identity a second machine also uses, such as a cloned virtual machine. */
 export function findClonedNode(node: Node, { now }: HealthContext): HealthFinding | undefined {
   if (getNodeReason(node.status) !== 'copied') return undefined;
   return {

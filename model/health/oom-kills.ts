@@ -8,7 +8,10 @@ import { hasCurrentContainerSpec } from '../task/up-to-date.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 import type { ServiceHealth } from './slots.js';
 
-/** The health rule for OOM kills that a task has survived, such as kills of a server's worker processes. */
+/**
+ * The health rule for OOM kills that a task has survived, such as kills of a server's worker processes. A kill stays a
+ * problem for at least `times.event`, the time for which one-time events are reported.
+ */
 export function findOomKills(
   { service }: ServiceHealth,
   { view, now, times }: HealthContext,

@@ -36,7 +36,10 @@ export function findBlockedProxy(node: Node): HealthFinding | undefined {
   return { title, text: `${title}: ${obstacle.cause}`, since: parseTime(node.updated_at), advice: obstacle.advice };
 }
 
-/** Returns notes for `swarm status` on firewalls that let only some visitors reach a proxy. */
+/**
+ * Returns notes for `swarm status` on firewalls that let only some visitors reach a proxy. Such a restriction may be
+ * intended, so it causes no alert.
+ */
 export function describeRestrictedProxies(nodes: readonly Node[]): string[] {
   const entries = nodes.flatMap((node) => {
     const obstacle = node.description?.proxy?.obstacle;

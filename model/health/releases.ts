@@ -1,4 +1,9 @@
-/** The health rules for updates of services and deploys of stacks. */
+/**
+ * The health rules for updates of services and deploys of stacks. They read revisions: each version of a service, and
+ * each deploy of a stack (a "release"), is stored as one. A service revision has the outcome "untried", "well" (it has
+ * run successfully) or "failed", and no `author` if the managers made it. A deploy has a `fault` if all its tasks have
+ * started, but then crash or answer with errors.
+ */
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -185,6 +190,7 @@ export function findRolledBackDeploy(
   };
 }
 
+/** Whether the deploy has ended within `times.event`, the time for which one-time events are reported. */
 const isRecent = ({ ended_at }: StackRevision, { now, times }: HealthContext): boolean =>
   now - parseTime(ended_at) <= times.event;
 const adviseCheckingHistory = (stack: string): string => `Use "swarm stack history ${shellQuote(stack)}" to see why`;
@@ -195,6 +201,10 @@ const findFailedTask = (services: readonly Service[], from: string, { view }: He
     .flatMap(({ id }) => [...view.tasks.byService(id)])
     .find((task) => task.created_at >= from && (hasFailed(task) || hasFailedRouteCheck(task)));
 
+/**
+ * Whether the task is a canary that serves requests worse than the stable tasks, or its routed port has stayed closed
+ * for too long.
+ */
 const hasFailedRouteCheck = ({ status }: Task): boolean =>
   getTaskReason(status) === 'answered_worse' || getTaskReason(status) === 'port_overdue';
 

@@ -126,7 +126,7 @@ export function listNodeLossSteps(nodeIds: readonly string[], context: Pick<Heal
   ]);
   const pinned = [...serviceIds]
     .flatMap((id) => view.services.get(id) ?? [])
-    // The managers move their own services (standbys and WAL receivers) to another node themselves.
+    // The managers move their own services (PostgreSQL standbys and WAL receivers) to another node themselves.
     .filter(({ spec: { labels } }) => !isStandby(labels) && !isWalReceiver(labels))
     .filter((service) => service.spec.mode.replicated && !liveNodes.some((node) => fitsPlacement(node, service)));
   return [
@@ -151,7 +151,9 @@ function adviseOnUnpinning(service: Service, nodes: readonly Node[]): string[] {
 
 /**
  * Returns how to recover a volume whose node is lost. The options that lose the least data come first, and the last
- * option gives up all data.
+ * option gives up all data. `fallbacks` are the other copies and the backups that can be used, newest data first. The
+ * volume of a member of a clustered data store (such as etcd) gets its own options, which never return just that member
+ * to older data.
  */
 function adviseOnVolumeRecovery(volume: Volume, { view, now }: Pick<HealthContext, 'view' | 'now'>): string {
   const { name } = volume;

@@ -1,6 +1,7 @@
 /**
  * Builds the report for `swarm status`. It has the same problems as alerts, but shows them without a delay. Each entry
- * of `troubles` is a group of problems with one cause.
+ * of `troubles` is a group of problems with one cause. `trials` has the services whose canaries run beside their stable
+ * tasks. `is_own_copy` says that this manager has no quorum, so the report shows only its local state.
  */
 import { formatRfc3339 } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -71,6 +72,10 @@ export function* buildHealthReport(context: HealthContext, outage?: string): Pau
   };
 }
 
+/**
+ * `lead` is the group's most informative problem. `before` describes the change that preceded it, and `way_back` is the
+ * rollback to offer.
+ */
 function toReportEntry(
   { incident, problems }: ProblemGroup,
   silences: readonly Silence[],
@@ -102,8 +107,8 @@ function toReportEntry(
 }
 
 /**
- * Returns the stack label for a volume or a network. Incidents lack this label, so that silencing a stack does not hide
- * the loss of its data.
+ * Returns the stack label for a volume or a network. Incidents (the stored records of alerts) lack this label, so that
+ * silencing a stack does not hide the loss of its data.
  */
 function findOwningStack({ kind, id }: HealthSubject, { view }: HealthContext): { stack?: string } {
   const users = kind === 'volume' ? (view.volumes.get(id)?.services ?? []) : [];

@@ -1,6 +1,7 @@
 /**
- * The health rules for the HTTP error rate of services with routes. A period holds a service's request counts between
- * two samples, separately for stable tasks and canaries.
+ * The health rules for the HTTP error rate of services behind the reverse proxy. A period holds a service's request
+ * counts between two samples, separately for stable tasks and canaries. A tally is a sum of such counts, in which
+ * `timed` counts the requests that a task has answered, so that their latency is known.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
@@ -150,6 +151,9 @@ function attributeErrorsToMove(
   return undefined;
 }
 
-/** A move that copies files stops the volume's tasks only at its end. */
+/**
+ * A move that copies files stops the volume's tasks only at its end, for the duration `paused`. A move that promotes a
+ * standby database instead (`promotion`) counts from its request.
+ */
 const computeDowntimeStart = ({ promotion, requested_at, ended_at, paused }: VolumeOperation): Millis =>
   promotion === 'none' ? parseTime(ended_at) - nanosToMillis(paused) : parseTime(requested_at);

@@ -15,7 +15,9 @@ import { hasExitedOnItsOwn, isOnLostNode } from './slots.js';
 const RESTART_MAX_MS: Millis = 60_000;
 
 /**
- * Omits the bad sample periods of planned restarts, unless the errors began before the restart or continue after it.
+ * Omits the periods in which a planned restart caused errors, unless the errors began before the restart or continue
+ * after it. A period has the request counts of one sampling interval, which ends at `at`. Its `stable` counts are those
+ * of the tasks that are not canaries.
  */
 export function excludePlannedRestarts(
   periods: readonly RequestPeriod[],

@@ -1,10 +1,10 @@
 /**
  * The table of all health rules, which feed alerts and `swarm status`. A new rule needs a function, a row here, and a
- * description in catalog.ts.
+ * description in catalog.ts, which says what each code means.
  *
  * Rules with the same `topic` are stages of one problem. `waits` is how long a problem must last before an alert, in
  * multiples of the alert delay. Within a table, and from table to table, the most informative rule comes first: its
- * problem leads the alert.
+ * problem gives the alert its title.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { forEachInSteps, mapInSteps, type PausableWork } from '../../lib/slices.js';
@@ -182,6 +182,11 @@ const STACK_RULES = [
   { code: 'deploy_rolled_back', topic: 'deploy', severity: 'warning', waits: 1, find: findRolledBackDeploy },
 ] as const satisfies readonly HealthRule<StackHealthInput>[];
 
+/**
+ * A local volume can have copies on several nodes. A "doubt" is a reason to be unsure where its current data is: a node
+ * that may have it has not answered, the data is missing, all tasks bypass it and use other copies, or it is split
+ * (another copy may have data that the copy in use lacks).
+ */
 const VOLUME_RULES = [
   { code: 'volume_unanswered', topic: 'data', severity: 'critical', waits: 1, find: createDoubtRule('unanswered') },
   { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: createDoubtRule('missing') },

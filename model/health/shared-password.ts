@@ -1,6 +1,7 @@
 /**
- * The health rule for a backup target whose password protects both the managers' backups and volume backups. Workers
- * need the password for volumes, but must not be able to read the managers' backups.
+ * The health rule for a backup target (a place that stores backups, such as an S3 bucket) whose password protects both
+ * the managers' backups and volume backups. Workers need the password for volumes, but must not be able to read the
+ * managers' backups.
  */
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -24,7 +25,10 @@ export function findSharedPassword(target: BackupTarget, { view }: HealthContext
   };
 }
 
-/** Advises one step at a time, so that the managers always have a backup. */
+/**
+ * Advises one step at a time, so that the managers always have a backup. `managers_schedule` is when the managers'
+ * state is backed up to the target, or "" for never.
+ */
 function adviseNextStep(view: HealthView, { spec, managers_status: status }: BackupTarget): string {
   const { name, managers_schedule: schedule } = spec;
   if (schedule === '') {

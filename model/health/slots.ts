@@ -26,8 +26,14 @@ const UNHEALTHY_STATES = ['lost', 'awaits_data', 'held', 'no_place', 'not_ready'
 
 export interface SlotHealth {
   /**
-   * `starting`: a planned gap, as in an update, a drain or a volume operation. `idle`: the slot currently needs no
-   * task. `held`: the task is held back to protect its data. `no_place`: the task cannot be scheduled.
+   * - "up": a task serves.
+   * - "starting": a planned gap, as in an update, a drain or a volume operation.
+   * - "idle": the slot currently needs no task.
+   * - "lost": the task's node is down.
+   * - "awaits_data": the task cannot run on the node with its volume.
+   * - "held": the task may not start, because that would put its data at risk.
+   * - "no_place": the task cannot be scheduled.
+   * - "slow": the task has not started within `START_TIMEOUT_MS`.
    */
   state: 'up' | 'starting' | 'idle' | (typeof UNHEALTHY_STATES)[number];
   /** The task that determines the state. */
@@ -54,6 +60,7 @@ export function assessServiceHealth(service: Service, context: HealthContext): S
   const steadyCount = countSteadyTasks(service, allTasks, context);
   if (steadyCount !== undefined)
     return { service, slots: [], unhealthySlots: [], up: steadyCount, wanted: steadyCount };
+  /** A task that is `prepared_ahead` belongs to a slot whose turn in the update has not come yet. */
   const relevantTasks = allTasks.filter(
     (task) => !task.canary && !task.prepared_ahead && task.desired_state !== 'remove',
   );
@@ -73,6 +80,7 @@ export function assessServiceHealth(service: Service, context: HealthContext): S
 function countSteadyTasks(service: Service, tasks: readonly Task[], context: HealthContext): number | undefined {
   if (isJob(service.spec)) return undefined;
   const replicas = getDesiredReplicas(service);
+  /** A task that has exited within this time may still be reported by a rule. */
   const lookbackMs = Math.max(context.times.event, START_TIMEOUT_MS);
   let up = 0;
   for (const task of tasks) {
@@ -97,6 +105,10 @@ export const isOnLostNode = ({ node_id }: Task, { view }: HealthContext): boolea
 /** Whether the task exited without being told to stop, and not because its node or engine went down (`unheard`). */
 export const hasExitedOnItsOwn = ({ status }: Task): boolean => isSelfTerminated(status.state) && !status.unheard;
 export const hasFailed = (task: Task): boolean => hasExitedOnItsOwn(task) && task.status.state !== 'complete';
+/**
+ * Whether the task finds no node, or no free address. Waiting for its data, or for a volume that a move, a backup or a
+ * restore briefly needs ("volume_held"), does not count.
+ */
 export const cannotBeScheduled = ({ status }: Task): boolean =>
   status.err !== '' &&
   !isHeldForData(status) &&

@@ -1,6 +1,7 @@
 /**
  * The health rules for databases with `x-standby`: a second PostgreSQL server that is kept in sync, and is promoted if
- * the primary is lost.
+ * the primary is lost. The standby's status is stored with the primary's volume: `trouble` is the kind of obstacle that
+ * it has, and `waits_for` explains the obstacle to users.
  */
 import { parseTime } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -55,6 +56,10 @@ function buildPromotionFailure({ id }: Volume, standby: StandbyStatus, { nodes }
   };
 }
 
+/**
+ * Finds a database that has no standby that could take over. A promotion that is keeping the database stopped (`hold`)
+ * does not count.
+ */
 export function findUnprotectedDatabase(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
   if (!shouldHaveStandby(volume) || (isPromoting(volume) && volume.hold)) return undefined;
   if (hasLostNode(volume, view) || !volume.has_data || !shouldRun(volume, view)) return undefined;
@@ -108,7 +113,7 @@ export function findLogicalSlotsAtRisk(volume: Volume, { now }: HealthContext): 
 /** A stale copy is a copy of a volume that another copy has replaced. */
 export function findExcessStaleCopies(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
   const stale = volume.copies.filter(({ state }) => state === 'stale');
-  // Never advise deleting a copy that may be needed soon.
+  // Never advise deleting a copy that may be needed soon, as when the authoritative ("true") copy is lost.
   if (stale.length < limits.standby_stale_copies || !isStandbyInSync(volume) || isTrueCopyLost(volume, view))
     return undefined;
   const title = `volume ${volume.id} has ${stale.length} stale copies`;

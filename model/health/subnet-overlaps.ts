@@ -19,12 +19,14 @@ import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 export interface HostRouteOverlap {
   network: Network;
   subnet: IpBlock;
+  /** The route, with all nodes whose hosts have it. */
   route: SharedSubnet;
 }
 
 /** Returns the worst overlap of each network that has one. */
 export function* findSubnetOverlaps(view: HealthView): PausableWork<HostRouteOverlap[]> {
   const nodes = [...view.nodes.values()].filter(({ status }) => !status.has_left);
+  /** "contacted" subnets are not routes: a host has only had a connection there, through its default route. */
   const routes = listHostSubnets(nodes).filter(({ kind }) => kind !== 'contacted');
   const pools = getAddressPools(view.cluster()).pools.flatMap((pool) => parseBlock(pool) ?? []);
   const overlapsByNetwork = yield* mapInSteps(view.networks.values(), (network) => {

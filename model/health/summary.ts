@@ -1,4 +1,8 @@
-/** Summarizes a group of problems that share one cause. Alerts and `swarm status` both use these texts. */
+/**
+ * Summarizes a group of problems that share one cause. Alerts and `swarm status` both use these texts. An incident is
+ * the stored record of such a group, for which an alert was raised. The rule topic "lost" stands for nodes that are
+ * down or do not answer, which all share one title.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
 import { formatSpan } from '../../lib/format.js';
@@ -76,6 +80,7 @@ export function formatAlertText(summary: ProblemSummary): string {
   return text + formatOverflow(others.length - listedCount) + advice;
 }
 
+/** Returns the sentence to add to the message that the problems are over, if any of them has one. */
 export const findResolutionNote = (problems: readonly HealthProblem[]): string | undefined =>
   problems.find(({ afterwards }) => afterwards !== undefined)?.afterwards;
 

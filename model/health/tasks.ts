@@ -1,4 +1,9 @@
-/** The health rules for the tasks of services and jobs. */
+/**
+ * The health rules for the tasks of services and jobs. They read a `ServiceHealth`, which has the state of each slot:
+ * "up", "starting" (a planned gap), "idle" (it needs no task), "lost" (its node is down), "awaits_data" (it cannot run
+ * where its volume is), "held" (starting would put its data at risk), "no_place" (it cannot be scheduled), "not_ready",
+ * "failed" or "slow". A task's `crashes` counts the consecutive early failures before it in its slot.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
 import { formatCount } from '../../lib/format.js';
@@ -68,7 +73,8 @@ export function findCrashLoop(state: ServiceHealth, context: HealthContext): Hea
   const last = loops[0]?.at(-1);
   if (!last) return undefined;
   const since = findEarliest(loops.flat().map(getEndTime));
-  // If this version has worked before, the cause is most likely on the host.
+  // If this version has worked before (`ran_well`), the cause is most likely on the host. A database can then switch
+  // over to its standby on another node.
   const canSwitchOver = (volume: Volume): boolean =>
     isStandbyInSync(volume) && context.explainUnmovable?.(volume) === undefined;
   const standbyVolume = last.ran_well ? listVolumesUsedByTask(last, context.view).find(canSwitchOver) : undefined;
@@ -224,7 +230,10 @@ export function findPendingTasks(
   };
 }
 
-/** While the host of a down node still answers, a service without another task keeps getting its traffic there. */
+/**
+ * Describes a service whose tasks may still serve although their node is marked down: while that node's host still
+ * answers, a service without another task keeps getting its traffic there.
+ */
 function describeUnreported(
   { service, slots, up, wanted }: ServiceHealth,
   { view }: HealthContext,
@@ -253,7 +262,7 @@ function describeUnhealthySlot({ state, task }: SlotHealth, { view }: HealthCont
 
 /**
  * Describes why a task has ended. The task's error may quote its output, so the error is used only if it cannot contain
- * any.
+ * any. A rejection is `final` if a replacement would be rejected in the same way.
  */
 export function describeTaskFailure(task: Task): string {
   const { status } = task;
@@ -264,7 +273,7 @@ export function describeTaskFailure(task: Task): string {
   if (reason === 'never_ready') return 'it does not become ready';
   if (reason === 'port_overdue') return truncateToBytes(status.err, REASON_BYTES_MAX);
   if (reason === 'start_failed') return 'its container does not start';
-  if (reason === 'answered_worse') return status.err; // written by the leader
+  if (reason === 'answered_worse') return status.err; // a canary's error, written by the leader
   if (status.state === 'rejected')
     return status.final ? 'its templates are invalid' : truncateToBytes(status.err, REASON_BYTES_MAX);
   const code = status.container_status?.exit_code ?? 0;

@@ -1,4 +1,7 @@
-/** The request statistics for `swarm status`: the HTTP responses of each service, and of its canaries. */
+/**
+ * The request statistics for `swarm status`: the HTTP responses of each service, and of its canaries. A period has the
+ * request counts of one sampling interval, which ends at `at`. A tally is a sum of such counts.
+ */
 import { parseTime } from '../../lib/clock.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
 import type { Traffic } from '../../proto/gen/swarm/v1/Traffic.js';
@@ -23,7 +26,8 @@ export function summarizeTraffic(service: Service, context: HealthContext): Traf
 }
 
 /**
- * Compares a service's canaries with its stable tasks. Returns undefined if it has no canaries that could be promoted.
+ * Compares a service's canaries with its stable tasks, and names the rollback that would abort the canaries. Returns
+ * undefined if it has no canaries that could be promoted.
  */
 export function summarizeCanaryTrial(service: Service, context: HealthContext): Trial | undefined {
   if (!isAwaitingPromotion(service) || service.stopped) return undefined;

@@ -1,6 +1,7 @@
 /**
- * The health rules for the data of volumes. A "doubt" is a reason to be unsure where a volume's current data is. A
- * volume is "split" if another copy may have data that the copy in use lacks.
+ * The health rules for the data of local volumes, which can have copies on several nodes. A "doubt" is a reason to be
+ * unsure where a volume's current data is. A volume is "split" if another copy may have data that the copy in use
+ * lacks.
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Volume } from '../../proto/types.js';
@@ -33,7 +34,9 @@ export const createDoubtRule =
   };
 
 /**
- * Finds a split that is critical. A volume that may start empty after a loss, or that no service uses, is not urgent.
+ * Finds a split that is critical. It is not urgent if no service uses the volume, if its tasks may start with an empty
+ * volume after the loss of its node, or if the other copy is just a database's former primary (`mayLackData` is then
+ * false).
  */
 export const findCriticalSplit = (volume: Volume, context: HealthContext): HealthFinding | undefined =>
   volume.in_use && mayLackData(volume) && resolveOnLossPolicy(volume, context.view.cluster()) !== 'empty'

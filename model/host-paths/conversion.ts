@@ -21,7 +21,10 @@ export const mountsOriginal = (
 export const listConvertedMounts = ({ task_template }: ServiceSpec, { volume }: ConvertedFolder): Mount[] =>
   task_template.container_spec.mounts.filter(({ type, source }) => type === 'volume' && source === volume);
 
-/** The first step of a revision commits its conversion. Until then, the original folders hold the data. */
+/**
+ * Returns the folders that a deploy (a stack revision) has already converted. Its first step commits the conversion.
+ * Until then, the original folders hold the data.
+ */
 export const listConvertedFolders = ({ conversion, steps_done }: StackRevision): ConvertedFolder[] =>
   conversion && steps_done > 0 ? conversion.folders : [];
 

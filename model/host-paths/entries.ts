@@ -35,8 +35,9 @@ export const hasContent = ({ content }: HostPathState): boolean => content === '
 export const isMissingOrEmpty = ({ content }: HostPathState): boolean => content === 'missing' || content === 'empty';
 
 /**
- * Returns the minimum `asked_after` (the version after which the node was queried) that an entry needs before a task of
- * `specVersion` is placed. A user who changes a service or a node may have created or filled the folder just before.
+ * Returns the minimum `asked_after` that an entry needs before a task of `specVersion` is placed. Versions are indexes
+ * of the store, and `asked_after` is the version after which the leader queried the node. A user who changes a service
+ * or a node may have created or filled the folder just before.
  */
 export const computeMinQueryVersion = (node: Node, specVersion: number): number =>
   Math.max(specVersion, node.spec_version?.index ?? 0);
@@ -47,7 +48,10 @@ export function isPathEntryOutdated(node: Node, path: string, specVersion: numbe
   return !entry || (!isSettled(entry) && entry.asked_after < computeMinQueryVersion(node, specVersion));
 }
 
-/** Whether the path is known to have content, so that the node need not be queried again. */
+/**
+ * Whether the path is known to have content, or to be a socket, device or pipe ("special"), so that the node need not
+ * be queried again.
+ */
 export const isSettled = (state: HostPathState): boolean => hasContent(state) || state.content === 'special';
 
 /**

@@ -41,8 +41,8 @@ export const isBuiltImageOfStack = (stack: string, image: string): boolean =>
   parseBuiltImageStack(image) === toNameComponent(stack);
 
 /**
- * Returns the stack of a built image, if it is among the stacks or patterns in `granted`. A pattern matches only stack
- * names that need no escaping.
+ * Returns the stack of a built image, if it is among the stacks or patterns in `granted`, which a user may deploy. A
+ * pattern matches only stack names that need no escaping.
  */
 export const findGrantedImageStack = (granted: readonly string[], image: string): string | undefined =>
   [...granted, parseBuiltImageStack(image) ?? ''].find(

@@ -4,7 +4,10 @@
  * cleaned up like an old build.
  */
 
-/** No stack name maps to "partial.images" (built.ts), so the limited role `deploy` cannot create such an image. */
+/**
+ * No stack name maps to "partial.images" (built.ts), so a user who may only upload the images of certain stacks cannot
+ * create such an image.
+ */
 const REPOSITORY = 'swarm.internal/partial.images/layers';
 
 export const formatPartialImageName = (id: string): string => `${REPOSITORY}:${id}`;

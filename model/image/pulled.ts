@@ -4,7 +4,10 @@ import type { PulledImage } from '../../proto/gen/swarm/v1/PulledImage.js';
 import type { Service, TaskSpec } from '../../proto/types.js';
 import { getImageDigest, toFullImageName, withoutDigest } from './reference.js';
 
-/** No stack name maps to "pulled.images" (built.ts), so the limited role `deploy` cannot load such an image. */
+/**
+ * No stack name maps to "pulled.images" (built.ts), so a user who may only upload the images of certain stacks cannot
+ * load such an image.
+ */
 const COPY_PREFIX = 'swarm.internal/pulled.images/';
 
 /**
@@ -22,7 +25,10 @@ export const isImageCopyName = (image: string): boolean => image.startsWith(COPY
 export const isPulledByDigest = ({ container_spec: { image, never_pull } }: TaskSpec): boolean =>
   !never_pull && getImageDigest(image) !== '';
 
-/** Returns the record which proves that the service may have the image of `spec`. */
+/**
+ * Returns the record which proves that the service may have the image of `spec`: the leader has seen the registry show
+ * that image to the service's credentials.
+ */
 export function findPullRecord(service: Service | undefined, spec: TaskSpec): PulledImage | undefined {
   if (!service?.pulled_images.length || !isPulledByDigest(spec)) return undefined;
   const canonical = toCanonicalImageName(spec.container_spec.image);

@@ -127,7 +127,10 @@ function toPeersJson(members: readonly NetworkMember[], nodes: readonly Node[]):
     .sort((a, b) => (a.Name < b.Name ? -1 : 1));
 }
 
-/** Returns the addresses that belong to no container and no service. */
+/**
+ * Returns the addresses that belong to no container and no service. A member of the kind "range" is a node's block of
+ * addresses for containers that users start by hand.
+ */
 function toReservedJson(members: readonly NetworkMember[], nodes: readonly Node[]): object[] {
   const describers: Partial<Record<NetworkMember['kind'], (node: string) => string>> = {
     gateway: () => 'gateway',

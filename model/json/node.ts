@@ -42,7 +42,10 @@ function toIssuerJson(rootPem: string): IssuerJson {
   return info;
 }
 
-/** A node as the Docker API shows it. */
+/**
+ * Returns a node as the Docker API shows it. The fields that are destructured into names with an underscore are
+ * internal, and left out.
+ */
 export function toNodeJson(node: Node, cluster: Cluster): object {
   const { certificate: _, attachments: _a, attached: _b, spec_version: _c, images: _d, description, ...more } = node;
   const { reboot: _r, host_paths: _h, ...rest } = more;

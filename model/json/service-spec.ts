@@ -40,7 +40,8 @@ export function parseServiceSpec(json: unknown): ServiceSpecInput {
   const container = spec.task_template?.container_spec;
   if (container?.dns_config && isSameMessage(makeDnsConfig(container.dns_config), makeDnsConfig()))
     container.dns_config = null;
-  // Clients older than API 1.25 put the networks at the top level, and so do some newer clients.
+  // Clients older than API 1.25 put the networks at the top level, and so do some newer clients. `networks_beside`
+  // remembers that, so that such a client finds them there again.
   if (topLevelNetworks?.length && !template?.Networks?.length) {
     spec.task_template = withNetworks(spec, topLevelNetworks);
     spec.networks_beside = true;

@@ -21,7 +21,8 @@ interface ServiceJsonOptions {
 export function toServiceJson(service: Service, { api, insertDefaults = false }: ServiceJsonOptions): Json {
   const shown: Service = insertDefaults ? withDefaults(service) : service;
   const { spec, previous_spec: _, spec_version: _v, reapplied, endpoint, update_status: status, ...rest } = shown;
-  // Update tools compare the two specifications to see whether there was anything new.
+  // Update tools compare the two specifications to see whether there was anything new. `reapplied` says that the last
+  // update changed nothing.
   const previous = reapplied ? service.spec : service.previous_spec;
   // Clients parse each address. An empty address, which Docker shows for the host network, breaks Prometheus.
   const virtual_ips = endpoint?.virtual_ips.filter(({ addr }) => addr !== '') ?? [];
@@ -42,6 +43,10 @@ export function toServiceJson(service: Service, { api, insertDefaults = false }:
   };
 }
 
+/**
+ * `networks_beside` says that an old client has put the networks at the top level instead of in the task template, and
+ * expects to find them there.
+ */
 function toSpecJson({ task_template: template, mode, networks_beside, ...spec }: ServiceSpec, api: number): Json {
   const { Networks, ...rest } = toTemplateJson(template) as Json;
   const isInTemplate = !networks_beside || api >= NETWORKS_IN_TEMPLATE_SINCE;

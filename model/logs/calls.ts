@@ -10,8 +10,8 @@ import { getCodec } from '../../proto/messages.js';
 
 export interface NodeLogCalls {
   /**
-   * The results are streamed as the call's download: see `createSearchDecoder`. Throws LOG_PATTERN_INVALID or
-   * LOG_PATTERN_SLOW.
+   * The results arrive in the byte stream that accompanies the call (its "download"): see `createSearchDecoder`. Throws
+   * LOG_PATTERN_INVALID or LOG_PATTERN_SLOW.
    */
   'logs-search': { request: SearchLogsRequest; result: object };
   /**

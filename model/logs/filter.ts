@@ -23,6 +23,7 @@ export const scopeIncludesService = (
   (scope.stack === '' || scope.stack === stack) &&
   (scope.service_names.length === 0 || scope.service_names.includes(service_name));
 
+/** Whether the search covers the task that wrote a line. In a scope, "", 0 and an empty list match everything. */
 export const scopeIncludesOrigin = (scope: LogScope, origin: LogOrigin): boolean =>
   scopeIncludesService(scope, origin) &&
   (scope.task_ids.length === 0 || scope.task_ids.some((id) => origin.task_id.startsWith(id))) &&

@@ -1,6 +1,8 @@
 /**
- * Finds DNS names that are ambiguous for a service: several other stacks use the name, so which one the service reaches
- * depends on chance, or on the order of its networks. Pure.
+ * Finds DNS names that are ambiguous for a service, for warnings. A short name such as "db" resolves within the
+ * caller's own stack first. If that stack lacks the name and several other stacks have it, the result depends on
+ * chance, or on the order of the caller's networks. The "full name" of a service includes its stack ("shop_db"), and is
+ * never ambiguous. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -22,7 +24,7 @@ interface AmbiguousName {
   callers: string[];
 }
 
-/** A name of a service in a network. Services without a stack count as one stack here. */
+/** A name of a service in a network. Services without a stack have the stack "", and count as one stack here. */
 interface NameClaim {
   name: string;
   network: string;
@@ -51,7 +53,7 @@ function findAmbiguousNames(
   specs: readonly ServiceSpec[],
   getNetworkName: (target: string) => string,
 ): AmbiguousName[] {
-  // WAL receivers and standbys, which the swarm creates itself, only use full names.
+  // The helper services that the swarm creates for databases (WAL receivers and standbys) only use full names.
   const members = specs
     .filter(({ labels }) => !isWalReceiver(labels) && !isStandby(labels))
     .map(({ name: service, labels, task_template }) => ({
@@ -83,6 +85,7 @@ function findAmbiguousNames(
   for (const { service, stack, attached } of members) {
     const joined = attached.map(({ network }) => network).sort();
     for (const name of new Set(joined.flatMap((network) => [...(byNetwork.get(network)?.keys() ?? [])]))) {
+      /** The callback is called with the service's own stack first, and then with undefined, which means all stacks. */
       const result = searchOwnStackFirst(stack, (ownStack) => {
         const networks = joined.filter((network) =>
           ownStack === undefined ? byNetwork.get(network)?.has(name) : byStack.has(`${ownStack} ${network} ${name}`),

@@ -13,6 +13,10 @@ import type { Cluster, ClusterSpec, Node } from '../../proto/types.js';
 import { NETWORK_OPTIONS } from './options.js';
 import { isLoopback } from './reach.js';
 
+/**
+ * The swarm's setting. `on` encrypts all networks, but two nodes that have never had a tunnel may use plain VXLAN.
+ * `required` has no such exception. `off` encrypts only networks with `--opt encrypted`.
+ */
 export const ENCRYPTION_MODES = ['on', 'required', 'off'] as const;
 export type EncryptionMode = (typeof ENCRYPTION_MODES)[number];
 export type EncryptionState = NetworkPeer['encryption'];
@@ -31,7 +35,10 @@ export const hasBothTransports = (network: NodeNetwork): boolean =>
   !isEncrypted(network) && toEncryptionMode(network.encryption) !== 'off';
 export const usesTunnel = (network: NodeNetwork): boolean => isEncrypted(network) || hasBothTransports(network);
 
-/** Returns whether the node can use the tunnel, as its peers should see it. Peers wait for a node that is `idle`. */
+/**
+ * Returns whether the node can use the tunnel, as its peers should see it: `ready`, `unable`, or `idle` (it has not set
+ * up its tunnel, needs none, or is down). Peers wait for a node that is `idle`.
+ */
 export function getEncryptionState({ description, status }: Node): EncryptionState {
   if (!description) return 'idle';
   const state = description.encryption?.state ?? 'unable';

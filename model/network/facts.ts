@@ -183,7 +183,7 @@ export function listPublishedPortBackends(records: NetworkRecords): (LoadBalance
 /**
  * Who gets a DNS name if several claim it, highest priority first. Within a network, only the claims of the highest
  * priority count. So a task that is starting or stopping leaves its stable names (such as that of its slot) to a task
- * that is serving. "by hand" means a standalone container.
+ * that is serving. "idle task" means a task that is not serving, and "by hand" a standalone container.
  */
 const NAME_PRIORITIES = ['service', 'serving task', 'idle task', 'by hand'] as const;
 type NamePriority = (typeof NAME_PRIORITIES)[number];
@@ -221,6 +221,10 @@ function sortNameAddresses(names: ReadonlyMap<string, { addresses: string[] }>):
   return sorted;
 }
 
+/**
+ * Lists all claims to DNS names. An endpoint without a task id is a standalone container, a service without a virtual
+ * IP resolves to its tasks, and `lasting_names` are a task's stable names.
+ */
 function listNameClaims(records: NetworkRecords, onlyNetworkId?: string): Record<NamePriority, NameClaim[]> {
   const claims: Record<NamePriority, NameClaim[]> = { service: [], 'serving task': [], 'idle task': [], 'by hand': [] };
   const serving = groupServingEndpoints(records, onlyNetworkId);

@@ -2,6 +2,9 @@
  * Conflicts between overlay networks and the subnets that hosts use themselves. An overlay's bridge has a route in its
  * host's table, and the longer prefix wins. So an overlay works inside a wider route, and takes over that part of its
  * addresses.
+ *
+ * A host reports each subnet with a kind: `connected` (it has an address there), `routed` (it has a route there),
+ * `contacted` (it has only had a connection there), or `overlay` (an overlay network that it already has).
  */
 import { isBlockWithin, blocksOverlap, parseSubnet, type IpBlock } from '../../lib/ip.js';
 import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';

@@ -1,7 +1,7 @@
 /**
- * Finds container hostnames that break the rule that a short name resolves within the caller's own stack first
- * (short-names.ts). An engine answers for the hostnames of its own containers before it asks our name server, also in
- * the ingress network, and that cannot be disabled. Pure.
+ * Finds container hostnames that break the rule that a short DNS name such as "db" resolves within the caller's own
+ * stack first. An engine answers for the hostnames of its own containers before it asks our name server, also in the
+ * ingress network, and that cannot be disabled. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -29,7 +29,10 @@ function readHostname({ task_template }: ServiceSpec): string {
   return hostname.replaceAll('{{.task.slot}}', '').includes('{{') ? '' : hostname;
 }
 
-/** `getNetworkName` resolves a specification's reference to a network. */
+/**
+ * Returns the hostnames that hide a name of another stack from that stack's own services. Services without a stack
+ * (stack "") have no such names. `getNetworkName` resolves a specification's reference to a network.
+ */
 export function findHostnameConflicts(
   specs: readonly ServiceSpec[],
   getNetworkName: (target: string) => string,

@@ -1,7 +1,8 @@
 /**
- * FROZEN: a wire format, although it reads like English. Versions up to 0.21 send facts as these lines, and compare them
- * byte by byte, so any change here reports false differences during an upgrade. For the same reason, this file shares
- * no text with others. To reword what users read, edit fact-text.ts.
+ * FROZEN: a wire format, although it reads like English. `swarm network verify` compares a node's actual and expected
+ * network state as lists of "facts", each a code with values. Versions up to 0.21 send facts as these lines, and
+ * compare them byte by byte, so any change here reports false differences during an upgrade. For the same reason, this
+ * file shares no text with others. To reword what users read, edit fact-text.ts.
  */
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkFactFormats } from './facts.js';

@@ -1,6 +1,7 @@
 /**
  * The networks that a service and its tasks need. Pure. Shared by validation, the allocator, the orchestrator and the
- * scheduler.
+ * scheduler. The "mesh" is Docker's routing mesh, which uses the ingress network. HTTP routes use that network too:
+ * each node's reverse proxy reaches a task there, at the task's `route_ports`.
  */
 import { isEncrypted } from './encryption.js';
 import { leadsToTasks } from '../route/ports.js';

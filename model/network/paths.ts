@@ -1,6 +1,7 @@
 /**
- * Diagnoses broken network paths between nodes, from the probe results that the nodes report (agent/network/paths/).
- * Pure.
+ * Diagnoses broken network paths between nodes, from the probe results that the nodes report. A path leads from one
+ * node to another, and carries overlay traffic as plain VXLAN or through WireGuard. Its `mtu` is the packet size that
+ * it must carry, and `carried` the largest size that arrives (0 if nothing does). Pure.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { NetworkPath } from '../../proto/gen/swarm/v1/NetworkPath.js';
@@ -46,6 +47,10 @@ export function listBrokenPaths(
   });
 }
 
+/**
+ * The fault `route_diverted` means that a host's routing diverts overlay packets. Nodes with the same address are
+ * behind the same NAT, which is no obstacle.
+ */
 function inferPathFailureCause({ carried, encrypted }: NetworkPath, [from, to]: [Node, Node]): BrokenPath['cause'] {
   if (carried > 0) return 'mtu';
   if ([from, to].some((end) => listNodeFaults(end, 'route_diverted').length > 0)) return 'routing';

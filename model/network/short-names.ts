@@ -1,6 +1,7 @@
 /**
  * Decides which service a short DNS name resolves to when stacks share a network: the caller's own stack comes first.
- * The name server answers by this rule, and the warnings predict it. Pure.
+ * The name server answers by this rule, and the warnings predict it. `NetworkRecords` are what the managers tell a node
+ * about networks, services and endpoints (containers' attachments to networks). Pure.
  */
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
@@ -9,7 +10,7 @@ import type { NetworkRecords } from './facts.js';
 /**
  * Searches the caller's own stack, and all stacks only if the own stack lacks the name. An empty result counts as
  * found: a service without tasks keeps its names. `search` must look in all networks of the caller, among the names of
- * the given stack, or of all stacks if none is given.
+ * the given stack, or of all stacks if none is given. `stack` is "" for a caller without a stack.
  */
 export function searchOwnStackFirst<Found>(
   stack: string,
@@ -46,7 +47,10 @@ export function selectStack(
   return { networks, endpoints, services, ports, peers };
 }
 
-/** Stands for the slot in `NetworkService.slot_hostname`. No hostname has this character. */
+/**
+ * Stands for the slot in `NetworkService.slot_hostname`, which is the pattern of the hostnames of a service's tasks,
+ * such as "db-#". No hostname has this character.
+ */
 export const SLOT_PLACEHOLDER = '#';
 
 /**

@@ -1,8 +1,14 @@
-/** The persistent faults that nodes report about their hosts (agent/faults.ts). */
+/**
+ * The persistent faults that a node finds on its host, such as a broken container runtime, and reports to the managers
+ * in its description.
+ */
 import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
 import type { Node, NodeDescription } from '../../proto/types.js';
 
-/** Each code is also the code of a rule in model/health/, except for `degraded`, which is a note. */
+/**
+ * Each code has a health rule of the same name, which shows the fault as a problem in `swarm status`. Only `degraded`
+ * is shown as a mere note.
+ */
 export const FAULT_CODES = [
   'runtime_unavailable',
   'engine_rules_missing',

@@ -1,4 +1,7 @@
-/** The TCP ports on which our own programs listen. A published port must not take their connections. */
+/**
+ * The TCP ports on which swarmd and `swarm ui` listen. Each node reports those of its swarmd as "listeners", with the
+ * flag that sets each. A published port must not take their connections.
+ */
 import { isIP } from 'node:net';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import type { HostPort } from '../../proto/rpc/address.js';

@@ -1,6 +1,7 @@
 /**
- * Reads the state of a node's planned reboot (`Node.reboot`). manager/services/reboots drives the reboot through its
- * states.
+ * Reads the state of a node's planned reboot (`swarm node reboot`). The leader takes it through three states:
+ * `preparing` (the host must stay up), `prepared` (it may reboot) and `booted` (it is back, and its tasks start).
+ * `until` is when the reboot is given up, and `waits_for` says what delays the next state.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Reboot } from '../../proto/gen/swarm/v1/Reboot.js';

@@ -3,8 +3,9 @@ import type { Node } from '../../proto/types.js';
 import { isLoopback } from '../network/reach.js';
 
 /**
- * Returns the addresses at which managers serve the Docker API or the web UI (`page`). The node `localNodeId` comes
- * first, and only its address may be a loopback address.
+ * Returns the addresses at which managers serve the Docker API or the web UI (`page`). A node's description has them as
+ * "address:port", or "" if it serves none. The node `localNodeId` comes first, and only its address may be a loopback
+ * address.
  */
 export function listServedAddresses(
   nodes: Iterable<Node>,

@@ -1,6 +1,6 @@
 /**
- * Suspect nodes: nodes that have stopped sending heartbeats, but are not marked down (docs/internals/sessions.md).
- * Pure.
+ * A node that has stopped sending heartbeats is "silent". Until it is marked down, it is "suspect": its state is still
+ * `ready`, and its status message gives the reason. Pure.
  */
 import type { Node } from '../../proto/types.js';
 import { getNodeReason } from '../reasons.js';
@@ -12,5 +12,8 @@ export function isSuspect({ status }: Node): boolean {
   return reason === 'busy' || reason === 'unreachable';
 }
 
-/** The counts exclude nodes that are down. While most nodes are silent, no node whose host answers is marked down. */
+/**
+ * Whether most nodes have stopped sending heartbeats. The counts exclude nodes that are down. While this is true, the
+ * leader marks no node as down whose host still answers on the network.
+ */
 export const isMajoritySilent = ({ nodes, silent }: { nodes: number; silent: number }): boolean => silent > nodes / 2;

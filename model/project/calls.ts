@@ -1,20 +1,25 @@
 /**
  * Calls from a manager to a node about project volumes: the volumes into which a deploy merges the folders of a stack's
- * project directory.
+ * project directory (the folder with its stack files). A manifest is the list of such a folder's files, as JSON, and
+ * its digest identifies that version of the files.
  */
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 import type { MergeStep } from './merge.js';
 
 /**
- * The record of what the project has put into a volume (see `SeedRecord`). It accompanies the volume in a move or a
+ * A node's record of which files the project has put ("seeded") into a volume. It accompanies the volume in a move or a
  * backup.
  */
 export interface MovedSeed {
   digest: string;
   manifest: string;
+  /** Whether the last merge had no conflicts. */
   isSettled: boolean;
-  /** Older nodes send neither this field nor `pending`. */
+  /**
+   * Files that the project has too, but that a task wrote first. `pending` are the merge steps that are not done yet,
+   * such as conflicts. Older nodes send neither field.
+   */
   taskPaths?: string[];
   pending?: MergeStep[];
 }
@@ -22,7 +27,10 @@ export interface MovedSeed {
 export interface ProjectCalls {
   /** Returns those volumes in `names` that exist. */
   'project-volumes': { request: { names: string[] }; result: { volumes: ProjectVolume[] } };
-  /** Returns what a merge of this manifest would skip because of conflicts, or delete. Changes nothing. */
+  /**
+   * Returns what a merge of this manifest would skip because of conflicts, or delete. Changes nothing. `isFirst` says
+   * that the managers have no earlier version of the folder, so a deletion could not be undone.
+   */
   'project-merge-preview': {
     request: { name: string; manifest: string; isFirst?: boolean };
     result: { conflicts: MergeConflict[]; deletions?: string[] };

@@ -1,12 +1,16 @@
 /**
- * Which version of the files a stack revision has for each writable project folder. A version is identified by the
- * digest of the uploaded files. Pure.
+ * A deploy uploads the local folders that a stack mounts, and merges each writable one into a volume. This file says
+ * which version of the files a stack revision (one stored deploy) has for each such folder. A version is identified by
+ * the digest of the uploaded files. Pure.
  */
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { listFolderMounts } from './mounts.js';
 
-/** Returns a version for each folder that the services mount. If services disagree, the first one wins. */
+/**
+ * Returns a version for each folder that the services mount. If services disagree, the first one wins. `since` becomes
+ * the time of the files. The last three fields matter only for rollbacks, and get their defaults.
+ */
 export function deriveFolderVersions(specs: readonly ServiceSpec[], since: string): FolderVersion[] {
   const mounts = specs.flatMap(({ task_template }) => listFolderMounts(task_template));
   return mounts

@@ -1,7 +1,8 @@
 /**
- * The three-way merge of a project's files into a volume that tasks may have written to. As with dpkg's conffiles, a
- * changed file is applied only where the volume still has what the project last put there. What a task has written is
- * kept. Pure.
+ * The three-way merge of a project's files (a local folder that a deploy has uploaded) into a volume that tasks may
+ * have written to. As with dpkg's conffiles, a changed file is applied only where the volume still has what the project
+ * last put there. What a task has written is kept, and reported as a conflict. The three sides are `base`, `desired`
+ * and `found`. A manifest lists files, folders and links by path. Pure.
  */
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import {
@@ -29,6 +30,7 @@ export interface MergeBase {
 }
 
 export interface MergeInput extends MergeBase {
+  /** What the project has now. */
   desired: FilesetManifest;
   /** False if no rollback could bring a deleted file back. */
   mayDelete: boolean;
@@ -85,7 +87,8 @@ export function planMerge({
   dataFolders,
   replaced = [],
 }: MergeInput): MergePlan {
-  // The last merge can always be undone, or one upload would block a rollback.
+  // Paths that return to their content from before the last merge. That is allowed even in data folders, or one upload
+  // would block a rollback.
   const undone = new Set(
     replaced.flatMap(([path, entry]) => (hasSameContent(desired.get(path), entry ?? undefined) ? path : [])),
   );
@@ -118,6 +121,10 @@ export function planMerge({
   const keptTaskPaths = [...taskOwned].filter((path) => isLeaf(pruned.get(path)));
   return { steps: [...removals, ...writes], conflicts, base: pruned, taskPaths: new Set(keptTaskPaths) };
 
+  /**
+   * Returns why a change cannot be applied: a task has `written` or `deleted` the path or its folder, the folder holds
+   * a program's `data`, or the change would be an `irreversible` deletion.
+   */
   function findConflictCause(path: string, isUntouched: boolean): MergeConflict['cause'] | undefined {
     const [entry, actual] = [desired.get(path), found.get(path)];
     if (!isUntouched) return actual ? 'written' : 'deleted';

@@ -1,7 +1,8 @@
 /**
- * The project files that a specification mounts: local files and folders that a deploy uploads, each as a fileset. A
- * read-only mount gets a copy of the files, and a writable mount is merged into a volume.
- * docs/internals/project-files.md has the design. Pure.
+ * The project files that a specification mounts: local files and folders that a deploy uploads. Each upload is a
+ * "fileset", identified by its `digest`. A read-only mount gets a copy of the files, and its `volume` is "". A writable
+ * mount (a "folder") is merged into that volume. `is_data` marks a folder that began without files of the project.
+ * Pure.
  */
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
@@ -22,7 +23,7 @@ export const listFolderMounts = ({ container_spec }: TaskSpec): ProjectMount[] =
 export const findFolderMount = (spec: Pick<ServiceSpec, 'task_template'>, volume: string): ProjectMount | undefined =>
   listFolderMounts(spec.task_template).find((mount) => mount.volume === volume);
 
-/** Returns the specification with these versions of its folders. */
+/** Returns the specification with these versions (digests) of its folders' files. */
 export function withFolderVersions(spec: ServiceSpec, versions: readonly FolderVersion[]): ServiceSpec {
   const { container_spec } = spec.task_template;
   const project_mounts = container_spec.project_mounts.map((mount) => {
@@ -32,6 +33,10 @@ export function withFolderVersions(spec: ServiceSpec, versions: readonly FolderV
   return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container_spec, project_mounts } } };
 }
 
+/**
+ * Whether a node could recreate the volume from the files of the project alone. `is_bound` means that another service
+ * has mounted the volume too, or that it had data before the first deploy.
+ */
 export const mayBeReproducible = ({ volume, is_data, is_bound }: ProjectMount): boolean =>
   volume !== '' && !is_data && !is_bound;
 
@@ -50,9 +55,9 @@ export function isReproducibleVolume(
 }
 
 /**
- * Returns the spec for a second container of a database, which may need its settings from the project. The container
- * gets read-only copies of the project files, so that nothing is merged into a real volume. The mount of `keptVolume`
- * is unchanged.
+ * Returns the spec for a second container of a database (a standby, or one that loads a backup), which may need its
+ * settings from the project. The container gets read-only copies of the project files, so that nothing is merged into a
+ * real volume. The mount of `keptVolume` is unchanged.
  */
 export function withReadOnlyProjectCopies(spec: ContainerSpec, keptVolume: string): ContainerSpec {
   const findProjectMount = ({ type, source }: Mount): ProjectMount | undefined =>

@@ -4,9 +4,9 @@ const SEPARATOR = '--';
 const LENGTH_MAX = 80;
 
 /**
- * Returns the name of the volume that holds a path of the project: "shop_project.db--data" for "./db/data". Data is
- * found by this name, so the format must never change. If the name cannot represent the path exactly, a hash is
- * appended.
+ * Returns the name of the volume that holds a folder of the stack's project directory, which a deploy uploads:
+ * "shop_project.db--data" for "./db/data". Data is found by this name, so the format must never change. If the name
+ * cannot represent the path exactly, a hash is appended.
  */
 export function formatProjectVolumeName(stack: string, path: string): string {
   if (path === '.') return `${stack}_project`;

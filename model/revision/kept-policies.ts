@@ -1,6 +1,7 @@
 /**
  * Warns that a rollback does not restore the volume and backup policies of the earlier revision, but keeps the current
- * ones (see version.ts).
+ * ones (so that it never stops the backups). A revision is a stored deploy of a stack. Users set the policies with `x-`
+ * keys in the stack file.
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
@@ -35,6 +36,7 @@ function listVolumeWarnings(source: string, ...specs: [earlier: ServiceSpec, liv
   );
 }
 
+/** `inherit` is the default of `on_loss`, and means the cluster's setting. */
 const isSet = (value: unknown): boolean => Boolean(value) && value !== 'inherit';
 
 function describeKeptPolicy(key: string, earlier: unknown, live: unknown): string[] {

@@ -3,8 +3,9 @@ import { isOneOffJob } from '../service/mode.js';
 import { isDependencyBehind } from './stack-history.js';
 
 /**
- * Warns if a service in the revision is newer than the migration job that it depends on. That happens if somebody has
- * rolled back only the job.
+ * Warns if a service in the revision (a stored deploy or rollback of a stack) is newer than the database migration job
+ * that it depends on. That happens if somebody has rolled back only the job. `together: false` also counts a job that
+ * the service's own deploy did not change.
  */
 export function listMissingMigrationWarnings(
   { number, services }: StackRevision,

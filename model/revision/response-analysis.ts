@@ -1,7 +1,8 @@
 /**
- * Decides whether a release has made a service worse, by comparing the HTTP error rate of its routes with the minutes
- * before the release (the baseline). A period has the request counts between two samples, and each list of periods is
- * sorted oldest first. docs/internals/releases.md gives the reasons.
+ * Decides whether a release (the new version that a deploy has rolled out) has made a service worse. It compares the
+ * service's HTTP error rate at the reverse proxies with that of the minutes before the release (the baseline). A tally
+ * is a count of requests and errors. A period has the tallies between two reports of the proxies, and a window is
+ * several consecutive periods. All lists are sorted oldest first.
  */
 import type { Millis } from '../../lib/clock.js';
 import { computeErrorProbability } from '../usage/error-significance.js';
@@ -21,9 +22,11 @@ const MIN_REQUESTS = 10;
 const MIN_REQUESTS_WITHOUT_BASELINE = 20;
 /** A rise of the error rate by this much is significant. */
 const CLEAR_ERROR_RATE_RISE = 0.05;
-/** The rise that causes a doubt if the release has served only a small part of the requests. */
+/**
+ * If the release has served only a part of the requests, a rise by this much is a reason to wait for more responses.
+ */
 const SLIGHT_ERROR_RATE_RISE = 0.01;
-/** This many errors beyond twice the baseline's number also cause a doubt. */
+/** This many errors beyond twice the number that the baseline predicts are also a reason to wait. */
 const EXTRA_ERRORS_MIN = 3;
 const MAJORITY_ERROR_RATE = 0.5;
 /** The highest accepted probability that one evaluation calls an equally good version worse. */
@@ -34,7 +37,10 @@ const WINDOW_PARTS = 3;
 export type ReleaseResponseVerdict =
   /** `doubtful`: the latest responses are bad, but more are needed to decide. */
   | { kind: 'no_worse' | 'doubtful' }
-  /** `figures`: the evidence, as text for users. */
+  /**
+   * `answers_worse`: more errors than before. `still_fails`: most requests fail, but the release is not known to be the
+   * cause. `figures`: the evidence, as text for users.
+   */
   | { kind: 'answers_worse' | 'still_fails'; figures: string };
 
 export interface ReleaseComparison {
@@ -88,8 +94,8 @@ export function evaluateReleaseResponses(
 }
 
 /**
- * Whether to wait for more responses, given requests that the new release has served only in part (`mixed`). Its part
- * may be tiny, as after a rush of visitors or a slow start. So the number of errors counts too, not only the rate.
+ * Whether to wait for more responses, given requests that the new release has served only in part (`mixedTally`). Its
+ * part may be tiny, as after a rush of visitors or a slow start. So the number of errors counts too, not only the rate.
  */
 export function shouldWaitForMoreResponses(mixed: RequestTally, before: RequestTally | undefined): boolean {
   const baselineRate = getBaselineRate(before);
@@ -105,6 +111,10 @@ export function areResponsesHealthy(periods: readonly RequestPeriod[], before: R
   return all.requests >= MIN_REQUESTS && computeErrorRate(all) < computeAlarmRate(before);
 }
 
+/**
+ * `computeErrorProbability` returns how likely chance alone is to give the second tally (`canary`) that many more
+ * errors than the first.
+ */
 function isWorse(window: readonly RequestTally[], before: RequestTally): boolean {
   // If a working site now mostly fails, no statistical test is needed. A site without requests is assumed to have
   // worked.

@@ -1,4 +1,6 @@
-/** Validates `--rollback-within`: for how long after a deploy a failure of the release causes an automatic rollback. */
+/**
+ * Validates `--rollback-within`: for how long after a deploy a failure of the new version causes an automatic rollback.
+ */
 import { millisToNanos, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -16,7 +18,10 @@ export function validateRollbackWithin(span: Nanos): Nanos {
   throw swarmError('INVALID_FIELD', { field: FLAG, value: formatDuration(span), expected });
 }
 
-/** Throws FEATURE_UNAVAILABLE. An older manager would ignore the option. */
+/**
+ * Throws FEATURE_UNAVAILABLE unless the cluster's feature level (which says what all its managers support) has reached
+ * FAULTS_LEVEL, which introduced the option. An older manager would ignore it.
+ */
 export function ensureRollbackWithinSupported({ feature_level: level }: Cluster): void {
   if (level >= FAULTS_LEVEL) return;
   const remedy = 'Upgrade swarm-ts on all managers, with "swarm upgrade"';

@@ -1,6 +1,7 @@
 /**
- * Queries on the revision history of one service. A history is sorted oldest first, and ends with the current version.
- * A revision's outcome is `well` once it has run successfully, and `untried` until it has succeeded or failed.
+ * Queries on the revision history of one service. Each change of the service's version is stored as a revision. A
+ * history is sorted oldest first, and ends with the current version. A revision's outcome is `well` once it has run
+ * successfully, and `untried` until it has succeeded or failed.
  */
 import type { ServiceRevision, TaskSpec } from '../../proto/types.js';
 import { isSameTaskTemplate, isSameVersion } from './version.js';

@@ -1,14 +1,15 @@
 /**
- * Which stack files and variable sources a stack was deployed from. A deploy from different sources often means that
- * the user is deploying to the wrong stack. Pure.
+ * The "sources" of a deploy: the stack files that it read, and where its variables came from (env files, the shell, or
+ * values stored in the cluster). Each deploy is stored as a revision, with its sources. A deploy from different sources
+ * often means that the user is deploying to the wrong stack. Pure.
  */
 import { limits } from '../../lib/limits.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../proto/types.js';
 
 /**
- * Returns the sources of `revision`. A rollback inherits them from its target, and any other revision without sources
- * from the previous revision.
+ * Returns the sources of `revision`. A rollback inherits them from its target (`restores`), and any other revision
+ * without sources from the previous revision.
  */
 export function findDeploySources(history: readonly StackRevision[], revision = history.at(-1)): DeploySources | null {
   if (!revision || revision.sources) return revision?.sources ?? null;
@@ -18,6 +19,7 @@ export function findDeploySources(history: readonly StackRevision[], revision = 
   return origin ? findDeploySources(earlier, origin) : null;
 }
 
+/** The source name of variables that are stored in the cluster. */
 export const STORED_VARIABLES_SOURCE = 'the cluster';
 
 export const dropOversizedSources = (sources: DeploySources | null): DeploySources | null =>

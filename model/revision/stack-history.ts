@@ -1,7 +1,9 @@
 /**
  * Queries on the revision history of one stack, which is sorted oldest first. Each deploy, rollback or removal of the
- * stack is a revision. A revision with the cause `found` records changes that were made outside of deploys. A `fault`
- * is a failure that was noticed after the revision had succeeded.
+ * stack is a revision. The leader carries it out in `steps`, one for each service (state `applying`), and then waits
+ * for the tasks (`converging`). It is `superseded` if another change interrupts it. A revision with the cause `found`
+ * records changes that were made outside of deploys. A `fault` is a failure that was noticed after the revision had
+ * succeeded.
  */
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { isSameTaskTemplate, isSameVersion } from './version.js';
@@ -15,14 +17,17 @@ export const isRevisionInProgress = ({ state }: StackRevision): boolean =>
 export const isRevisionInEffect = ({ state, rollback_on_failure }: StackRevision): boolean =>
   state !== 'superseded' && !(state === 'failed' && rollback_on_failure);
 
-/** Whether the revision fails if it makes no progress for `limits.deploy_progress_ms`. A timeout replaces that rule. */
+/**
+ * Whether the revision fails if it makes no progress for `limits.deploy_progress_ms`. A user's own timeout (0 means
+ * none) replaces that rule.
+ */
 export const hasProgressDeadline = ({ timeout, rollback_on_failure, cause }: StackRevision): boolean =>
   timeout === 0 && (rollback_on_failure || cause === 'rolled_back');
 
 /**
  * Whether quick checks (health checks that run ahead of their interval) may finish the revision early. They may not
- * with `--rollback-on-failure`, where the result decides whether the release stays, nor while steps are being applied:
- * a step that takes over a port needs the previous update to be complete.
+ * with `--rollback-on-failure`, where the result decides whether the new version stays, nor while steps are being
+ * applied: a step that takes over a port needs the previous update to be complete.
  */
 export const canFinishEarly = ({ state, rollback_on_failure }: StackRevision): boolean =>
   !rollback_on_failure && state !== 'applying';
@@ -40,7 +45,7 @@ export const getRevisionDisplayState = ({ state, fault }: StackRevision): StackR
 export const formatRevisionTitle = ({ number, name }: Pick<StackRevision, 'number' | 'name'>): string =>
   `revision ${number}${name && ` "${name}"`}`;
 
-/** Returns the last revision that a user has asked for. */
+/** Returns the last revision that a user has asked for. Those that the managers create have no request id. */
 export const findLastRequestedRevision = (history: StackHistory): StackRevision | undefined =>
   history.findLast(({ request_id }) => request_id !== '');
 
@@ -85,7 +90,10 @@ export const listDeployedStacks = (table: RevisionTable): string[] =>
 export const listRevisionsSinceRemoval = (history: StackHistory): StackHistory =>
   history.slice(history.findLastIndex(isRemoval) + 1).filter(({ removal }) => !removal);
 
-/** Returns the removal that a rollback to the revision with this number would undo. */
+/**
+ * Returns the removal that a rollback to the revision with this number would undo. The number 0 stands for a stack
+ * without services.
+ */
 export const findRemovalAfter = (history: StackHistory, number: number): StackRevision | undefined =>
   number === 0 ? undefined : history.find((revision) => revision.number > number && isRemoval(revision));
 
@@ -113,7 +121,10 @@ export function findUndoingRollback(revision: StackRevision, history: StackHisto
   return next?.cause === 'rolled_back' ? next : undefined;
 }
 
-/** Whether this version of a service of `target` has run successfully. A rollback need not run such a job again. */
+/**
+ * Whether this version of a service of `target` has run successfully. A rollback need not run such a job again. A
+ * `found` revision lists as `unproven` the services that were not known to run well.
+ */
 export const hasVersionSucceeded = (spec: ServiceSpec, target: StackRevision, history: StackHistory): boolean =>
   (target.cause === 'found' && !target.unproven.includes(spec.name)) ||
   history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, spec));

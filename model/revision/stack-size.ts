@@ -1,3 +1,7 @@
+/**
+ * Each deploy of a stack is stored as one record, a revision, with the specifications of all services. This file checks
+ * its size, since it must fit into a raft entry.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { StackRevisionInput } from '../../proto/gen/swarm/v1/StackRevision.js';

@@ -4,8 +4,9 @@ import { mapNetworkTargets } from '../network/targets.js';
 import { mapSecrets, listSecretRefs } from '../route/secrets.js';
 
 /**
- * Returns the specification with each reference to a network, secret or config replaced by that object's successor.
- * References without a successor are unchanged. Pure.
+ * Returns the specification with each reference to a network, secret or config replaced by that object's successor: the
+ * object with a new id that takes its place, as when a removed object is created again. References without a successor
+ * are unchanged. Pure.
  */
 export function withSuccessors(
   spec: ServiceSpec,

@@ -28,7 +28,7 @@ export const isSameTaskTemplate = (a: TaskSpec, b: TaskSpec): boolean =>
 
 /**
  * Returns the specification for rolling a service back from `live` to the version of `earlier`. The current volume
- * policies are kept too, so that a rollback does not stop the backups.
+ * policies (such as backup settings) are kept too, so that a rollback does not stop the backups.
  */
 export function buildRollbackSpec(earlier: ServiceSpec, live: ServiceSpec): ServiceSpec {
   const { force_update } = live.task_template;

@@ -1,16 +1,20 @@
-/** Calls from a manager to a node about its reverse proxy. model/volume/calls/calls.ts describes their transport. */
+/**
+ * The request and result types of the calls in which a manager asks a node for the HTTP statistics of its reverse
+ * proxy.
+ */
 import type { RequestTally } from '../usage/requests.js';
 
 export interface RequestTotals extends Pick<RequestTally, 'requests' | 'errors'> {
   /** Counted since swarmd started. Nodes before 0.17.0 omit it. */
   disrupted?: DisruptionCounts;
 }
-/** Requests that arrived while a service had no task, as in the message Disruption (route.proto). */
+/** Requests that arrived while a service had no task. The proxy holds (queues) them until a task is back. */
 export interface DisruptionCounts {
   /** Requests that waited for a task, and were then answered. */
   held: number;
+  /** Requests that the proxy answered with 502, 503 or 504. */
   lost: number;
-  /** Nodes before 0.21.0 omit it. */
+  /** Held requests that have no answer yet. Nodes before 0.21.0 omit it. */
   waiting?: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Reports the state of a route's certificate, whether it comes from a user's secret or is issued for the cluster.
- * Lists, alerts and metrics all show this report.
+ * Reports the state of the TLS certificate of an HTTP route, for lists, alerts and metrics. The certificate comes from
+ * a user's secret, or the leader manages it: it gets it from an issuer, which is an ACME account or the cluster's
+ * internal CA. A valid certificate is `overdue` if it should have been renewed by now.
  */
 import type { X509Certificate } from 'node:crypto';
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
@@ -66,6 +67,11 @@ function getSignerName(certificate: X509Certificate): string {
   return name.replace(/\\(.)/g, '$1');
 }
 
+/**
+ * A `setback` records failed attempts, of one host or of a whole issuer. An `obstacle` is what the leader's own check
+ * has found wrong with DNS or the proxies. An `issuer_id` of "" marks a certificate that the user provided before. A
+ * certificate is never replaced by one from an ACME staging directory, which browsers do not trust.
+ */
 function reportManagedCertificate(route: Route, view: CertificateView, now: Millis): CertificateReport {
   const record = view.certificates.byHost(route.host);
   const issued = record?.issued;
@@ -100,6 +106,7 @@ function reportManagedCertificate(route: Route, view: CertificateView, now: Mill
   };
 }
 
+/** Names the host's DNS addresses that belong to nodes that are down. */
 function describeLostAddresses(record: SiteCertificate | undefined, { nodes }: CertificateView): string[] {
   return (record?.node_addresses ?? []).flatMap(({ address, node_id: id }) => {
     const node = nodes.get(id);

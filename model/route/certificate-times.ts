@@ -20,12 +20,16 @@ export function computeRenewalTime(validity: CertificateValidity): Millis {
   return validity.notAfter - Math.round(lifetime / (lifetime < 10 * DAY ? 2 : 3));
 }
 
-/** Leaves the leader time for several attempts: 3 days for a lifetime of 90 days, or 5 hours for one of 160 hours. */
+/**
+ * Returns when a renewal counts as overdue. The delay after `renew_at` leaves the leader time for several attempts: 3
+ * days for a lifetime of 90 days, or 5 hours for one of 160 hours.
+ */
 export const computeOverdueTime = (issued: IssuedCertificate): Millis =>
   parseTime(issued.renew_at) + getLifetime(parseValidity(issued)) / 30;
 
 /**
- * For a certificate that the user provides. The result is later than the time at which common tools renew certificates.
+ * The same for a certificate that the user provides. The result is later than the time at which common tools renew
+ * certificates.
  */
 export const computeUserCertificateOverdueTime = (validity: CertificateValidity): Millis =>
   validity.notAfter - Math.min(getLifetime(validity) / 5, 21 * DAY);

@@ -1,7 +1,8 @@
 /**
- * Validates routes. A route's values go into the configuration of proxies, so each allows only a few characters: no
- * space, quote, backslash, `%`, `$`, `#` or `;`. Managers validate every route that is written, and agents every route
- * that they receive. Each `find…Problem` function returns why a value is invalid, or undefined.
+ * Validates HTTP routes. Like an Ingress rule, a route sends the requests for a host and a path to a port of a service,
+ * or redirects them. A route's values go into the configuration of each node's HAProxy, so each allows only a few
+ * characters: no space, quote, backslash, `%`, `$`, `#` or `;`. Managers validate every route that is written, and
+ * agents every route that they receive. Each `find…Problem` function returns why a value is invalid, or undefined.
  */
 import { formatBlock, parseIpAddress, parseBlock } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
@@ -110,6 +111,10 @@ function findTlsProblem({ host, tls, secret_id, secret_name }: Route): string | 
 
 export const RATE_FORMAT_HINT = `"rate" is a number of requests from 1 to ${limits.route_rate_max} in a second, a minute or an hour, such as 10/s or 600/m`;
 
+/**
+ * Validates the optional rules: allowed networks, basic authentication (`users`), the rate limit, path stripping,
+ * retries, and `hold_off` (answer 503 at once while no task serves).
+ */
 function findRulesProblem(route: Route): string | undefined {
   const { redirect, path, allow, users, rate, strip_path, retry, hold_off } = route;
   if (redirect !== '' && (hasRouteRules(route) || retry || hold_off))

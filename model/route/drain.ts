@@ -1,6 +1,6 @@
 /**
- * The drain timeout: how long a task that is about to be stopped may finish the requests that the proxy has already
- * sent to it. Pure.
+ * The drain timeout: how long a task that is about to be stopped may finish the requests that the HTTP reverse proxy
+ * has already sent to it. Pure.
  */
 import { nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -13,12 +13,16 @@ const computeDrainTimeout = (gracePeriod: Millis): Millis => Math.max(limits.rou
 export const getServiceDrainTimeout = ({ task_template }: ServiceSpec): Millis =>
   computeDrainTimeout(getMaxStopGracePeriod([task_template]));
 
-/** Reads the drain timeout from a message. Versions before 0.17.0 omit the field, which gives the default. */
+/**
+ * Reads the drain timeout from the record that a manager sends to a proxy's node. Versions before 0.17.0 omit the
+ * field, which gives the default.
+ */
 export const decodeDrainTimeout = ({ drain }: { drain: Nanos }): Millis => computeDrainTimeout(nanosToMillis(drain));
 
 /**
  * Returns the longest time that one of these tasks may need to stop: its grace period, plus the time by which that
- * extends the default drain timeout.
+ * extends the default drain timeout. Only tasks with `route_ports` get requests from the proxy. A task's own
+ * `stop_grace_period` overrides that of its spec.
  */
 export function computeMaxStopTime(tasks: readonly Task[]): Millis {
   const times = tasks.map(({ spec, stop_grace_period: taskGracePeriod, route_ports }) => {

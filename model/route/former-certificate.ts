@@ -1,6 +1,7 @@
 /**
- * Finds the user-provided certificate that a route's host used before its last change. Proxies keep serving it until
- * the leader has obtained a new certificate.
+ * Finds the TLS certificate that a user had provided in a secret for a host name, before the service's HTTP route
+ * changed to an automatic certificate. The reverse proxies keep serving it until the leader has obtained a new
+ * certificate.
  */
 import type { Secret, Service } from '../../proto/types.js';
 import { readSitePem, type SitePem } from './certificate-pem.js';
@@ -17,8 +18,8 @@ export function readSitePemFromSecret(secretId: string, { secrets }: Pick<StoreV
 }
 
 /**
- * The former certificate can only be found until the service's next change, so the leader copies it into the host's
- * record.
+ * The former certificate can only be found until the service's next change, so the leader copies it into the stored
+ * certificate record of that host name.
  */
 export function findFormerSitePem(host: string, view: StoreView): SitePem | undefined {
   const routes = [...view.services.byRouteHost(host)].flatMap(({ previous_spec }) => previous_spec?.routes ?? []);

@@ -1,4 +1,8 @@
-/** The host names of routes, and the matching of a request to a route. */
+/**
+ * The host names of HTTP routes, and the matching of a request to a route. Like an Ingress rule, a route sends the
+ * requests for a host and a path to a service, through each node's reverse proxy. A service's `former_routes` are those
+ * from before a deploy that changes them, and are kept until that deploy has succeeded.
+ */
 import type { Route, Service } from '../../proto/types.js';
 
 export const isWildcard = (host: string): boolean => host.startsWith('*.');

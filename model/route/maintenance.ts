@@ -1,4 +1,4 @@
-/** Maintenance mode: the proxies answer all requests for a host with a static page. */
+/** Maintenance mode: the nodes' HTTP reverse proxies answer all requests for a host name with a static page. */
 import type { Cluster, Node, Route } from '../../proto/types.js';
 import { ROUTE_RULES_LEVEL } from '../features/table.js';
 import { hasRouteRules } from './rules.js';
@@ -22,6 +22,7 @@ export function listMaintenanceChanges(before: Cluster | undefined, after: Clust
 export const needsRuleSupport = (routes: readonly Route[], inMaintenance: ReadonlySet<string>): boolean =>
   routes.some((route) => hasRouteRules(route) || inMaintenance.has(route.host));
 
+/** Whether the node's version is new enough for access rules and maintenance pages. */
 export const supportsRouteRules = ({ description }: Node): boolean =>
   (description?.feature_level ?? 0) >= ROUTE_RULES_LEVEL;
 

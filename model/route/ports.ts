@@ -1,4 +1,8 @@
-/** The ports on which the reverse proxies listen, and the ports at which they reach a service's tasks. */
+/**
+ * The ports on which the reverse proxies listen, and the ports at which they reach a service's tasks. A service's HTTP
+ * route either leads to a port of its tasks, or redirects. A task's `route_ports` are the ports to which the routes led
+ * for that task's version.
+ */
 import type { PortConfig, Route, ServiceSpec, Task } from '../../proto/types.js';
 
 type RoutedSpec = Pick<ServiceSpec, 'routes'>;

@@ -20,6 +20,10 @@ export const BLOCKED_SUMMARY = 'is closed to visitors';
 export const findProxyProblem = ({ description, status }: Node): ProxyProblem | undefined =>
   description?.proxy && status.state !== 'down' ? toProxyProblem(description.proxy) : undefined;
 
+/**
+ * An `obstacle` is something that keeps visitors from a working proxy, such as a firewall. It is no problem if it may
+ * be intended, as when only a load balancer gets through.
+ */
 export function toProxyProblem(proxy: ProxyStatus): ProxyProblem | undefined {
   const { obstacle } = proxy;
   if (proxy.state !== 'failed' && proxy.problem === '')

@@ -1,4 +1,7 @@
-/** The routes of a removed stack stay reserved while a rollback can bring it back. Pure. */
+/**
+ * The HTTP routes (host name and path) of a removed stack stay reserved while a rollback can bring the stack back, so
+ * that other users cannot take them. The reservations are derived from the stored deploy history (`revisions`). Pure.
+ */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatCount } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -34,7 +37,7 @@ export function createRouteReservedError(
   { route, stack, hoursLeft, isDeployedAgain }: RouteReservation,
   host: string,
 ): SwarmError {
-  // If the stack was deployed again, a purge would also remove what runs under that name now.
+  // If the stack was deployed again, a purge (a removal for good) would also remove what runs under that name now.
   const purge = isDeployedAgain ? '' : `, or end the reservation by "swarm stack rm --purge ${shellQuote(stack)}"`;
   const remedy = `${adviseOnSharingResource('host', host)}${purge}`;
   return swarmError('ROUTE_RESERVED', {

@@ -1,4 +1,7 @@
-/** The rules of a route: access control (`allow`, `users`), the rate limit, and the stripping of its path. Pure. */
+/**
+ * The optional rules of an HTTP route, which the reverse proxy applies: allowed networks (`allow`), basic
+ * authentication (`users`), the rate limit, and the stripping of the route's path from requests. Pure.
+ */
 import type { RateLimit } from '../../proto/gen/swarm/v1/RateLimit.js';
 import type { Route } from '../../proto/types.js';
 
@@ -27,7 +30,10 @@ export function parseRate(text: string): RateLimit | undefined {
 export const formatRate = ({ requests, seconds }: RateLimit): string =>
   `${requests}/${Object.entries(RATE_UNITS).find(([, length]) => length === seconds)?.[0] ?? `${seconds}s`}`;
 
-/** Returns the rules as options of a route's short form, such as "rate=10/s". */
+/**
+ * Returns the rules as options in the one-line syntax of a route, such as "rate=10/s". `hold_off` means that requests
+ * get 503 at once while no task serves, instead of waiting.
+ */
 export const formatRuleOptions = ({ allow, users, rate, strip_path, retry, hold_off }: Route): string[] => [
   ...(allow.length > 0 ? [`allow=${allow.join(',')}`] : []),
   ...(users ? [`users=${users.secret_name}`] : []),

@@ -1,4 +1,7 @@
-/** The secrets of a service: those that its tasks get as files or variables, and those with the certificates and users of its routes. */
+/**
+ * The secrets of a service: those that its tasks get as files or variables, and those with the TLS certificates and the
+ * basic authentication users of its HTTP routes.
+ */
 import type { Route, SecretReference, ServiceSpec } from '../../proto/types.js';
 
 export type SecretIdentity = Pick<SecretReference, 'secret_id' | 'secret_name'>;
@@ -9,6 +12,7 @@ export type SecretUser = Pick<ServiceSpec, 'task_template'> & Partial<Pick<Servi
 
 export const hasOwnCertificate = ({ tls }: Route): boolean => tls === 'secret';
 
+/** A route with its own certificate has the fields `secret_id` and `secret_name` itself. */
 export const listRouteSecrets = (route: Route): SecretIdentity[] => [
   ...(hasOwnCertificate(route) ? [route] : []),
   ...(route.users ? [route.users] : []),

@@ -1,4 +1,7 @@
-/** The cluster's settings for routes, with their defaults, and the nodes that serve routes. */
+/**
+ * The cluster's settings for HTTP routes, with their defaults, and which nodes run the reverse proxy that serves the
+ * routes.
+ */
 import type { Cluster, Issuer, Node } from '../../proto/types.js';
 import { ROUTES_LEVEL } from '../features/table.js';
 
@@ -29,6 +32,9 @@ export const findAcmeAccount = (cluster: Cluster | undefined, issuers: Iterable<
 
 export const isProxyDisabled = ({ spec }: Node): boolean => spec.labels[PROXY_LABEL]?.toLowerCase() === 'false';
 
-/** Whether the node runs a proxy while there are routes. A drained node does, since DNS still leads to it. */
+/**
+ * Whether the node runs a proxy while there are routes. Its version must be new enough (`feature_level`). A drained
+ * node runs one too, since DNS still leads to it.
+ */
 export const runsProxy = (node: Node): boolean =>
   !isProxyDisabled(node) && (node.description?.feature_level ?? 0) >= ROUTES_LEVEL;

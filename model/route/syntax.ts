@@ -1,7 +1,8 @@
 /**
- * Parses and formats routes as users write them. Stack files have a long form with one key for each option. Stack
- * files, flags and the route label share one short form: `HOST[:PORT][/PATH][,KEY=VALUE…]`, with the keys of the long
- * form.
+ * Parses and formats HTTP routes as users write them. Like an Ingress rule, a route sends the requests for a host and a
+ * path to a port of a service, or redirects them. Stack files have a long form with one key for each option. Stack
+ * files, flags and the label `swarm-ts.route` share one short form: `HOST[:PORT][/PATH][,KEY=VALUE…]`, with the keys of
+ * the long form.
  */
 import { domainToASCII } from 'node:url';
 import { truncateToBytes } from '../../lib/truncate.js';
@@ -36,10 +37,13 @@ export interface RouteDefinition {
   log?: string | boolean;
   /** Each entry may have several networks, separated by commas or spaces. */
   allow?: string[];
+  /** The name of a secret with the users for basic authentication. */
   users?: string;
   rate?: string;
+  /** Whether the route's path is removed from requests. */
   strip?: string | boolean;
   retry?: string | boolean;
+  /** Whether requests wait while the service has no task, instead of getting 503 at once. */
   hold?: string | boolean;
 }
 
@@ -118,11 +122,14 @@ const explainInvalidOption = (part: string): string =>
     ? `write "${part}=true"`
     : 'a comma begins an option, such as tls=internal. Write each host as a route of its own';
 
-/** The port may also follow the path. */
+/** The port may also follow the path (the group `late`). */
 const ADDRESS_PATTERN =
   /^(?:(?<scheme>https?):\/\/)?(?<host>[^:/]*)(?::(?<port>\d+))?(?<path>\/[^:]*)?(?::(?<late>\d+))?$/i;
 
-/** Validates the long form, and returns the route in its canonical form. An omitted port is 0. Throws INVALID_ROUTE. */
+/**
+ * Validates the long form, and returns the route in its canonical form. An omitted port is 0, and is validated as if it
+ * were 1, since it may be inferred later. Throws INVALID_ROUTE.
+ */
 export function normalizeRoute(definition: RouteDefinition, displayText = definition.host): Route {
   const refuse = (reason: string): never => {
     throw createInvalidRouteError(displayText, reason);

@@ -1,6 +1,6 @@
 /**
- * The users for a route's basic authentication, read from a secret in htpasswd format. No message quotes a line, since
- * it may contain a password.
+ * The users for the basic authentication of an HTTP route, which the reverse proxy (HAProxy) checks. They are read from
+ * a secret in htpasswd format. No message quotes a line, since it may contain a password.
  */
 import { createHash } from 'node:crypto';
 import { decodeText } from '../../lib/decode-text.js';

@@ -1,6 +1,7 @@
 /**
- * Canary analysis: compares the error rate and latency of the canaries with those of the stable tasks, period by
- * period. A period has the request counts between two samples. docs/internals/releases.md gives the reasons.
+ * Canary analysis: compares the HTTP error rate and latency of the canaries with those of the stable tasks, period by
+ * period. A period has the counts between two reports of the reverse proxies, as one tally for each version. In a
+ * tally, `timed` is the number of requests whose latency is known.
  */
 import type { Millis } from '../../lib/clock.js';
 import { computeErrorProbability, computeExcessErrors } from '../usage/error-significance.js';
@@ -12,7 +13,8 @@ export const EVALUATION_WINDOW: Millis = 15 * 60_000;
 const MIN_REQUESTS = 10;
 /**
  * The highest accepted probability that one evaluation wrongly aborts an equally good version (`abort`), or delays its
- * promotion (`doubt`).
+ * promotion (`doubt`). It is compared with `computeErrorProbability`: how likely chance alone is to cause the canaries'
+ * extra errors.
  */
 const FALSE_POSITIVE_RISK = { abort: 1e-7, doubt: 1e-3 };
 /**

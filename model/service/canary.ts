@@ -1,7 +1,7 @@
 /**
  * Predicates for canary updates, in which tasks of the new version (canaries) run beside the stable tasks until they
  * are promoted. The phases are `starting`, `holding` (waiting for promotion), `switched` (only canaries get
- * connections) and `promoted`. docs/internals/releases.md has the details.
+ * connections) and `promoted`.
  */
 import type { CanaryStatus, Service, Task, UpdateStatus } from '../../proto/types.js';
 import { isRunningAndReady } from '../task/readiness.js';
@@ -32,7 +32,7 @@ export function isAwaitingPromotion(service: ServiceWithUpdate): boolean {
 export const getCanaryTrafficPercent = (service: ServiceWithUpdate): number | undefined =>
   isAwaitingPromotion(service) ? service.spec.canary?.traffic : undefined;
 
-/** Whether the update continues only when a user promotes it. */
+/** Whether the update continues only when a user promotes it. A `promote_after` of 0 means no automatic promotion. */
 export const needsManualPromotion = (service: ServiceWithUpdate): boolean =>
   getCanaryPhase(service) === 'holding' && service.spec.canary?.promote_after === 0;
 
@@ -44,7 +44,8 @@ export const getDockerUpdateState = (service: ServiceWithUpdate): UpdateStatus['
   needsManualPromotion(service) ? 'paused' : service.update_status?.state;
 
 /**
- * Whether the task can take connections: it is running and ready, not withdrawn as unhealthy, and its node is not down.
+ * Whether the task can take connections: it is running and ready, not withdrawn as unhealthy, and its node is not down
+ * (`unheard`).
  */
 export const isTaskUp = ({ status }: Task): boolean =>
   isRunningAndReady({ status }) && !status.withdrawn && !status.unheard;

@@ -1,6 +1,10 @@
 import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 
-/** Returns the template of a task that runs one command beside the tasks of a service: `x-pre-deploy`, or `swarm run`. */
+/**
+ * Returns the template of a task that runs one command beside the tasks of a service: a job that runs before a deploy
+ * (`x-pre-deploy`), or `swarm run`. It inherits the service's settings, including `network_owner` (the service whose
+ * network namespace it shares).
+ */
 export function buildCompanionTemplate(template: TaskSpecInput, args: string[]) {
   const { container_spec, resources, placement, log_driver = null, networks = [], network_owner = '' } = template;
   return {

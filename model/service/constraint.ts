@@ -62,7 +62,8 @@ export function getNodeAttribute(key: string, node: Node): string {
     case 'node.ip':
       return node.status.addr;
     case 'node.role':
-      // A former manager still counts as a manager, so that its tasks stay with their data until a user sets its role.
+      // A node that was a manager until the cluster was rebuilt without it still counts as a manager, so that its tasks
+      // stay with their data until a user sets its role.
       return node.spec.former_manager ? 'manager' : node.spec.role;
     case 'node.platform.os':
       return node.description?.platform.os ?? '';

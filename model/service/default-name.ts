@@ -7,7 +7,10 @@ import type { Service } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { deriveServiceName } from '../image/reference.js';
 
-/** Returns the first default name that no service has, and that is not in `excluded`. */
+/**
+ * Returns the first default name that no service has, and that is not in `excluded`. `cluster` is the managers' API,
+ * and `call` has the options for each request.
+ */
 export async function pickDefaultName(
   { cluster, call }: ClusterAccess<'listServices'>,
   image: string,

@@ -4,6 +4,7 @@ import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { TaskSpec, UpdateConfig } from '../../proto/types.js';
 import { hasCustomMonitor, getHealthCheckTiming } from './monitor.js';
 
+/** The timing of the image's own HEALTHCHECK. An interval of 0 means that it has none. */
 export type ImageCheck = Pick<ImageVolumes, 'check_interval' | 'check_start_period'>;
 
 /** Whether a node may run a task's health check before its engine does. `config` is the update or rollback config. */

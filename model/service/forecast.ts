@@ -16,6 +16,7 @@ export interface ChangeForecast {
   nodes: ReadonlyMap<string, Node>;
   /** How many more addresses the ingress network would need. */
   ingressShortage: number;
+  /** Problems that the changes would cause for the data in volumes or host folders. */
   dataProblems: readonly DataProblem[];
   downtimes: readonly ServiceDowntime[];
 }
@@ -30,7 +31,10 @@ export const EMPTY_FORECAST: ChangeForecast = {
   downtimes: [],
 };
 
-/** Changes nothing in the cluster. Throws the error with which the managers would reject the changes. */
+/**
+ * Changes nothing in the cluster. `cluster` is the managers' API, and `call` has the options for each request. Throws
+ * the error with which the managers would reject the changes.
+ */
 export async function fetchForecast(
   request: PreviewRequest,
   { cluster, call }: ForecastAccess,

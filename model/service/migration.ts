@@ -1,4 +1,7 @@
-/** Migrations: services or jobs that must complete before other services of their stack start. Pure. */
+/**
+ * Migrations: services or jobs that must complete before other services of their stack start, typically to migrate a
+ * database schema. Pure.
+ */
 import type { ServiceSpec } from '../../proto/types.js';
 import { MIGRATION_SERVICES_LEVEL } from '../features/table.js';
 import { isJob, isOneOffJob } from './mode.js';
@@ -18,8 +21,8 @@ export const isMigrationService = (specs: readonly ServiceSpec[], spec: ServiceS
 
 /**
  * Whether a rollback may skip running this job or migration again, if its version has already succeeded. A global
- * service is never skipped, since it prepares each node, including nodes that join later. `level` is the cluster's
- * feature level.
+ * service is never skipped, since it prepares each node, including nodes that join later. A one-off job is one without
+ * a schedule. `featureLevel` says what all managers support: older ones can skip only jobs.
  */
 export const canSkipOnRollback = (specs: readonly ServiceSpec[], spec: ServiceSpec, level: number): boolean =>
   isOneOffJob(spec) || (level >= MIGRATION_SERVICES_LEVEL && !spec.mode.global && isMigrationService(specs, spec));

@@ -1,9 +1,9 @@
 /**
  * Computes how long an update monitors a new task for failures. Pure.
  *
- * A task becomes `running` only after its checks have passed once, but it may still break soon afterwards. A crash
- * shows at once, while a check needs several retries to notice a failure. So by default, the time for those retries is
- * added to the monitor period.
+ * A task becomes `running` only after its health and readiness checks (`task.ready`) have passed once, but it may still
+ * break soon afterwards. A crash shows at once, while a check needs several retries to notice a failure. So by default,
+ * the time for those retries is added to the monitor period.
  */
 import type { Millis, Nanos } from '../../lib/clock.js';
 import type { TaskSpec, UpdateConfig } from '../../proto/types.js';

@@ -1,5 +1,6 @@
 /**
- * Defaults and validation for the readiness check (`x-ready`), which decides whether a task may get connections. Pure.
+ * Defaults and validation for the readiness check (`x-ready`), which decides whether a task may get connections. A
+ * check has either an HTTP `path` or a `command`. Durations are in nanoseconds, and 0 or "" means unset. Pure.
  */
 import type { Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -12,7 +13,8 @@ export const READY_DEFAULTS = { interval: 2e9, timeout: 5e9, retries: 3, start_p
 type Port = Pick<PortConfig, 'protocol' | 'target_port'>;
 
 /**
- * Returns the ports that a check without an explicit port may refer to: the targets of published ports and of routes.
+ * Returns the ports that a check without an explicit port may refer to: the targets of published ports and of HTTP
+ * routes.
  */
 export const listCandidatePorts = (published: readonly Port[], routed: readonly number[]): number[] => [
   ...new Set([...listTcpTargetPorts(published), ...routed]),

@@ -1,6 +1,7 @@
 /**
  * Whether a service should currently have tasks. The specification alone does not tell: a user may have stopped the
- * service.
+ * service, or a rollback may have set `run_skipped`, so that a job or a run-once service (a migration) whose version
+ * has already completed does not run again.
  */
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';

@@ -18,7 +18,9 @@ export interface TaskCounts {
 /**
  * Counts tasks as `docker service ls` does. `running_tasks` counts the tasks that are desired to run, and are running
  * and ready on nodes that are up. `desired_tasks` is how many should run; for a replicated job, how many may run at
- * once (swarmkit, ListServiceStatuses). For a job, only the current run counts. Canaries do not count as replicas.
+ * once (swarmkit, ListServiceStatuses). For a job, only the current run counts. Canaries do not count as replicas, nor
+ * do tasks that an update has created before their turn (`prepared_ahead`). An `unheard` status is only the last known
+ * state from a node that went down.
  */
 export function countServiceTasks(view: StoreView, service: Service): TaskCounts {
   const counts: TaskCounts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };

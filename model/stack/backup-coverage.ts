@@ -1,4 +1,8 @@
-/** Finds out which data of stacks is backed up, and which is not. Pure. */
+/**
+ * Finds out which data of stacks is backed up, and which is not, for warnings. Users ask for backups with `x-backup` in
+ * a stack file, for one volume or for the whole stack. Only named local volumes can be backed up. They include "project
+ * folders": local folders that a deploy uploads into volumes. Pure.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
@@ -14,15 +18,19 @@ export interface StackDataLocation {
   stack: string;
   /** The name of a volume, or the path of a folder. */
   name: string;
-  /** The backup method. Undefined if the data is not backed up. */
+  /**
+   * The backup method. That of a whole stack is `stop`, which briefly stops the tasks. Undefined if the data is not
+   * backed up.
+   */
   method?: string | undefined;
   /** Why `x-backup` cannot cover the data. */
   obstacle?: 'host folder' | 'volume driver' | 'named by node or task';
 }
 
 /**
- * Lists the data of all stacks, except volumes that have opted out of backups, and stacks that are restored copies.
- * `specs` must include all services, since stacks may share a volume.
+ * Lists the data of all stacks, except volumes that have opted out of backups, and stacks that were restored as a copy
+ * under another name. A project folder without a record in `volumes` has no data yet, and is left out too. `specs` must
+ * include all services, since stacks may share a volume.
  */
 export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackDataLocation[] {
   const records = groupBy(volumes, ({ name }) => name);
@@ -65,7 +73,11 @@ function mayHoldData({ type, source, read_only, volume_options }: Mount): boolea
 const isNeededFromHost = ({ stack_backup }: ServiceSpec, { type, source }: Mount): boolean =>
   stack_backup !== null && type === 'bind' && isUserPath(source);
 
-/** For an external volume, only its record in the store shows whether it has a driver. */
+/**
+ * Returns why the mount cannot be backed up. The managers do not track volumes that have a driver, or whose name is a
+ * template that depends on the node or task. For an external volume, only its record in the store shows whether it has
+ * a driver.
+ */
 function findBackupObstacle(
   spec: ServiceSpec,
   { type, source }: Mount,

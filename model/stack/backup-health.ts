@@ -1,4 +1,8 @@
-/** Finds problems with the backups of a stack that need a user's attention. Pure. */
+/**
+ * Finds problems with the backups of a stack that need a user's attention. A backup of a whole stack is called a set. A
+ * set is "suspect" if its data has shrunk so much that it does not count as good. A test restores a set only to check
+ * it. Pure.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';

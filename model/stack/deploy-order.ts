@@ -3,9 +3,9 @@ import { sortByDependencies, sortDependentsFirst } from './dependency-order.js';
 import { sortPortReleasersFirst, type ServiceSpecChange } from './port-order.js';
 
 /**
- * Sorts each service after its dependencies. Services that are scaled to 0 come last, in the opposite order. A service
- * that releases a port or a route always comes before the service that takes it over. Throws PORTS_SWAPPED,
- * ROUTES_SWAPPED.
+ * Returns the order in which a deploy updates services. Sorts each service after its dependencies. Services that are
+ * scaled to 0 come last, in the opposite order. A service that releases a published port or an HTTP route always comes
+ * before the service that takes it over. Throws PORTS_SWAPPED or ROUTES_SWAPPED if services exchange them in a cycle.
  */
 export function sortForDeploy<T extends ServiceSpecChange>(changes: readonly T[]): T[] {
   return sortPortReleasersFirst([

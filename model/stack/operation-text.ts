@@ -1,4 +1,7 @@
-/** Texts for users about the backup, restore or restore test of a stack. Pure. */
+/**
+ * Texts for users about the backup, restore or restore test of a stack. A restore test restores the stack as a
+ * temporary copy, and removes that again. "Project files" are the local files that a deploy has uploaded. Pure.
+ */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { StackOperation } from '../../proto/types.js';
 import { formatProgressBytes, formatPauseDuration } from '../volume/operation-text.js';
@@ -22,6 +25,7 @@ export function describeStackOperationProgress(
   return formatAmount(progress) === '' ? progress.step : `${progress.step} (${formatAmount(progress)})`;
 }
 
+/** `paused` is for how long the operation stopped the tasks that write to the volumes. */
 export function describeStackOperationOutcome(stack: string, { kind, state, message, paused }: StackOperation): string {
   const result = message + (paused > 0 ? `. Its writers were stopped for ${formatPauseDuration(paused)}` : '');
   if (state === 'succeeded') return `${stack}: ${result}`;

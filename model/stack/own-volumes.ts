@@ -1,4 +1,7 @@
-/** Decides which volumes are deleted together with a stack. In case of doubt, a volume is kept. Pure. */
+/**
+ * Decides which volumes are deleted together with a stack. In case of doubt, a volume is kept. Several nodes may each
+ * have a local volume of the same name: these are its "copies". Pure.
+ */
 import type { ServiceSpec, Volume } from '../../proto/types.js';
 import { hasStackPrefix } from '../access/volume-owners.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
@@ -25,7 +28,10 @@ export interface VolumeOwnershipInput {
 }
 
 export interface StackVolumeRemovalPlan {
-  /** The copies to delete. A volume's true (authoritative) copy comes last, so that no other copy takes its place. */
+  /**
+   * The copies to delete. The authoritative copy of a volume, which its tasks use, comes last, so that no other copy
+   * takes its place.
+   */
   copies: VolumeLocation[];
   /** For each volume that is kept, a sentence with the reason. */
   kept: string[];
@@ -40,6 +46,7 @@ export function planStackVolumeRemoval(
     // A volume that has become external keeps its label.
     ...specs.flatMap(listMountedVolumes),
   ]);
+  /** The standby server of a database names its stack in a label of its own. */
   const otherServices = live.filter(({ labels }) => (labels[STACK_LABEL] ?? labels[STANDBY_STACK_LABEL]) !== stack);
   const serviceByVolume = new Map(
     otherServices.flatMap((spec) => listMountedVolumes(spec).map(([name]) => [name, spec.name])),

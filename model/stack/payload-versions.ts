@@ -1,6 +1,6 @@
 /**
- * The names and labels of the versions of a stack's secrets and configs: `shop_key`, then `shop_key.v2`, and so on.
- * stackfiles/plan/objects.ts creates the versions.
+ * Secrets and configs ("payloads") cannot be changed, so a deploy with new content creates a new version of them. This
+ * file has the names and labels of those versions: `shop_key`, then `shop_key.v2`, and so on.
  */
 import { limits } from '../../lib/limits.js';
 

@@ -1,6 +1,7 @@
 /**
- * Orders the changes of a deploy so that a service releases a published port or a route before another service takes it
- * over. Any route also counts as a use of the proxy's ports.
+ * Orders the changes of a deploy so that a service releases a published port or an HTTP route (a host name and path)
+ * before another service takes it over. Any route also counts as a use of the ports 80 and 443, on which the reverse
+ * proxy listens.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { PortConfig, Route, Service, ServiceSpec } from '../../proto/types.js';

@@ -2,7 +2,10 @@ import type { Task } from '../../proto/types.js';
 
 type TaskNameFields = Pick<Task, 'service_name' | 'slot' | 'node_id'> & Partial<Pick<Task, 'run'>>;
 
-/** Returns `web.2`, or `agent.<node id>` for a global service: Docker's task names, without the task id. */
+/**
+ * Returns `web.2`, or `agent.<node id>` for a global service: Docker's task names, without the task id. A one-off task
+ * of `swarm run` is named `web.run`.
+ */
 export function formatTaskName({ service_name, slot, node_id, run }: TaskNameFields): string {
   if (run) return `${service_name}.run`;
   return `${service_name}.${slot > 0 ? slot : node_id}`;

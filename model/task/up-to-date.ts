@@ -35,16 +35,17 @@ export const hasCurrentContainerSpec = (task: Task, service: Service): boolean =
 type SpecDifference = 'none' | 'placement' | 'container';
 
 /**
- * All tasks with the same `spec_version` have the same spec and ports, so the result is cached for each version.
- * `route_ports` cannot be cached: they are updated from the service as long as a task is desired to run.
+ * All tasks with the same `spec_version` have the same spec and ports, so the result is cached for each version. A
+ * task's `route_ports` (the ports to which HTTP routes lead) cannot be cached: they are updated from the service as
+ * long as a task is desired to run.
  */
 const differenceCache = new WeakMap<Service, Map<number, SpecDifference>>();
 
 function computeDifference(task: Task, service: Service): SpecDifference {
   const version = task.spec_version.index;
   if (version === service.spec_version.index) return 'none';
-  // The container does not publish mesh ports or routes. It only needs an attachment to the network of the routing
-  // mesh.
+  // Ingress ports and HTTP routes are not part of the container. It only needs an attachment to the ingress network
+  // (the routing mesh), and is replaced if its only routed port has changed.
   if (isInMesh(task) !== usesMesh(service.spec) || findFormerRoutePort(task, service.spec) !== undefined)
     return 'container';
   const byVersion = differenceCache.get(service) ?? new Map<number, SpecDifference>();

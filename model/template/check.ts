@@ -17,7 +17,10 @@ export const CONTEXT_SCHEMA: FieldSchema = {
   Task: { ID: {}, Name: {}, Slot: {} },
 };
 
-/** Throws TemplateError. */
+/**
+ * `root` has the fields of `$` (the variable with the name ""), and `dot` those of `.`, or is undefined if they are
+ * unknown. Throws TemplateError.
+ */
 export function checkFields(nodes: readonly TemplateAstNode[], root: FieldSchema, dot: FieldSchema | undefined): void {
   const checkPipeline = ({ commands }: Pipeline): void => {
     for (const command of commands) for (const operand of command) checkOperand(operand);

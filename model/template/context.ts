@@ -1,3 +1,4 @@
+/** The values that Go templates in a service's specification may use, such as `{{.Node.Hostname}}`. */
 import { SwarmError } from '../../lib/errors.js';
 import { formatContainerName } from '../task/name.js';
 import { expandTemplate, type TemplateContext } from './template.js';
@@ -12,7 +13,10 @@ export interface TemplateNode {
   os: string;
 }
 
-/** Returns the values that the templates of a task may use. */
+/**
+ * Returns the values that the templates of a task may use. A task of a global service has slot 0, and gets the node's
+ * id as its slot.
+ */
 export function buildTemplateContext(
   task: Pick<Task, 'id' | 'node_id' | 'slot' | `service_${'id' | 'name' | 'labels'}`> & Partial<Pick<Task, 'run'>>,
   { id, hostname, architecture, os }: TemplateNode,

@@ -15,7 +15,10 @@ const READ_MAX = 16 * limits.template_output_max;
 /** Listing one key of a map takes as long as reading about this many characters. */
 const KEY_COST = 32;
 
-/** The variables of nested scopes, outermost first. */
+/**
+ * The variables of nested scopes, outermost first. Names have no "$", so "" is the variable `$`, which holds the root
+ * value.
+ */
 type Scope = Map<string, TemplateValue>[];
 
 /** Returns a value for the field `name` that `holder` lacks. */
@@ -175,7 +178,10 @@ const shortCircuits = (name: string, value: TemplateValue): boolean =>
 /** Whether the function is called as `.Name`. Its first argument is the value of the dot. */
 const isMethod = (name: string): boolean => name.startsWith('.');
 
-/** Declares or assigns a variable. Returns false for an assignment to an undeclared variable. */
+/**
+ * Declares a variable in the innermost scope (if `declares` is true), or assigns an existing one. Returns false for an
+ * assignment to an undeclared variable.
+ */
 function setVariable(scope: Scope, name: string, value: TemplateValue, declares: boolean): boolean {
   const variables = declares ? scope.at(-1) : scope.findLast((level) => level.has(name));
   variables?.set(name, value);

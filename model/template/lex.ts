@@ -12,7 +12,7 @@ export type TemplateToken =
   | { kind: 'number'; value: number }
   | { kind: 'sign'; text: string }; // | ( ) , := =
 
-/** A token with its position, and whether white space precedes it. */
+/** A token with its offset in the source, and whether white space precedes it. */
 export type PositionedToken = TemplateToken & { at: number; spaced: boolean };
 
 export type TemplatePiece = { kind: 'text'; text: string } | { kind: 'action'; at: number; tokens: PositionedToken[] };

@@ -1,6 +1,7 @@
 /**
- * Distinguishes our template actions from those meant for other programs. Many programs take settings such as "{{ year
- * }}" or "{{.Name}}", which must reach them unchanged. One value may contain both kinds.
+ * In a service's specification, swarm-ts expands Go template actions such as "{{.Task.Slot}}". This file distinguishes
+ * these, "our" actions, from those meant for other programs. Many programs take settings such as "{{ year }}" or
+ * "{{.Name}}", which must reach them unchanged. One value may contain both kinds.
  */
 import { findNearestWords } from '../../lib/suggestion.js';
 import { checkFields, CONTEXT_SCHEMA } from './check.js';

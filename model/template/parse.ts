@@ -35,8 +35,8 @@ const isSign = (token: PositionedToken | undefined, text: string): boolean =>
   token?.kind === 'sign' && token.text === text;
 
 /**
- * Throws TemplateError. `functions` are the names of the functions that may be called. For `actionStarts`, see
- * `lexTemplate`.
+ * Throws TemplateError. `functions` are the names of the functions that may be called. If `actionStarts` is given,
+ * actions begin only at these offsets, and other braces are literal text.
  */
 export function parseTemplateAst(
   source: string,

@@ -42,8 +42,8 @@ const FUNCTION_NAMES: Record<TemplateKind, ReadonlySet<string>> = {
 };
 
 /**
- * In a specification, actions that are meant for other programs stay literal text. A secret or config is parsed
- * strictly, since it has opted in to templating.
+ * In a specification, actions that are meant for other programs, such as "{{ year }}", stay literal text. A secret or
+ * config is parsed strictly, since it has opted in to templating.
  */
 const parseSpecValue = (text: string): readonly TemplateAstNode[] =>
   parseTemplateAst(text, FUNCTION_NAMES.spec, findOwnActions(text, FUNCTION_NAMES.spec));
@@ -103,7 +103,10 @@ export function validateContainerTemplate(text: string, what: string): void {
       BRACES_HINT,
     );
 }
-/** Returns the position of the first template of ours in a value of a specification, or -1. */
+/**
+ * Returns the position of the first action that swarm-ts expands in a value of a specification, or -1. `findOwnActions`
+ * returns undefined if all actions are ours.
+ */
 export function findFirstTemplateIndex(text: string): number {
   const at = text.indexOf('{{');
   const ownPositions = at < 0 ? undefined : findOwnActions(text, FUNCTION_NAMES.spec);

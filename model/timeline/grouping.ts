@@ -1,6 +1,7 @@
 /**
- * Groups timeline entries into items for display: a deploy with its steps is one item, repeats of an entry are one
- * item, and a failure includes its last log lines.
+ * Groups the entries of the timeline (the cluster's event history) into items for display: a deploy with its steps is
+ * one item, repeats of an entry are one item, and a failure includes its last log lines. An entry's `facts` are its
+ * details, `deploy` is the number of the deploy that it belongs to, and `repeats` counts later, equal entries.
  */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import type { EntryType, TimelineEntry } from './types.js';
@@ -15,6 +16,7 @@ export interface TimelineItem {
   parts: TimelineItem[];
 }
 
+/** `task.visited` means that a user has worked in a task's container, as with exec. */
 const REPEATING_TYPES: ReadonlySet<string> = new Set<EntryType>([
   'task.failed',
   'task.killed',
@@ -35,7 +37,7 @@ export class TimelineGrouper {
   /** The latest failure of each service. */
   readonly #lastFailures = new Map<string, TimelineItem>();
 
-  /** Entries must be added in the order of their keys. */
+  /** Entries must be added in the order in which they happened. */
   add(entry: TimelineEntry): void {
     const { type, service, stack, subject, log_lines } = entry;
     const failure = this.#lastFailures.get(service);

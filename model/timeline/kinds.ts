@@ -1,4 +1,7 @@
-/** The four kinds of timeline entries, by which users filter the timeline. */
+/**
+ * The four kinds of entries in the timeline (the cluster's event history), by which users filter it. Each entry has a
+ * finer type, such as "node.down".
+ */
 import { ENTRY_TYPES } from './sentences.js';
 import { getRetentionBudget, type EntryType } from './types.js';
 
@@ -27,11 +30,15 @@ export const getEntryKind = (type: string): TimelineEntryKind =>
 export const listEntryTypes = (kind: TimelineEntryKind): EntryType[] =>
   ENTRY_TYPES.filter((type) => type === 'gap' || getEntryKind(type) === kind);
 
-/** Backups run on a schedule, and share these types with moves and restores. */
+/**
+ * Backups run on a schedule, and share the `volume.*` types with moves and restores. Only `volume.relocated` (the data
+ * is now on another node) is never routine.
+ */
 const ROUTINE_TYPE_PATTERN = /^((managers|stack)_backup\.|volume\.(?!relocated))/;
 
 /**
  * Returns the types of changes, without those that recur automatically, such as backups, certificates and autoscaling.
+ * Most frequent types are stored in another retention class than `changes`.
  */
 export const listEditTypes = (): EntryType[] =>
   listEntryTypes('changes').filter(

@@ -1,6 +1,6 @@
 /**
- * Finds the changes in the timeline that preceded a failure, the most closely related first. It never claims that a
- * change is the cause.
+ * Finds the changes in the timeline (the cluster's event history) that preceded a failure, the most closely related
+ * first. It never claims that a change is the cause.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import type { EntryType, TimelineEntry } from './types.js';
@@ -83,8 +83,8 @@ export interface PrecedingChange {
 }
 
 /**
- * Returns the latest few changes of each relation before the entry `failureKey`. `entries` must have the types in
- * POSSIBLE_CAUSE_TYPES, and may be unsorted or contain duplicates.
+ * Returns the latest few changes of each relation before the entry `failureKey`. Keys sort in the order in which things
+ * happened. `entries` must have the types in POSSIBLE_CAUSE_TYPES, and may be unsorted or contain duplicates.
  */
 export function listPrecedingChanges(
   failureKey: string,
@@ -100,6 +100,10 @@ export function listPrecedingChanges(
   );
 }
 
+/**
+ * An entry's `subject` is the changed object. For an entry about a node, `affected` names the services and stacks with
+ * tasks there.
+ */
 function classifyRelation(
   { subject, service, stack, node, affected }: TimelineEntry,
   context: FailureContext,

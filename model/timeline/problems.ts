@@ -1,4 +1,4 @@
-/** Selects the timeline entries to show when a user asks for problems only. */
+/** Selects the entries of the timeline (the cluster's event history) to show when a user asks for problems only. */
 import { getEntryTone } from './sentences.js';
 import type { EntryType, TimelineEntry } from './types.js';
 
@@ -11,6 +11,10 @@ const CONTEXT_TYPES: ReadonlySet<string> = new Set<EntryType>([
   'gap',
 ]);
 
+/**
+ * The tone `bad` marks entries in which something went wrong. A deploy entry with the detail `automatic` belongs to an
+ * automatic rollback.
+ */
 export const isProblemEntry = (entry: TimelineEntry): boolean =>
   getEntryTone(entry) === 'bad' ||
   CONTEXT_TYPES.has(entry.type) ||

@@ -1,6 +1,8 @@
 /**
- * Describes each type of timeline entry in one sentence. An entry's `facts` are its details, as strings by key (see
- * types.ts). The sentences contain users' text, so callers must escape them for display.
+ * Describes each type of entry in the timeline (the cluster's event history and audit log) in one sentence. An entry's
+ * `facts` are its details, as strings by key, and `repeats` counts later, equal entries that were folded into it. A
+ * revision is a stored deploy, and the "true copy" of a volume is the one that its tasks use. The sentences contain
+ * users' text, so callers must escape them for display.
  */
 import { parseTime } from '../../lib/clock.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -20,6 +22,7 @@ export function describeEntry(entry: TimelineEntry): string {
 export type EntryTone = 'bad' | 'good' | 'plain';
 
 export function getEntryTone({ type, facts }: TimelineEntry): EntryTone {
+  /** A node that has left the swarm, or a rollback that a user has started. */
   const isIntentional =
     Boolean(facts['left']) || (type === 'update.rollback_started' && facts['reason'] === 'in_progress');
   if (BAD_TYPES.has(type) && !isIntentional) return 'bad';
@@ -278,7 +281,7 @@ function describeGrantRemoved(e: TimelineEntry): string {
   return e.author ? describeAction(e, 'ended', what) : `${what} expired`;
 }
 
-/** Keyed by the actions in engine/audited-calls.ts. */
+/** Keyed by what a user has done in a task's container. */
 const ACCESS_VERBS: Readonly<Record<string, string>> = {
   exec: 'ran a command in',
   terminal: 'opened a terminal in',
@@ -321,6 +324,7 @@ function formatOperation(e: TimelineEntry): string {
     : what;
 }
 
+/** A gap stands for entries that this manager lacks. `only` names the class of entries that it affects. */
 function describeGap(e: TimelineEntry): string {
   const what = { activity: 'failures and runs of jobs', changes: 'changes' }[getFact(e, 'only')] ?? 'entries';
   return getFact(e, 'beginning')

@@ -4,7 +4,8 @@ import type { SettingDifference } from '../words/differences.js';
 const VALUE_WIDTH = 60;
 
 /**
- * Shortens the old and new value of a difference so that they fit on one line, unless they would then look the same.
+ * Shortens the old and new value of a changed setting so that they fit on one line, unless they would then look the
+ * same.
  */
 export function shortenDifference(difference: SettingDifference): SettingDifference {
   const { key } = difference;

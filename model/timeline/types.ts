@@ -3,7 +3,8 @@
  * versions: add new ones, and never rename one.
  *
  * The comment after a type lists the keys of the entry's `facts` (its details, as strings). Most entries are derived
- * from changes to stored objects. A "note" is an entry that is recorded explicitly, since no object shows it.
+ * from changes to stored objects. A "note" is an entry that is recorded explicitly, since no object shows it. The
+ * "subject" is the object that an entry is about.
  */
 import type { TimelineEntry as EntryMessage, TimelineEntryInput } from '../../proto/gen/swarm/v1/TimelineEntry.js';
 
@@ -58,7 +59,7 @@ type ChangeEntryType =
   | 'volume.succeeded' // as volume.started, and message
   | 'volume.failed'
   | 'volume.cancelled'
-  | 'volume.relocated' // from, to (node names); another copy has become the true copy
+  | 'volume.relocated' // from, to (node names); tasks now use the copy on another node
   | 'volume.standby_in_sync' // standby: the name of its node
   | 'volume.standby_lost'
   | 'stack_backup.started' // operation: backup, restore or test; automatic: "true"
@@ -94,14 +95,14 @@ type ChangeEntryType =
   | 'run.ended' // exit_code; reason: why it was stopped
   | 'alert.sent' // a note
   | 'image.sent' // a note, about the entry's node. others: more names in the same archive
-  | 'task.visited'; // a note. action: as in engine/audited-calls.ts; command
+  | 'task.visited'; // a note; a user worked in a container: action, command
 
 /**
- * Frequent entries, which may come by the thousand. They have their own retention budget, so that they cannot evict a
- * change.
+ * Frequent entries, which may come by the thousand. They have their own retention budget (a limit on age and size), so
+ * that they cannot evict a change.
  */
 const ACTIVITY_ENTRY_TYPES = [
-  'task.failed', // state: failed or rejected; exit_code, error, reason (model/reasons.ts)
+  'task.failed', // state: failed or rejected; exit_code, error, reason (a code)
   'task.killed', // the task died with its host or engine, or while its node was down
   'task.oom_killed', // kills: how many processes were killed since the task's last such entry
   'task.last_lines', // a note with `log_lines`

@@ -1,6 +1,7 @@
 /**
  * A significance test: whether the canaries (or a new release) have so many more HTTP errors than the stable tasks that
- * chance does not explain it.
+ * chance does not explain it. A period is one reporting interval, with the counts of requests and errors of each
+ * version.
  */
 import { combineVersions, computeErrorRate, sumByVersion, type TalliesByVersion } from './requests.js';
 

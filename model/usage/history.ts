@@ -1,4 +1,7 @@
-/** The series and measures in the history of resource usage. proto/usage.proto describes its requests and responses. */
+/**
+ * The names used in the stored history of resource usage. A series is the data of one node, stack or service, and a
+ * measure is one quantity in it. `MEASURES` are CPU, memory, and network and disk traffic.
+ */
 import { MEASURES } from './use.js';
 
 export type { UsageLine } from '../../proto/gen/swarm/v1/UsageLine.js';
@@ -11,7 +14,7 @@ export type SeriesKind = (typeof SERIES_KINDS)[number];
 export const RESOURCE_MEASURES = [...MEASURES, 'disk'] as const;
 export type ResourceMeasure = (typeof RESOURCE_MEASURES)[number];
 
-/** For services with routes: requests per second, 5xx responses per second, and the mean latency in seconds. */
+/** For services with HTTP routes: requests per second, 5xx responses per second, and the mean latency in seconds. */
 export const REQUEST_MEASURES = ['requests', 'errors', 'latency'] as const;
 export type RequestMeasure = (typeof REQUEST_MEASURES)[number];
 

@@ -1,5 +1,6 @@
 /**
- * Counts of the HTTP requests that the proxies have served, in a form that can be summed over nodes, services and time.
+ * Counts of the HTTP requests that the nodes' reverse proxies have served, in a form that can be summed over nodes,
+ * services and time. Each node reports its counts periodically, in a "sample".
  */
 import type { Millis } from '../../lib/clock.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';

@@ -1,4 +1,7 @@
-/** The measures of resource usage (`Use`), and their aggregation. proto/sample.proto has the units. */
+/**
+ * Computes and aggregates resource usage. A `Use` has one optional number for each measure: `cpu` in cores, `memory` in
+ * bytes, and network and disk traffic in bytes per second.
+ */
 import type { Millis } from '../../lib/clock.js';
 import type { Use } from '../../proto/gen/swarm/v1/Use.js';
 

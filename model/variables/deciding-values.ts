@@ -1,7 +1,9 @@
 /**
- * A specification normally has placeholders for stored variables, which only the node fills in. But some rules must
- * read values such as `PGDATA` earlier. So the plain (non-secret) values that change such a decision are written into
- * the specification, and sealed (secret) variables that hide a decision are reported. Pure.
+ * Stored variables are values that the cluster keeps for a stack. A specification normally has placeholders
+ * (`${stored:NAME}`) for them, which only the node fills in. But the managers must read values such as `PGDATA`
+ * earlier, to decide whether a container is a database server, and where its data is. So the plain (non-secret) values
+ * that change such a decision are written into the specification, and sealed (secret) variables that hide a decision
+ * are reported. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { ContainerSpec } from '../../proto/types.js';
@@ -12,8 +14,8 @@ import { fillPlaceholders, formatPlaceholder, listPlaceholderNames, collectVaria
 type ContainerTexts = Pick<ContainerSpec, 'image' | 'command' | 'args' | 'env'>;
 
 /**
- * Returns everything that those rules conclude from a container's texts. A new rule that reads a value must add its
- * result here.
+ * Returns everything that the managers decide from a container's image, command and environment. New code that reads a
+ * value must add its result here.
  */
 export function describeDecisions({ image, command, args, env }: ContainerTexts): Record<string, string | undefined> {
   const server = recognizeServer({ image, env, words: [...command, ...args] });
@@ -61,7 +63,7 @@ export function fillDecidingValues(
   return fill(needed);
 }
 
-/** Whether some rule's decision depends on this text in the command. */
+/** Whether one of these decisions depends on this text in the command. */
 export function isDecidingInCommand(container: ContainerTexts, text: string): boolean {
   const hide = (words: readonly string[]) =>
     words.map((word) => word.replaceAll(text, () => formatPlaceholder('hidden')));

@@ -1,6 +1,7 @@
 /**
- * Detects whether a value in an env file is still the one that was imported, after the stored variable has been
- * changed. Pure.
+ * Users can import an env file into the variables that the cluster stores for a stack, and change a stored variable
+ * later. This file tells whether a value in the env file is still the one that was imported: `import_digest` is the
+ * hash of that value. Pure.
  */
 import { createHash } from 'node:crypto';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';

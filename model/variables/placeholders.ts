@@ -42,7 +42,10 @@ export const listCommandWords = ({ command, args, healthcheck }: PlaceholderFiel
 export const collectVariableNames = (texts: PlaceholderFields): Set<string> =>
   new Set([...texts.env, ...listCommandWords(texts)].flatMap(listPlaceholderNames));
 
-/** Returns the references that a container with these texts needs. */
+/**
+ * Returns the references (from a variable's name to the secret with its value) that a container needs: those with a
+ * placeholder in these texts, or in one of its secrets or configs (`in_files`).
+ */
 export function filterUsedReferences(
   texts: PlaceholderFields,
   references: readonly VariableReference[],
@@ -55,5 +58,6 @@ export function filterUsedReferences(
 export const listPayloadVariables = ({ labels }: { labels: Record<string, string> }): string[] =>
   labels[VARIABLES_LABEL]?.split(',') ?? [];
 
+/** Returns what the interpolation of a stack file must know about a secret value, which it cannot read. */
 export const getValueShape = (value: string): StoredVariable['shape'] =>
   value === '' ? 'empty' : /\s/.test(value) ? 'words' : 'word';

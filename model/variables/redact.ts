@@ -1,6 +1,7 @@
 /**
- * Redacts sealed (secret) variables in a text, by replacing their values with their placeholders. This only guards
- * against accidents: a program can always print a value in a form that cannot be recognized. Pure.
+ * Redacts secrets in a text such as an error message. The cluster stores variables for a stack, which are plain or
+ * "sealed" (secret). The values of sealed variables are replaced with their placeholders, `${stored:NAME}`. This only
+ * guards against accidents: a program can always print a value in a form that cannot be recognized. Pure.
  */
 import { limits } from '../../lib/limits.js';
 import { fillPlaceholders, formatPlaceholder } from './placeholders.js';
@@ -128,6 +129,9 @@ export interface SealedValues {
   templates: readonly string[];
 }
 
+/**
+ * Searches each possible decoding of the text (without escapes or quoting), and maps the matches back to the original.
+ */
 export function redactValues(text: string, { values, plainNames, templates }: SealedValues): string {
   const sealed = [...values].filter(([name, value]) => !plainNames.has(name) && normalize(value) !== '');
   // Of two values with a common fragment, the shorter one is more likely to be meant.

@@ -1,10 +1,13 @@
 /**
- * Derives the current activity of a volume or a stack (a backup, a move, a restore…) from its record in the store.
- * arbiter.ts decides which requests may run at the same time. The true copy is the authoritative copy of a volume.
+ * Derives what is currently being done with the data of a volume or a stack (its "activity") from the `operation` in
+ * its stored record. A conflict table uses the result to decide which requests may run at the same time. The "true
+ * copy" of a local volume is the one that its tasks use. A restore first "stages" the data beside the volume, and then
+ * puts it in place ("adoption"). A backup set is the backup of a whole stack, and a test is a restore whose result is
+ * discarded.
  */
 import type { StackBackup, Volume } from '../../proto/types.js';
 
-/** Each activity with its description for the manual, in the order of the columns of the table in arbiter.ts. */
+/** Each activity with its description for the manual, in the order of the columns of the conflict table. */
 export const ACTIVITIES = [
   ['backup', 'the backup of a volume'],
   ['test', '`volume restore --test`'],
@@ -27,6 +30,10 @@ export interface StackBackupLookup {
   stackBackups: { get(stack: string): StackBackup | undefined };
 }
 
+/**
+ * An operation with a `stack` is a part of that stack's operation. A move with a `promotion` copies nothing, but
+ * promotes the database's standby.
+ */
 export function getVolumeActivity({ operation, standby }: Volume, view: StackBackupLookup): DataActivity | undefined {
   if (!operation) return undefined;
   const { id, kind, automatic, stack, promotion, progress } = operation;

@@ -2,6 +2,10 @@
  * The conflict table: the one place that decides whether a request (a row) may proceed while an activity (a column) is
  * running on the same volume or stack. Pure. docs/reference/conflicts.md is generated from the table, and explains each
  * row.
+ *
+ * A local volume may have copies on several nodes, and its "true copy" is the one that tasks use. A "test" is a restore
+ * whose result is discarded, and a "survey" asks the nodes which of them have the volume. Switchover, promotion,
+ * failover, slot and WAL concern PostgreSQL databases. `run` is `swarm run`, and `copy` is `swarm volume cp`.
  */
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';

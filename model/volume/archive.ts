@@ -3,6 +3,10 @@
  *
  * A receiver service streams the WAL segments into a spool volume, which is stored as restic snapshots, called parts. A
  * chain is one unbroken history of the database. A restore replays the parts of one chain onto a base backup.
+ *
+ * `first` and `last` are segment names, which sort in the order of writing. A part has all commits up to the time
+ * `until` and the WAL `position`. Its `fingerprint` is a checksum of the WAL near its end, and fingerprints sort by
+ * their WAL position.
  */
 import { ARCHIVE_LABEL, STACK_LABEL } from '../labels.js';
 import type { ArchivePart } from './calls/archive.js';
@@ -73,9 +77,9 @@ export const getLastFingerprint = (parts: readonly Pick<ArchivePart, 'fingerprin
 type PartExtent = Pick<Required<ArchivePart>, 'until' | 'position' | 'fingerprint'>;
 
 /**
- * Returns the tags that say how far the WAL of a new part reaches. The part continues the `stored` parts of its chain,
- * whose tags may be ahead of what the leader has recorded. With lower tags than theirs, a restore would prefer an
- * earlier part with less WAL.
+ * Returns the snapshot tags that say how far the WAL of a new part reaches. The part continues the `stored` parts of
+ * its chain, whose tags may be ahead of what the leader has recorded. With lower tags than theirs, a restore would
+ * prefer an earlier part with less WAL.
  */
 export function computePartExtent(
   part: PartExtent & Pick<ArchivePart, 'first'>,

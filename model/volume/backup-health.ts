@@ -1,6 +1,8 @@
 /**
  * Finds problems with the backups of a volume, or of the managers' state, that need a user's attention. A suspect
- * backup is empty or much smaller than the last good one. A chain is one unbroken history in a database's WAL archive.
+ * backup is empty or much smaller than the last good one. For PostgreSQL, `archive` is the state of the continuous
+ * archiving of its WAL. A chain is one unbroken history in that archive, and can only be restored once it has a base
+ * backup.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -40,7 +42,7 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
   const problems = policy.backup
     ? listBackupStatusProblems(status, isScheduleActive ? policy.backup.schedule : '', now)
     : [];
-  // A suspect backup that is part of a stack's backup set is reported for the stack.
+  // A suspect backup that is part of the backup of a whole stack is reported for the stack.
   if (policy.backup && status.suspect && !volume.history.findLast(({ suspect }) => suspect)?.stack) {
     const text = `the last backup is suspect: ${describeSuspectBackup(status)}`;
     problems.push({ kind: 'suspect', text, advice: formatSuspectBackupAdvice(status, ref) });
@@ -72,6 +74,10 @@ function listArchiveProblems({ failure, stored_until: until, gap_since: gap }: A
   return problems;
 }
 
+/**
+ * `replaced_at` is when a different database was first seen in the volume. `began_because` says why the previous chain
+ * has ended, and is empty for the first chain.
+ */
 function listChainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
   const { has_base, began_because: because, gap_since, replaced_at: at } = archive;
   const name = shellQuote(ref);
@@ -94,7 +100,10 @@ function listChainProblems(archive: ArchiveStatus, ref: string): BackupProblem[]
 export const listManagersBackupProblems = ({ spec, managers_status }: BackupTarget, now: Millis): BackupProblem[] =>
   spec.managers_schedule === '' ? [] : listBackupStatusProblems(managers_status, spec.managers_schedule, now);
 
-/** Returns the problems that any kind of backup can have. With an empty `schedule`, no backup is overdue. */
+/**
+ * Returns the problems that any kind of backup can have. With an empty `schedule`, no backup is overdue. `last_turn` is
+ * the last scheduled time that the leader has handled.
+ */
 export function listBackupStatusProblems(status: BackupStatus, schedule: string, now: Millis): BackupProblem[] {
   const problems: BackupProblem[] = [];
   const since = status.suspect?.began_at ?? (status.last_good_at || status.last_turn);

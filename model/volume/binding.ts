@@ -1,7 +1,9 @@
 /**
- * Decides which tasks must run on the node with the true (authoritative) copy of a local volume. Such a service is
- * "bound" to the volume. The store has a record (`Volume`) that names this node. docs/internals/volumes.md has the
- * reasons.
+ * Decides which tasks must run on the node that has the data of a local volume. Several nodes may have a volume of the
+ * same name. The store's record of it (`Volume`) names the node with the authoritative copy, called the true copy. A
+ * service whose tasks must run there is "bound" to the volume, and is listed in the record's `services`. The leader
+ * finds the copies by a "survey", in which it asks all nodes. A project volume holds local files that a deploy has
+ * uploaded.
  */
 import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { VOLUMES_LEVEL } from '../features/table.js';
@@ -19,17 +21,17 @@ export interface VolumeLookup {
 /** A volume whose true copy a task needs. */
 export interface VolumeBinding {
   name: string;
-  /**
-   * Undefined if the leader has not created the record yet. The task must then wait, as it does while the nodes are
-   * being asked who has the volume (the survey).
-   */
+  /** Undefined if the leader has not created the record yet. The task must then wait, as it does during a survey. */
   volume: Volume | undefined;
 }
 
 /** Whether the store has records of volumes. It has none until all managers support them. */
 export const tracksVolumes = (cluster: Cluster | undefined): boolean => (cluster?.feature_level ?? 0) >= VOLUMES_LEVEL;
 
-/** Whether only one task of the service at a time uses the volume with this mount source. */
+/**
+ * Whether only one task of the service at a time uses the volume with this mount source. That is also true if each slot
+ * has its own volume name.
+ */
 export function isSoleUser(spec: ServiceSpec, source: string, task: MountingTask): boolean {
   const { replicated, replicated_job: job } = spec.mode;
   if (!replicated && !job) return false;
@@ -79,7 +81,8 @@ export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: st
 
 /**
  * Returns the volumes whose true copies the task needs. A job that is not bound itself only needs the volumes to which
- * another service is bound. `spec` is the current spec of the task's service.
+ * another service is bound. No task needs a volume that any node can recreate from the deploy's files, or one with a
+ * driver, whose data every node may reach. `spec` is the current spec of the task's service.
  */
 export function listVolumeBindings(task: MountingTask, spec: ServiceSpec, view: VolumeLookup): VolumeBinding[] {
   if (task.spec.container_spec.mounts.length === 0 || !tracksVolumes(view.cluster())) return [];
@@ -105,9 +108,10 @@ export function listVolumesUsedByTask(task: Task, view: Pick<VolumeLookup, 'volu
 }
 
 /**
- * Returns the effective policy for a task that cannot run on the node with its volume. A volume with backups defaults
- * to `wait`, since its data evidently matters. A shared volume never gets `empty`: a task that left it would no longer
- * see what the other tasks write.
+ * Returns the effective policy for a task that cannot run on the node with its volume: `wait` for that node, `restore`
+ * a backup on another node, or start there with an `empty` volume. A volume with backups defaults to `wait`, since its
+ * data evidently matters. A shared volume never gets `empty`: a task that left it would no longer see what the other
+ * tasks write.
  */
 export function resolveOnLossPolicy(
   { policy }: Pick<Volume, 'policy'>,

@@ -1,10 +1,9 @@
 /**
- * Pure functions on the record of a local volume, which lists the volume's copies on all nodes. Tasks use the true
- * (authoritative) copy. Any other copy is:
- * - `markStale`: replaced by another copy;
- * - `markSplit`: diverged, so that it may have data that the true copy lacks; or
- * - `copied`: made by a user, and still identical.
- * A mark is a random id that identifies a copy. A clone is the volume of a database's standby.
+ * Pure functions on the stored record of a local volume, which lists the volume's copies on all nodes. Tasks use the
+ * authoritative copy (the "true copy") on `node_id`, and a service that must run there is "bound" to it. Each other
+ * copy is `stale` (another copy has replaced it), `split` (diverged: it may have data that the true copy lacks), or
+ * `copied` (made by a user, and still identical). A copy's `name` is "" unless it was set aside under another name. A
+ * `mark` is a random id that identifies a copy. A "clone" is the volume of a database's standby server.
  */
 import { makeStandbyStatus, makeVolumeCopy } from '../../proto/blank.js';
 import type { VolumeCopyInput } from '../../proto/gen/swarm/v1/VolumeCopy.js';
@@ -35,7 +34,10 @@ export const isPerNodeVolume = (volume: Volume): boolean => volume.in_use && !ha
 export const isServiceBoundTo = ({ services, spread_services }: Volume, service: string): boolean =>
   services.includes(service) || spread_services.includes(service);
 
-/** Whether a task that uses this copy may keep using it. Only `x-on-loss: empty` creates such a copy. */
+/**
+ * Whether a task that uses this copy may keep using it. Only `x-on-loss: empty` creates such a copy: it lets a task
+ * that cannot reach its data start on another node.
+ */
 export const isForkedCopy = (copy: VolumeCopy | undefined): boolean =>
   copy?.state === 'split' && copy.cause === 'forked';
 
@@ -86,19 +88,24 @@ export type CloneDisposition = CopyDisposition | 'redundant';
 
 /**
  * Must be called for every change of the true copy, and every replacement of its data. The standby is dropped at once,
- * since it has replicated other data. The new generation begins a new WAL chain, and makes work that began earlier
- * fail.
+ * since it has replicated other data. The `generation` counts these changes. A new one begins a new history in the
+ * database's WAL archive, and makes work that began earlier fail.
  */
 export function withNextGeneration(volume: Volume, clones: CloneDisposition, now: string): Volume {
   return { ...withoutStandby(volume, clones, now), generation: volume.generation + 1 };
 }
 
+/**
+ * Removes the standby from the record. Its clones are either listed in `left`, for the leader to delete, or become
+ * ordinary copies. The counters stay, including `epoch`, which rises with each new primary.
+ */
 export function withoutStandby(volume: Volume, disposition: CloneDisposition, now: string): Volume {
   const { standby } = volume;
   if (!standby) return volume;
   const { generation, epoch, service, failovers, switchovers, history, unproven } = standby;
   const baseStatus = makeStandbyStatus({ generation, epoch, service, failovers, switchovers });
-  // Keep `history`: the next primary must prove that it has this WAL history before the clones are deleted.
+  // Keep `history` (a checksum of the primary's WAL) and `unproven` (standbys that have not streamed since its
+  // restart): the next primary must prove that it has this WAL before the clones are deleted.
   if (disposition === 'redundant')
     return { ...volume, standby: { ...baseStatus, history, unproven, left: Object.fromEntries(listClones(volume)) } };
   const filled = listClonesWithData(volume);
@@ -108,8 +115,8 @@ export function withoutStandby(volume: Volume, disposition: CloneDisposition, no
 }
 
 /**
- * `settled_at` stays empty, so that what the standby's server writes while it stops does not turn a stale copy into a
- * split one.
+ * The copy is `undated`, since `since` says nothing about the age of its data. `settled_at` stays empty, so that what
+ * the standby's server writes while it stops does not turn a stale copy into a split one.
  */
 export const convertCloneToCopy = (
   id: string,
@@ -145,7 +152,11 @@ export interface TrueCopyChange {
   now: string;
 }
 
-/** Returns the volume after another copy has become the true copy. No other function changes `node_id`. */
+/**
+ * Returns the volume after another copy has become the true copy. No other function changes `node_id`. The cause `lost`
+ * means that older data has replaced newer data, and `found` that no record knew the copy. `missing` says whether the
+ * node still has the true copy (`present`).
+ */
 export function withTrueCopy(stored: Volume, change: TrueCopyChange): Volume {
   const { nodeId, mark, oldCopy, clones = markSplit('lost'), setAside = '', now } = change;
   const volume = withNextGeneration(stored, clones, now);

@@ -1,7 +1,9 @@
 /**
- * Describes doubts about a volume, and what a user can do about each. A doubt is a reason why the true (authoritative)
- * copy may not have the right data. `swarm status`, alerts, lists, the web UI and the messages of waiting tasks all get
- * their texts here. Pure.
+ * Describes "doubts" about a local volume, and what a user can do about each. Several nodes may have a copy of the
+ * volume, and tasks use the authoritative one (the "true copy") on `node_id`. A doubt is a reason why that copy may not
+ * have the right data. A fallback is what could replace it: a backup, another copy, or a database's standby, whose own
+ * volume is called a clone. A clustered store is a service such as etcd, whose members each have a volume. `swarm
+ * status`, alerts, lists, the web UI and the messages of waiting tasks all get their texts here. Pure.
  */
 import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
@@ -51,8 +53,8 @@ export function createDoubtView(
 
 /**
  * - `unanswered`: since a recovery of the managers, some nodes have not reported their copies.
- * - `missing`: the true copy is gone from its node, or was replaced.
- * - `bypassed`: all tasks use other copies.
+ * - `missing`: the true copy is gone from its node, or was replaced (otherwise the field `missing` is `present`).
+ * - `bypassed`: a service now has several replicas (`spread_services`), and all of them use other copies.
  * - `split`: another copy may have data that the true copy lacks.
  */
 export type DoubtKind = 'unanswered' | 'missing' | 'bypassed' | 'split';
@@ -105,6 +107,7 @@ export function findAdvisedMembership(volume: Volume, view: DoubtView): StoreMem
 const hasBackup = (volume: Volume, view: DoubtView): boolean =>
   listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
 
+/** Why a copy may have data that the true copy lacks. */
 const SPLIT_CAUSE_TEXTS: Record<VolumeCopy['cause'], string> = {
   failed_over: 'it was the primary until a failover',
   ahead: 'it was the primary until a lagging standby was promoted',
@@ -116,6 +119,10 @@ const SPLIT_CAUSE_TEXTS: Record<VolumeCopy['cause'], string> = {
   found: 'the managers did not know it',
 };
 
+/**
+ * `awaited_nodes` are the nodes that have not reported, and `last_clone` is the volume of the last standby that has
+ * replicated. A "returned" copy is the true copy itself, on a host that has rejoined under a new node id.
+ */
 const DOUBT_DESCRIBERS: Record<
   DoubtKind,
   (volume: Volume, formatter: VolumeAdviceFormatter) => Omit<VolumeDoubt, 'kind'>
@@ -299,6 +306,10 @@ class VolumeAdviceFormatter {
     return `promote the standby on ${node} (${data}) with "swarm volume use --standby ${this.#ref}"`;
   }
 
+  /**
+   * `asOf` is the time of the fallback's data: Infinity if it has every confirmed write, and -Infinity if the time is
+   * unknown.
+   */
   #describeDataAge({ asOf }: VolumeFallback): string {
     if (!Number.isFinite(asOf)) return asOf > 0 ? 'every confirmed commit' : 'data of unknown age';
     return `the data of ${this.#now === undefined ? truncateToSecond(formatRfc3339(asOf)) : `${formatSpan(Math.max(0, this.#now - asOf))} ago`}`;

@@ -1,6 +1,9 @@
 /**
  * Drains a node with `--move-volumes`: the local volumes of the node's tasks move to other nodes together with the
- * tasks.
+ * tasks. This is the client's side, which calls the managers' API (`cluster`).
+ *
+ * A service is "bound" to a volume (listed in its `services`) if its tasks must run on the node with the data, and so
+ * follow a move. The policy `on_loss` says whether tasks that cannot run there `wait`, or start `empty` elsewhere.
  */
 import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -140,6 +143,7 @@ export function makeVolumesLeftError(node: Node, { unmovable }: DrainMoves<unkno
   return swarmError('DRAIN_LEFT_VOLUMES', { node: name, volumes, why, stop: formatForcedDrain(shellQuote(name)) });
 }
 
+/** Requests or previews the move of one volume. `takesAlong` tells whether another volume is part of the same move. */
 type MoveRequester<Response> = (
   request: MoveVolumeRequest,
   record: Volume,

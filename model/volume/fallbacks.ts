@@ -1,6 +1,8 @@
 /**
- * Ranks the fallbacks that can replace a volume's true (authoritative) copy when it is lost: the database's standby, a
- * backup, or an older copy. The leader and all advice for users follow this one ranking. Pure.
+ * Ranks the fallbacks that can replace the data of a local volume when the authoritative copy (the "true copy") is
+ * lost: the database's standby, a backup, or an older copy on another node. A "clone" is the volume of a standby.
+ * Copies with a `name` were set aside under that name, so only former clones among them count. The leader and all
+ * advice for users follow this one ranking. Pure.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
@@ -25,7 +27,7 @@ interface NodeView {
   nodes: { get(id: string): Node | undefined };
 }
 
-/** Whether the node of the true copy is down or removed, or no longer has the copy. */
+/** Whether the node of the true copy is down or removed, or no longer has the copy (`missing` is not `present`). */
 export const isTrueCopyLost = ({ node_id, missing }: Volume, { nodes }: NodeView): boolean =>
   (nodes.get(node_id)?.status.state ?? 'down') === 'down' || missing !== 'present';
 
@@ -45,7 +47,11 @@ export function listFallbacks(volume: Volume, { nodes }: NodeView): VolumeFallba
     .sort((a, b) => Number(b.asOf > a.asOf) - Number(b.asOf < a.asOf));
 }
 
-/** Returns the standby as a fallback, even if its node is down. */
+/**
+ * Returns the standby as a fallback, even if its node is down. It does not count if it replicated data that has since
+ * been replaced (another `generation`), or while the leader is still asking the nodes for their copies (the `survey`).
+ * If it is not in sync, the volume of the last standby that has replicated (`last_clone`) is the fallback.
+ */
 export function findStandbyFallback(volume: Volume): (VolumeFallback & { nodeId: string }) | undefined {
   const { standby, generation, survey } = volume;
   if (standby?.generation !== generation || survey !== 'done') return undefined;
@@ -55,6 +61,10 @@ export function findStandbyFallback(volume: Volume): (VolumeFallback & { nodeId:
   return clone ? { kind: 'standby', nodeId: clone.node_id, asOf: parseDataTime(clone.complete_until) } : undefined;
 }
 
+/**
+ * `restored` is the backup from which the data was restored, until there is a later one. With a WAL archive, the data
+ * reaches beyond the last good backup.
+ */
 function findBackupFallback({ backup_status: status }: Volume): VolumeFallback | undefined {
   const { restored, last_good_at, last_snapshot } = status;
   if (!restored)
@@ -69,11 +79,15 @@ function findBackupFallback({ backup_status: status }: Volume): VolumeFallback |
 }
 
 /**
- * For copies with these causes, `since` is when the managers discovered the copy, and not when it stopped being the
- * true copy.
+ * The `cause` says why a copy has diverged. With these causes, its `since` is when the managers discovered that, and
+ * not when the copy stopped being the true copy. So the age of its data is unknown.
  */
 const DISCOVERED_CAUSES: readonly VolumeCopy['cause'][] = ['found', 'guessed', 'replica', 'written'];
 
+/**
+ * A "returned" copy is the true copy itself, on a host that has rejoined under a new node id. An `undated` copy was
+ * never the true copy.
+ */
 function getCopyDataTime(volume: Volume, copy: VolumeCopy): Millis {
   if (isReturnedTrueCopy(volume, copy)) return Infinity;
   return copy.undated || DISCOVERED_CAUSES.includes(copy.cause) ? -Infinity : parseDataTime(copy.since);

@@ -14,7 +14,7 @@ export interface ExpectedVolume {
 
 /**
  * Whether the node's volume is the copy with this mark. If there is no mark to compare, any volume with the name
- * matches.
+ * matches. `found` is what the node reports, and is undefined if it has no such volume.
  */
 export const isSameCopy = (found: Pick<VolumeFinding, 'mark'> | undefined, mark = ''): boolean =>
   found !== undefined && (mark === '' || found.mark === undefined || found.mark === mark);
@@ -22,8 +22,8 @@ export const isSameCopy = (found: Pick<VolumeFinding, 'mark'> | undefined, mark 
 const EPOCH = /\.epoch-(\d{1,15})$/;
 
 /**
- * Returns the epoch in a mark. A database with a standby gets a higher epoch with each new primary. So of two copies,
- * the one with the higher epoch has replaced the other.
+ * Returns the epoch (a counter) at the end of a mark, or 0. A database with a standby gets a higher epoch with each new
+ * primary. So of two copies, the one with the higher epoch has replaced the other.
  */
 export const parseMarkEpoch = (mark = ''): number => Number(EPOCH.exec(mark)?.[1] ?? 0);
 

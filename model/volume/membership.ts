@@ -1,6 +1,7 @@
 /**
  * Finds the volumes that hold the data of one member of a clustered store, such as etcd. A member's data is only valid
- * together with the data of its peers. Pure.
+ * together with the data of its peers. Users declare a store by giving its services one `quorum.group`, or by the
+ * backup option `same_dump`. Otherwise it is guessed from replicas that each have a volume of their own. Pure.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
@@ -29,8 +30,8 @@ export interface StoreMembership {
 export const getStoreName = ({ quorum, name }: ServiceSpec): string => quorum?.group || name;
 
 /**
- * Returns undefined if no member writes to the volume, or if several members share it. Like `looksClustered`, ignores
- * the cluster's defaults.
+ * Returns undefined if no member writes to the volume, or if several members share it. Guesses a store even if the
+ * cluster's settings do not enable that guess.
  */
 export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMembership | undefined {
   const service = volume.services
@@ -48,8 +49,8 @@ export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMemb
 }
 
 /**
- * Whether restoring only this member is refused. A guessed membership counts only if the cluster's defaults recognize
- * members.
+ * Whether restoring only this member is refused. A guessed membership counts only if the cluster's settings enable that
+ * guess.
  */
 export const isMemberRestoreRefused = (
   { isGuessed, service }: StoreMembership,

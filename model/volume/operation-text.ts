@@ -1,4 +1,8 @@
-/** Texts for users about an operation on a volume, such as a move, a backup or a restore. Pure. */
+/**
+ * Texts for users about an operation on a volume, such as a move, a backup or a restore. A move with a `promotion`
+ * copies nothing, but promotes a database's standby. A pause is the time for which the operation stops the volume's
+ * tasks. Pure.
+ */
 import { nanosToMillis, type Nanos } from '../../lib/clock.js';
 import type { Volume, VolumeOperation, VolumeProgress } from '../../proto/types.js';
 import { formatDockerBytes } from '../../lib/human.js';

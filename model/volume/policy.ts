@@ -1,6 +1,7 @@
 /**
- * Helpers for a service's volume policies (`ServiceSpec.volumes`): backups, sharing, standby, and what happens when the
- * volume's node is lost.
+ * Helpers for a service's volume policies (`ServiceSpec.volumes`): backups, whether all tasks share one copy, a standby
+ * for a database, and `on_loss`. That says what a task does when the volume's node is lost: `wait`, `restore` a backup,
+ * start `empty`, or `inherit` the cluster's setting. `stack_backup` is the policy for backups of the whole stack.
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
@@ -12,7 +13,10 @@ export function listNamedVolumeSources({ container_spec: { mounts } }: TaskSpec)
   return [...new Set(mounts.flatMap(({ type, source }) => (type === 'volume' && source !== '' ? [source] : [])))];
 }
 
-/** Returns the sources of the mounts whose WAL is archived from the service's database. */
+/**
+ * Returns the sources of the mounts whose WAL is archived from the service's database. An empty `backup.service` means
+ * this service.
+ */
 export const listArchivedVolumes = ({ name, volumes, task_template }: ServiceSpec): string[] =>
   filterMountedPolicies(volumes, task_template)
     .filter(({ backup }) => backup?.method === 'postgres' && ['', name].includes(backup.service))

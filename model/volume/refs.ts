@@ -1,6 +1,7 @@
 /**
- * How users and commands refer to a volume and its copies. Several records in the store may have the same volume name,
- * so a reference may include the node: NODE:VOLUME.
+ * How users and commands refer to a local volume and its copies: the volumes of that name on different nodes. Tasks use
+ * the authoritative one, the "true copy". Several records in the store may have the same volume name, so a reference
+ * may include the node: NODE:VOLUME.
  */
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
@@ -22,7 +23,7 @@ export interface KnownCopy {
   nodeId: string;
   /** The name in the engine. */
   name: string;
-  /** `true` for the true copy: the authoritative copy, which tasks use. */
+  /** `true` for the true copy. Other copies are `stale` (replaced), `split` (diverged) or `copied` (made by a user). */
   state: VolumeCopy['state'] | 'true';
 }
 
@@ -45,7 +46,7 @@ export const formatCopyRef = ({ nodeId, name }: KnownCopy, names: NodeNameLookup
 /**
  * Of several records with one name, returns those that a user most likely means. For example, the tasks of a global
  * service may mount a volume with the name of a database's volume, and extra replicas have their own copies. The user
- * means the database's volume.
+ * means the database's volume: the one that a service is bound to (must run beside).
  */
 export function selectIntendedVolumes(sameName: readonly Volume[]): readonly Volume[] {
   if (sameName.some(hasBoundServices)) return sameName.filter(hasBoundServices);

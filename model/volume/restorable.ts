@@ -6,8 +6,9 @@ import type { BackupStatus } from '../../proto/types.js';
 import { pickLaterTime, type RestorableSpan } from './spans.js';
 
 /**
- * Returns the restorable span since the last gap in the WAL or the last restore. Only the backup target knows earlier
- * spans. Returns undefined if the backup method archives no WAL, or if there is no base backup yet.
+ * Returns the restorable span since the last gap in the WAL or the last restore. It lasts from the end of the oldest
+ * base backup to the last archived commit. Earlier spans can only be found by listing the backups themselves. Returns
+ * undefined if the backup method archives no WAL, or if there is no base backup yet.
  */
 export function getRestorableSpan({ archive }: BackupStatus): RestorableSpan | undefined {
   if (!archive?.has_base || archive.restorable_from === '') return undefined;

@@ -1,4 +1,8 @@
-/** Evaluates the restore tests of a volume: trial restores that check a backup, and then discard the data. */
+/**
+ * Evaluates the restore tests of a volume: trial restores that check a backup, and then discard the data. In a volume's
+ * backup status, `test_turn` is when the last scheduled test began, and `untested_since` is the first scheduled test
+ * since the last one that passed.
+ */
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';

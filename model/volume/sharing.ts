@@ -1,6 +1,8 @@
 /**
- * Chooses which copy of a volume the services with `x-shared` use together. The leader and the deploy plan both call
- * this, so that they agree. Pure.
+ * With `x-shared`, all tasks of one or more services run on the node with one copy of a local volume, and use it
+ * together. If several nodes have a copy, each with its own record (`Volume`) in the store, this file chooses one. A
+ * service is "bound" to a record if its tasks must run on that record's node. The leader and the dry run of a deploy
+ * (the plan) both call this, so that they agree. Pure.
  */
 import { isDesiredToRun } from '../task/state.js';
 import type { Node, Task, Volume } from '../../proto/types.js';

@@ -1,6 +1,7 @@
 /**
  * Computes the time spans to which a database can be restored (point-in-time recovery), from its base backups and the
- * parts of its WAL archive. A chain is one unbroken WAL history. Pure.
+ * parts of its WAL archive. A part is one stored batch of WAL segments. It ends with the segment `last`, and has all
+ * commits up to the time `until`. A chain is one unbroken WAL history. Pure.
  */
 import { parseTime, formatRfc3339, SECOND } from '../../lib/clock.js';
 import type { ArchiveStatus } from '../../proto/types.js';
@@ -40,7 +41,10 @@ export function computeArchivedUntil(base: BaseBackup, parts: readonly ArchivePa
   return reached.map(({ until }) => until).reduce(pickLaterTime, '');
 }
 
-/** Returns the spans of the good base backups, oldest first. Overlapping spans are merged. */
+/**
+ * Returns the spans of the base backups that are not `suspect` (suspiciously small), oldest first. Overlapping spans
+ * are merged.
+ */
 export function listRestorableSpans(backups: readonly StoredBackup[], parts: readonly ArchivePart[]): RestorableSpan[] {
   const spans: RestorableSpan[] = [];
   for (const { base, suspect } of backups) {

@@ -9,6 +9,7 @@ import { listPlaceholderNames } from '../variables/placeholders.js';
 export interface StandbyCandidate {
   /** The service is replicated, with at most one replica and no autoscaling. */
   isSingle: boolean;
+  /** The service shares a network namespace with another service. */
   isInPod: boolean;
   hasOverlay: boolean;
   entrypoint: readonly string[];
@@ -18,9 +19,14 @@ export interface StandbyCandidate {
   hasSubpath: boolean;
   /** The service's other local volumes, which bind the task to their node. */
   otherVolumes: readonly string[];
-  /** Why the store has no record of the volume, if it has none. */
+  /**
+   * Why the managers do not track which node has the volume (because it has a driver, for example). Undefined if they
+   * do.
+   */
   untrackedReason: string | undefined;
+  /** Several tasks write to the volume (`x-shared`). */
   isShared: boolean;
+  /** The volume's on-loss policy lets a task start on another node without the data. */
   mayStartEmpty: boolean;
   backupMethod: BackupPolicy['method'] | undefined;
 }
@@ -52,6 +58,7 @@ function findServiceProblem({
 /** Whether the command starts the server directly. A custom script might start a standby, or only a client. */
 export const startsPostgres = (args: readonly string[]): boolean => /^(postgres$|-)/.test(args[0] ?? 'postgres');
 
+/** A placeholder in the command stands for a "sealed" variable: a secret value that only the task's node fills in. */
 export function findStandbyCommandProblem(args: readonly string[]): string | undefined {
   const [sealed] = startsPostgres(args) ? [] : listPlaceholderNames(args[0] ?? '');
   if (sealed !== undefined)

@@ -1,4 +1,7 @@
-/** Texts for users about the standby of a database, shared by the deploy plan, the CLI and the web UI. Pure. */
+/**
+ * Texts for users about the standby server of a PostgreSQL database, shared by the deploy plan, the CLI and the web UI.
+ * Its state is stored with the primary's volume, where `waits_for` says why it is not in sync. Pure.
+ */
 import { formatDockerBytes } from '../../lib/human.js';
 import type { Volume } from '../../proto/types.js';
 import { isPromoting } from './activity.js';

@@ -11,7 +11,10 @@ export const STANDBY_ROLE = 'swarm_standby';
 
 export const shouldHaveStandby = ({ in_use, policy }: Volume): boolean => in_use && policy.standby;
 
-/** Whether the standby has every confirmed commit of the primary, and is ready to take over. */
+/**
+ * Whether the standby has every confirmed commit of the primary, and is ready to take over. The volume's `generation`
+ * rises when its data is replaced, so a standby of another generation has other data.
+ */
 export const isStandbyInSync = ({ standby, generation }: Volume): boolean =>
   standby?.phase === 'in_sync' && standby.generation === generation;
 
@@ -25,19 +28,26 @@ export const formatStandbyName = (id: string): string => `swarm-standby-${id}`;
 export const formatCloneVolumeName = (id: string, nodeId: string): string => `${formatStandbyName(id)}-${nodeId}`;
 export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(formatStandbyName(''));
 
-/** Whether no standby is in sync, but the managers are working on one. */
+/**
+ * Whether no standby is in sync, but the managers are working on one. They need a user's help if a standby is
+ * `impossible`, or is `failing` on a node where one has already failed.
+ */
 export function isAwaitingStandbySync(volume: Volume): boolean {
   const { trouble, node_id = '', failed_nodes = {} } = volume.standby ?? {};
   const needsUser = trouble === 'impossible' || (trouble === 'failing' && Object.hasOwn(failed_nodes, node_id));
   return shouldHaveStandby(volume) && volume.has_data && !isStandbyInSync(volume) && !needsUser;
 }
 
-/** Returns the current and former standbys that have a volume. */
+/**
+ * Returns the current and former standbys that have a volume. `left` maps each former standby to the node that still
+ * has its volume.
+ */
 export const listClones = ({ standby }: Volume): [id: string, nodeId: string][] =>
   Object.entries({ ...standby?.left, ...(standby?.id && { [standby.id]: standby.node_id }) });
 /**
- * Leaves out the standby that was promoted, whose volume the promotion has emptied. That standby's id has become the
- * volume's mark.
+ * Like `listClones`, but leaves out the standby that was promoted, whose volume the promotion has emptied. That
+ * standby's id has become the volume's `mark` (the id of its authoritative copy). `withEpoch(mark, 0)` strips the
+ * counter from the end of the mark.
  */
 export const listClonesWithData = (volume: Volume): [id: string, nodeId: string][] =>
   listClones(volume).filter(([id]) => id !== withEpoch(volume.mark, 0));

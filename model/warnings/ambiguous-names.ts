@@ -1,3 +1,8 @@
+/**
+ * A check that runs before services are changed: warns if several stacks on a shared network use the same short DNS
+ * name. The `proposal` has each changed service's new `spec` and its spec `before`. Only the plan (dry run) of a stack
+ * deploy has a `forecast`.
+ */
 import { collectItems } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';

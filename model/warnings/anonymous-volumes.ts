@@ -1,4 +1,8 @@
-/** Warns in a deploy plan about data in anonymous volumes, which a task's successor does not get. */
+/**
+ * Warns, in the plan (dry run) of a deploy, about data in anonymous volumes, which a task's successor does not get.
+ * Each changed service has its new `spec` and its spec `before`. The `forecast` says which tasks the deploy would
+ * replace, and is absent outside a plan. Paths that a user has labeled as caches get no warning.
+ */
 import { SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -64,7 +68,8 @@ export async function listAnonymousVolumeWarnings(
 
 /**
  * The image of a database may declare volumes for roles or settings that this service does not use. They count only
- * once a task has written to them.
+ * once a task has written to them. `isGuess` means that only the environment suggests a database, so its paths are not
+ * trusted.
  */
 function mayHoldData({ task_template: { container_spec: container } }: ServiceSpec, target: string): boolean {
   const server = recognizeServer({ ...container, words: [...container.command, ...container.args] });
@@ -121,7 +126,7 @@ function listShadowWarnings(
 }
 
 /**
- * `declared` are the VOLUME paths of a new image, and `knownTargets` the paths at which the service already has
+ * `declaredTargets` are the VOLUME paths of a new image, and `knownTargets` the paths at which the service already has
  * anonymous volumes.
  */
 function listNewVolumeWarnings(

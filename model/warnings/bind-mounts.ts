@@ -1,6 +1,8 @@
 /**
  * Warns about changes of services that write to bind-mounted host folders, if a task may end up on a node without that
- * data.
+ * data. Each change has a service's new `spec` and its spec `before`. The `forecast` is the managers' dry run, which
+ * says which tasks would move. A folder is "shared" if all nodes see the same files, as on a network file system. Each
+ * node's `host_paths` record which services have written to its folders.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { collectItems } from '../../lib/listing.js';
@@ -27,6 +29,7 @@ import {
 type ProposedChange = ProposedChanges['services'][number];
 interface BindMountContext {
   nodes: readonly Node[];
+  /** The managers' records of volumes. Undefined if they keep none. */
   records: VolumeWarningContext | undefined;
 }
 

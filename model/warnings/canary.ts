@@ -1,3 +1,7 @@
+/**
+ * Warns before a change if a service asks for canaries, but is new (it has no spec `before`), so that it has no old
+ * version to run them beside.
+ */
 import type { ProposedChanges } from './proposal.js';
 
 export function listFirstVersionWarnings({ services }: ProposedChanges): string[] {

@@ -1,6 +1,7 @@
 /**
  * Warns about the data of Docker Compose projects on the nodes: which data a stack takes over, and which it would start
- * without. Pure.
+ * without. It helps users who move from Compose to a stack. A volume's "key" is its name in the Compose or stack file,
+ * without the project's prefix. Each service has its new `spec` and its spec `before` (null if it is new). Pure.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -107,6 +108,7 @@ function listLeftBehindWarnings(
     if (read_only) return [];
     if (type === 'bind') {
       if (!isEmpty || !mayHaveData(source)) return [];
+      /** `project_mounts` are the local folders that a deploy uploads into volumes. */
       const isOfProject = spec.task_template.container_spec.project_mounts.some(
         ({ volume }) => volume === ownMount.source,
       );

@@ -1,5 +1,7 @@
 /**
- * Warns in a stack's deploy plan about what Docker Compose has on the nodes: containers that still run, and their data.
+ * Warns, in the plan (dry run) of a stack's deploy, about what Docker Compose has on the nodes: containers that still
+ * run, and their data. Each service has its new `spec` and its spec `before` (null if it is new). Only a plan has a
+ * `forecast`. `filled` are the new volumes that get their data before any task starts.
  */
 import { SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -34,6 +36,7 @@ export async function listComposeWarnings(
   if (claims.length === 0 && !hasNewService) return [];
   const volumes = [...new Set(added.filter(({ kind }) => kind === 'volume').map(({ name }) => name))];
   try {
+    /** If nothing is new, the managers wait only briefly for the nodes' answers. */
     const is_quick = added.length === 0 && !hasNewService;
     const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
     const missing = volumes.filter((name) => !existing_volumes.includes(name) && !filled.includes(name));

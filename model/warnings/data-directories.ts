@@ -1,6 +1,7 @@
 /**
- * Warns if a change would put a second server on a data directory, or switch a service to older data. Only the managers
- * have enough information for that, so this relays their forecast.
+ * Warns if a change would put a second database server on a data directory, or switch a service back to a volume or
+ * folder that has older data than the one it uses. Only the managers have enough information for that, so this relays
+ * the problems from their dry run of the change (the `forecast`).
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';

@@ -1,6 +1,10 @@
 /**
  * Warns about local volumes and host folders that stay behind when tasks must leave a node, because it is drained,
  * removed or relabelled.
+ *
+ * The managers keep a record (`Volume`) of where a volume's data is. A task is "bound" to the volume if it must run on
+ * that node. The volume's on-loss policy says whether a task that cannot run there waits, or starts `empty` elsewhere.
+ * "Unfit" tasks are those whose constraints the node no longer meets.
  */
 import { capitalize } from '../../lib/human.js';
 import { collectItems } from '../../lib/listing.js';
@@ -88,7 +92,10 @@ export async function listDataLeftWarnings(
   ];
 }
 
-/** Returns the warnings about the folders of a node that is removed. */
+/**
+ * Returns the warnings about the folders of a node that is removed. Newer managers record which services have written
+ * to which folders (`host_paths`). With older ones, the node's tasks are used.
+ */
 export async function listRemovedNodeFolderWarnings(
   access: DataLeftAccess,
   node: Node,
@@ -228,7 +235,8 @@ interface TaskImpact {
 
 function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeState): TaskImpact {
   const found = { waiting: [] as string[], empty: [] as string[], isMovable: false };
-  // Skip WAL receivers: the next receiver gets the WAL that it needs from its database.
+  // Skip WAL receivers (helper services that archive a database's log): the next receiver gets the WAL that it needs
+  // from its database.
   for (const task of tasks.filter(
     (candidate) => willBeReplaced(candidate) && !isWalReceiver(candidate.service_labels),
   )) {
@@ -249,13 +257,14 @@ function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeSt
 }
 
 /**
- * Any node can recreate such a volume from the project's files. The store tracks it only after a task has written to
- * it.
+ * Whether the volume has only files that a deploy has uploaded, so that any node can recreate it. The store tracks it
+ * only after a task has written to it.
  */
 const hasOnlyProjectFiles = (name: string, { spec }: Task, node: Node, { volumes }: VolumeRecords): boolean =>
   spec.container_spec.project_mounts.some((mount) => mount.volume === name && mayBeReproducible(mount)) &&
   !volumes.some((volume) => volume.name === name && volume.node_id === node.id);
 
+/** Slot 0 is a task of a global service, which gets no replacement elsewhere. */
 const willBeReplaced = ({ slot, desired_state, status }: Task): boolean =>
   slot !== 0 && !isTerminal(desired_state) && !isTerminal(status.state);
 
@@ -271,6 +280,9 @@ function listBoundVolumes(node: Node, task: Task, { volumes }: VolumeRecords): V
 const isMoving = (volume: Volume, { moving }: VolumeState): boolean =>
   isBeingMoved(volume) || moving.includes(volume.name);
 
-/** Whether the task will find the data on another node without a move. */
+/**
+ * Whether the task will find the data on another node without a move: the volume has a driver, or a user has copied it
+ * there.
+ */
 const reachesOtherNodes = ({ has_driver, copies }: Volume): boolean =>
   has_driver || copies.some(({ state }) => state === 'copied');

@@ -19,7 +19,11 @@ export function listDatabasePasswordWarnings(spec: ServiceSpec, before: ServiceS
   ];
 }
 
-/** Returns, for each password variable, a text that changes whenever the password may have changed. */
+/**
+ * Returns, for each password variable, a text that changes whenever the password may have changed. It includes the
+ * names of the secrets behind the variable: files that it points to, and values that the cluster stores for the stack
+ * (`variables`). Each new version of a secret has another name.
+ */
 function collectPasswordSources({ env, secrets, variables }: ContainerSpec): Map<string, string> {
   return new Map(
     env.flatMap((entry) => {

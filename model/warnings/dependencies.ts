@@ -3,7 +3,10 @@ import type { ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import type { ProposedChanges } from './proposal.js';
 
-/** Warns about required dependencies that will not exist after the change. */
+/**
+ * Warns about required dependencies that will not exist after the change. `services` are the services that the change
+ * creates or updates, and `removed` the names of those that it removes.
+ */
 export async function listDependencyWarnings(
   { name, depends_on }: ServiceSpec,
   { services, removed = [] }: ProposedChanges,

@@ -9,7 +9,10 @@ import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 
 const SOCKETS = ['/var/run/docker.sock', '/run/docker.sock'];
 
-/** Warns once, when a service of a stack gets the socket. */
+/**
+ * Warns once, when a service of a stack gets the socket. `before` is the service's spec before the change, or null if
+ * it is new.
+ */
 export async function listDockerSocketWarnings(
   { services }: ProposedChanges,
   { cluster, call }: WarningRuleAccess,

@@ -1,6 +1,8 @@
 /**
  * Warns about tasks that must leave a node on which they have written to bind-mounted host folders. Unlike volumes,
- * such folders are never moved. Pure.
+ * such folders are never moved. Each node's record lists such paths (`host_paths`), with the services that have written
+ * there. A path is `shared` if it is on a network file system, or a user has declared so by a label. `special` content
+ * is a socket, a device or a pipe. Pure.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -66,7 +68,10 @@ interface DepartureContext {
   isExcluded: boolean;
 }
 
-/** Returns the paths for which the task waits if it must leave its node. `spec` is its service's spec. */
+/**
+ * Returns the paths for which the task waits if it must leave its node, because it may not start without their data,
+ * and no other node has it. `spec` is its service's spec.
+ */
 export function listAwaitedPaths(
   task: Task,
   spec: ServiceSpec,

@@ -8,7 +8,7 @@ export interface HostData {
   volumes: readonly string[];
   /** Host paths that are written by tasks which can also run on other nodes. */
   folders: readonly string[];
-  /** Names of the other volumes that stacks have created, such as those with only the files of a project. */
+  /** Names of the other volumes that stacks have created, such as those with only files that a deploy has uploaded. */
   otherVolumes: readonly string[];
   hasBuiltImages: boolean;
 }

@@ -1,4 +1,7 @@
-/** Warns about checks that take so long to fail that an update has stopped monitoring the task by then. */
+/**
+ * Warns about health and readiness checks that take so long to fail that an update has stopped monitoring the task by
+ * then.
+ */
 import type { ServiceSpec } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
 import { getHealthCheckTiming, computeMonitorPeriods, computeDetectionTime } from '../service/monitor.js';
@@ -6,7 +9,7 @@ import { withReadyDefaults } from '../service/ready-check.js';
 
 /**
  * Only services that ask for rollbacks get this warning. The default monitor period covers their checks, unless the
- * checks are very slow.
+ * checks are very slow. `finalWait` is how long an update waits after its last task has begun to run.
  */
 export function listMonitorWarnings({ name, update_config, task_template: task }: ServiceSpec): string[] {
   if (update_config?.failure_action !== 'rollback') return [];

@@ -1,6 +1,8 @@
 /**
  * Warns about changes that send a task away from its local volumes. The task then leaves the data behind, or waits for
- * it.
+ * it, as the volume's on-loss policy says (`empty` means that it starts without the data). The `forecast` is the
+ * managers' dry run of the change, and `context` has their records of where each volume's data is, or is undefined if
+ * they keep none.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
@@ -34,7 +36,10 @@ export async function listMovedVolumeWarnings(
   });
 }
 
-/** Warns if the constraints forbid the node with the data, and the task may not start without it. */
+/**
+ * Warns if the constraints forbid the node with the data, and the task may not start without it. There is no warning if
+ * a user has `copied` the volume to an allowed node.
+ */
 export function listStrandedWarnings(spec: ServiceSpec, context: VolumeWarningContext): string[] {
   const allowed = listAllowedNodes(spec, context);
   const isAllowed = (nodeId: string): boolean => allowed.some(({ id }) => id === nodeId);

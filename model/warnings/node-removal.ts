@@ -1,6 +1,10 @@
 /**
  * Warns about the data that the swarm forgets when a node is removed. The texts are valid both before and after the
  * removal. Pure.
+ *
+ * Several nodes may have a copy of a local volume. Tasks use the authoritative one (the "true copy"), and a service is
+ * "bound" to it if its tasks must run there. A "split" copy has diverged from it. The on-loss policy `empty` lets tasks
+ * go on without their data.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume, VolumeCopy } from '../../proto/types.js';

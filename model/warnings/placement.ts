@@ -1,3 +1,7 @@
+/**
+ * Warnings about a service's placement settings that would not do what the user expects. "Rebalancing" moves running
+ * tasks to spread them evenly, on request or when a node joins.
+ */
 import { parseConstraint, type PlacementConstraint } from '../service/constraint.js';
 import { isSameMessage } from '../../proto/objects.js';
 import { normalizeTaskSpec } from '../task/normalize-spec.js';

@@ -9,8 +9,8 @@ import type { ClusterAccess } from '../cluster-access.js';
 import type { ProposedChanges } from './proposal.js';
 
 /**
- * Returns warnings for ports that services newly publish. If the listeners cannot be found, as with an older manager,
- * there are no warnings.
+ * Returns warnings for ports that services newly publish, compared with their spec `before` the change. If the
+ * listeners cannot be found, as with an older manager, there are no warnings.
  */
 export async function listPortTakeoverWarnings(
   { services }: ProposedChanges,

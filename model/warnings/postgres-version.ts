@@ -1,4 +1,8 @@
-/** Warns if a new PostgreSQL image cannot read the data files of the old image, or uses a different text collation. */
+/**
+ * Warns if a new PostgreSQL image cannot read the data files of the old image, or uses a different text collation
+ * (which depends on the image's C library). An image's version is `floating` if its tag names no major version, as with
+ * "latest".
+ */
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import { formatLibcWarning } from '../image/libc.js';
 import { POSTGRES_HOME, inferPostgresLibc, parsePostgresMajor, getPostgresVolumePath } from '../image/postgres.js';
@@ -36,7 +40,7 @@ const isSameImage = (a: string, b: string): boolean =>
 
 /**
  * Returns the sources of the mounts with the data directory. A service that only uses the image's client programs has
- * none.
+ * none. If PGDATA has a placeholder for a secret value, every writable mount counts.
  */
 function listDataMountSources({ env, mounts }: ContainerSpec): string[] {
   const folder = env.findLast((variable) => variable.startsWith('PGDATA='))?.slice('PGDATA='.length);

@@ -1,4 +1,7 @@
-/** The input of the warning rules: the changes that they check, and the cluster API that they may call. */
+/**
+ * The input of the warning rules: functions that check a user's changes to services before they are stored, and return
+ * warnings. They get the changes, and the part of the cluster API that they may call.
+ */
 import { collectItems } from '../../lib/listing.js';
 import type { NetworkSpec, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
@@ -15,8 +18,8 @@ export interface ProposedChanges {
   /** New networks. */
   networks?: readonly NetworkSpec[];
   /**
-   * The managers' dry run of these changes, if the caller already has it, as a deploy plan does. Some rules only run
-   * for plans.
+   * The managers' dry run of these changes, if the caller already has it, as when it plans a stack's deploy. Some rules
+   * only run if this is set.
    */
   forecast?: ChangeForecast;
 }

@@ -1,6 +1,6 @@
 /**
- * Explains below a task list why tasks are not ready, or have a closed port. The list itself has too little room for
- * the reason.
+ * Explains below a task list why tasks are not ready, or do not listen yet on the port to which their HTTP routes lead.
+ * The list itself has too little room for the reason.
  */
 import { groupBy } from '../../lib/group-by.js';
 import type { Task } from '../../proto/types.js';

@@ -1,4 +1,8 @@
-/** Warns about what a recovery of the managers means for tasks with local volumes. Pure. */
+/**
+ * Warns about what a recovery of the managers (from a backup, or with --force-new-cluster) means for tasks with local
+ * volumes. The recovered state may be out of date about which node has a volume's data. Volumes with a driver are not
+ * affected, and with the on-loss policy `empty`, tasks may start without their data. Pure.
+ */
 import { formatShortList } from '../../lib/short-list.js';
 import type { Volume } from '../../proto/types.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';

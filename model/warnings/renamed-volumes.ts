@@ -1,4 +1,10 @@
-/** Warns when a service gets a new, empty volume although its data is in a volume with another name. Pure. */
+/**
+ * Warns when a service gets a new, empty volume although its data is in a volume with another name. Pure.
+ *
+ * `context.volumes` are the managers' records of local volumes, which outlast their services. A record lists the
+ * services that are "bound" to it (must run on its node). A service with several tasks is not bound, and has one record
+ * for each node. A record's `purposes` say which image has mounted it at which path.
+ */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
@@ -178,7 +184,7 @@ const resolveSlotVolumeName = (spec: ServiceSpec, source: string, slot: number):
 const formatLocations = (left: readonly LeftBehindData[]): string =>
   formatShortList([...new Set(left.map(({ name, node }) => `${name} on ${node}`))]);
 
-/** A mounted folder of the project directory has no entry under `volumes` that could take the name. */
+/** A local folder that a deploy uploads into a volume has no entry under `volumes` that could take the name. */
 function formatKeepNameAdvice({ task_template: task }: ServiceSpec, { source }: Mount, name: string): string {
   const folder = task.container_spec.project_mounts.find(({ volume }) => volume === source);
   return folder

@@ -1,6 +1,8 @@
 /**
- * Warnings about the access rules of routes (`allow`, `users`, `rate`): ways to bypass them, and changes that drop
- * them.
+ * Warnings about the access rules of HTTP routes: ways to bypass them, and changes that drop them. A route sends the
+ * requests for a host and a path to a port of a service, through the reverse proxy. It is "private" if it admits only
+ * some networks (`allow`) or passwords (`users`), and "guarded" if it is private or has a rate limit (`rate`). A
+ * route's key is its host and path.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { compareNaturally } from '../../lib/human.js';
@@ -97,6 +99,7 @@ export function listDroppedRuleWarnings({ services }: ProposedChanges): string[]
   });
 }
 
+/** Warns about nodes whose version is too old to enforce rules. */
 export async function listOldProxyWarnings(
   { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listNodes'>,

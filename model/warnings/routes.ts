@@ -1,4 +1,9 @@
-/** Warnings about HTTP routes: what would keep them from working, and their side effects. */
+/**
+ * Warnings about HTTP routes: what would keep them from working, and their side effects. Like an Ingress rule, a route
+ * sends the requests for a host and a path (its key) to a service, through each node's reverse proxy. Each change has a
+ * service's new `spec` and its spec `before` (null if it is new). The `forecast` is the managers' dry run of the
+ * changes.
+ */
 import { SwarmError } from '../../lib/errors.js';
 import { pluralize } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -31,7 +36,7 @@ function listGainedRoutes({ spec, before }: ProposedChange): string[] {
 }
 const gainsRoute = (change: ProposedChange): boolean => listGainedRoutes(change).length > 0;
 
-/** Warns about labels that look like a misspelling of the route label. */
+/** Warns about labels that look like a misspelling of the service label in which users can write routes. */
 export const listRouteLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
   Object.keys(labels)
     .filter((label) => label !== ROUTE_LABEL && /^swarm(-ts)?[.-]routes?\b/i.test(label))
@@ -82,8 +87,8 @@ export async function listIngressShortageWarnings(
 }
 
 /**
- * Services that share a host change its certificate one at a time, so this warns about those that still have the old
- * setting.
+ * Services that share a host name change its certificate one at a time, so this warns about those that still have the
+ * old setting.
  */
 export async function listSharedHostWarnings(
   { services, removed = [] }: ProposedChanges,
@@ -127,8 +132,8 @@ export async function listOverriddenRouteWarnings(
 }
 
 /**
- * Warns about taking a route that is reserved for a removed stack. The managers only allow that for an administrator,
- * or for a user with access to both stacks.
+ * Warns about taking a route that is reserved for a removed stack, which a rollback could bring back. The managers only
+ * allow that for an administrator, or for a user with access to both stacks.
  */
 export async function listReservedRouteWarnings(
   { services }: ProposedChanges,

@@ -44,7 +44,10 @@ type WarningTexts = string[] | Promise<string[]>;
 type WarningRule = (proposal: ProposedChanges, access: WarningRuleAccess) => WarningTexts;
 type ServiceRule = (spec: ServiceSpec, proposal: ProposedChanges, access: WarningRuleAccess) => WarningTexts;
 
-/** The rules by their topics, in the order in which users read the warnings. */
+/**
+ * The rules by their topics, in the order in which users read the warnings. A topic is only a short id of its rule, and
+ * is returned with each warning.
+ */
 const RULES = {
   compose: listComposeWarnings,
   settings: applyToEachService([

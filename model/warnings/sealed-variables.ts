@@ -6,7 +6,11 @@ import {
   findHidingVariables,
 } from '../variables/deciding-values.js';
 
-/** Warns if a sealed (secret) variable, which managers do not expand, hides where a database has its data. */
+/**
+ * The cluster can store variables for a stack. A "sealed" one is secret: the specification has only a placeholder,
+ * which the task's node fills in. This warns if such a placeholder hides from the managers where a database has its
+ * data.
+ */
 export function listSealedVariableWarnings({
   name,
   labels,

@@ -6,7 +6,10 @@ import { DEFAULT_STOP_GRACE_NANOS } from '../service/defaults.js';
 /** 128 plus the number of SIGKILL. */
 const SIGKILL_EXIT_CODE = 137;
 
-/** `tasks` are the tasks that a change has stopped. */
+/**
+ * `tasks` are the tasks that a change has stopped. An `unheard` status is only the last known state from a node that is
+ * down.
+ */
 export function listStopSignalWarnings(tasks: readonly Task[]): string[] {
   const killed = tasks.filter(
     ({ status }) =>

@@ -1,5 +1,8 @@
 /**
  * Warns if tasks seem to share a volume, as they would on a single host, although each node gives them a separate copy.
+ * That happens to a local volume of a service with several tasks. A service with one task, or with `x-shared`, is
+ * instead "bound" to one copy: its tasks run on that node. With `x-on-loss: empty`, users declare that the data is
+ * dispensable. `context` has the managers' records of volumes, and is undefined if they keep none.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -59,7 +62,10 @@ function listUnsharedVolumes(spec: ServiceSpec, before: ServiceSpec | null): Uns
   });
 }
 
-/** A single mounted project file is rarely written to, and each node gets the same content. */
+/**
+ * Whether the volume holds a single local file that the deploy uploads. Such a file is rarely written to, and each node
+ * gets the same content.
+ */
 const isSettingsFile = ({ task_template: { container_spec } }: ServiceSpec, source: string): boolean =>
   container_spec.project_mounts.some(({ volume, file, is_data }) => volume === source && file !== '' && !is_data);
 

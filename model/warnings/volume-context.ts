@@ -1,7 +1,7 @@
 /**
  * Fetches the cluster state that the warnings about volumes need, and derives which volumes a service depends on. The
- * store's record of a volume names the node with its true (authoritative) copy. A service is "bound" to the volume if
- * its tasks must run there.
+ * store's record of a volume names the node with its authoritative copy, called the true copy. A service is "bound" to
+ * the volume if its tasks must run there. A volume with a driver binds no service, since every node may reach its data.
  */
 import { SwarmError } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';
@@ -57,7 +57,10 @@ export const listBoundVolumesOnNode = (node: Node, volumes: readonly Volume[]): 
       node_id === node.id && services.length > 0 && in_use && has_data && !has_driver,
   );
 
-/** Whether the node of the true copy has data that no other node can access. */
+/**
+ * Whether the node of the true copy has data that no other node can access. `missing` is `gone` if the node has lost
+ * the volume.
+ */
 export const hasLocalData = ({ has_data, has_driver, missing }: Volume): boolean =>
   has_data && !has_driver && missing !== 'gone';
 
@@ -67,6 +70,7 @@ export interface RequiredVolume {
   name: string;
   /** Undefined if the service has not used this volume name yet. */
   record: Volume | undefined;
+  /** What the task does if it cannot run on the volume's node: `wait`, `restore` a backup, or start `empty`. */
   onLoss: Exclude<OnLoss, 'inherit'>;
   /** Whether the volume has a policy. Otherwise the cluster's setting applies. */
   hasPolicy: boolean;

@@ -39,8 +39,9 @@ export function listMoveWarnings(move: PlannedVolumeMove): string[] {
 }
 
 /**
- * A move only includes volumes to which a task is bound. That excludes a volume that all replicas mount, and one that
- * is named after the node.
+ * A move only includes volumes that tie a task to their node. That excludes a volume that all replicas mount, and one
+ * that is named after the node. A volume whose name differs for each task (tested with two made-up ids) is not
+ * reported, since the next task would not get it anyway.
  */
 function listStayingVolumes(task: Task, { from, moving, volumes }: PlannedVolumeMove): string[] {
   return listLocalVolumes(task.spec).flatMap((source) => {

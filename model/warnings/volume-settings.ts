@@ -1,4 +1,9 @@
-/** Warnings about a service's volumes that can be derived from its specification alone. */
+/**
+ * Warnings about a service's volumes that can be derived from its specification alone. `x-shared` (all tasks use one
+ * copy) and on-loss (what a task does if the volume's node is lost) only work for a service that is "bound" to the
+ * volume, so that its tasks run on the node with the data. They do not work for "untracked" volumes, which have a
+ * driver, or a name that depends on the node or task.
+ */
 import type { Mount, ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';

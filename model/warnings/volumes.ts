@@ -1,4 +1,8 @@
-/** Warnings about the data of local volumes that depend on the cluster's state. */
+/**
+ * Warnings about the data of local volumes that depend on the cluster's state. Each change has a service's new `spec`
+ * and its spec `before` (null if it is new). `context` has the managers' records of which node has each volume's data,
+ * and is undefined if they keep none. A service's "required" volumes are those that tie its tasks to a node.
+ */
 import { SwarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -57,8 +61,9 @@ async function dropExistingVolumes(
 }
 
 /**
- * Warns if nobody has chosen what happens when a volume's node is lost. An upgraded cluster keeps its old behaviour
- * (start empty) until somebody does. A service that fits only one node is not at risk.
+ * Warns if nobody has chosen what happens when a volume's node is lost (the cluster's setting is still `inherit`). An
+ * upgraded cluster keeps its old behaviour (start empty) until somebody does. A service that fits only one node is not
+ * at risk.
  */
 export function listDefaultOnLossWarnings(specs: readonly ServiceSpec[], context: VolumeWarningContext): string[] {
   if (context.cluster.spec.on_loss !== 'inherit') return [];
@@ -76,8 +81,8 @@ export function listDefaultOnLossWarnings(specs: readonly ServiceSpec[], context
 const MAX_NAMES_SHOWN = 20;
 
 /**
- * Warns once if a stack's volume has the same full name as another stack's, as with "shop" + "db_data" and "shop_db" +
- * "data".
+ * Warns once if a stack's volume has the same name in the engine as another stack's, as with "shop" + "db_data" and
+ * "shop_db" + "data".
  */
 function listOtherCreatorWarnings(
   spec: ServiceSpec,
@@ -93,6 +98,7 @@ function listOtherCreatorWarnings(
   });
 }
 
+/** Warns if backups must run commands in a task, although the cluster or the service forbids exec. */
 function listExecOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: VolumeWarningContext): string[] {
   if (!cluster.spec.exec_off && !isExecOff(labels)) return [];
   const cause = cluster.spec.exec_off ? '"swarm update --exec=off"' : `the label ${EXEC_LABEL}=off`;

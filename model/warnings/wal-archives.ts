@@ -1,4 +1,8 @@
-/** Warns about any change after which a database's write-ahead log (WAL) is no longer archived. */
+/**
+ * Warns about any change after which a database's write-ahead log (WAL) is no longer archived. The backup method
+ * `postgres` archives it for point-in-time recovery. A change has a service's spec `before` and its new `spec`, which a
+ * removed service lacks.
+ */
 import type { ServiceSpec } from '../../proto/types.js';
 import { getEffectiveVolumePolicy } from '../stack/backup.js';
 import { listArchivedVolumes, listNamedVolumeSources } from '../volume/policy.js';

@@ -1,9 +1,10 @@
 /**
- * Formats a ContainerSpec with the keys and units of a stack file, so that plans and the timeline can show differences.
- * This is the inverse of stackfiles/convert/container.ts.
+ * Formats a ContainerSpec as a flat list of settings with the keys and units of a stack file, so that a deploy's dry
+ * run and the event history can show differences.
  *
- * `message({…})` maps each field to a formatter, and `at(key, formatter)` gives the field its key in a stack file. The
- * other combinators are in formatters.ts.
+ * `message({…})` maps each field to a formatter, and `at(key, formatter)` gives the field its key in a stack file.
+ * `always` shows even a zero value, `hidden` shows nothing, `named` shows each list item under its own name, and
+ * `mapping` shows a map without the given keys. A setting's `exact` is its whole value, if `text` leaves something out.
  */
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import { STACK_LABEL } from '../labels.js';
@@ -79,6 +80,7 @@ const mountFormat: SettingFormatter<Mount> = (mount) => [
   ...mountFieldsFormat(mount),
 ];
 
+/** A local file or folder that a deploy uploads. `digest` identifies its content. */
 const projectMountFormat = message<ProjectMount>({
   target: hidden,
   path: at('source', always),
@@ -108,6 +110,7 @@ const configFormat: SettingFormatter<ConfigReference> = ({ config_name, config_i
   ...message<typeof fields>({ file: fileFormat })(fields),
 ];
 
+/** A variable whose value the cluster stores for the stack, in a secret for each version. */
 const storedValueFormat: SettingFormatter<VariableReference> = ({ secret_name, secret_id, in_files }) => [
   {
     path: [],

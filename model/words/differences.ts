@@ -1,4 +1,8 @@
-/** Compares two specifications, and describes the differences with the keys and units of a stack file. */
+/**
+ * Compares two specifications, and describes the differences with the keys and units of a stack file. A formatter turns
+ * a specification into a flat list of settings, each with a `text`, and with its `exact` value if the text leaves
+ * something out.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { STACK_LABEL } from '../labels.js';
 import { normalizeTaskSpec } from '../task/normalize-spec.js';

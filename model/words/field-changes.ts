@@ -1,4 +1,4 @@
-/** Differences between two messages, field by field, under the names that `inspect` shows. */
+/** Differences between two protobuf messages, field by field, under the names that `inspect` shows. */
 import { isDeepStrictEqual } from 'node:util';
 import { toApiJson } from '../../proto/api-json.js';
 

@@ -1,6 +1,6 @@
 /**
  * Combinators for the tables that format a specification as a flat list of settings, with the keys and units of a stack
- * file. Plans and the timeline compare two such lists to show what has changed.
+ * file. A deploy's dry run and the event history compare two such lists to show what has changed.
  */
 import { createHash } from 'node:crypto';
 import { formatDuration, formatSize } from '../../lib/units.js';
@@ -22,8 +22,8 @@ export type FieldFormatters<Message> = { [Field in keyof Message]?: SettingForma
 const isSet = <Value>(value: Value): value is NonNullable<Value> => value !== null && value !== undefined;
 
 /**
- * Formats a message field by field. A field without a formatter appears under its own name, so that a new field is
- * never invisible.
+ * Formats a protobuf message field by field. A field without a formatter appears under its own name, so that a new
+ * field is never invisible.
  */
 export function message<Message extends object>(
   formatters: FieldFormatters<NoInfer<Message>>,

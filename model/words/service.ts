@@ -1,9 +1,10 @@
 /**
- * Formats a ServiceSpec with the keys and units of a stack file, so that plans and the timeline can show differences.
- * This is the inverse of stackfiles/convert/.
+ * Formats a ServiceSpec as a flat list of settings with the keys and units of a stack file, so that a deploy's dry run
+ * and the event history can show differences. Keys that begin with `x-` are extensions of swarm-ts.
  *
- * `message({…})` maps each field to a formatter, and `at(key, formatter)` gives the field its key in a stack file. The
- * other combinators are in formatters.ts.
+ * `message({…})` maps each field to a formatter, and `at(key, formatter)` gives the field its key in a stack file.
+ * `always` shows even a zero value, `hidden` shows nothing, `named` shows each list item under its own name, and
+ * `mapping` shows a map without the given keys. A setting's `exact` is its whole value, if `text` leaves something out.
  */
 import { formatSize } from '../../lib/units.js';
 import { formatQuorum } from '../disruption/members.js';

@@ -15,8 +15,10 @@ export function checkDataPathAddr(flag: string, interfaces: readonly InterfaceAd
 }
 
 /**
- * Returns `--data-path-addr`, else the advertised address (Docker reference, `swarm init`), else the address from which
- * this host reaches a manager. Throws INVALID_FIELD if the flag names an interface that no longer exists.
+ * Returns two addresses. `announced` is where other nodes send their traffic: `--data-path-addr`, else the advertised
+ * address (Docker reference, `swarm init`), else the address from which this host reaches a manager. `local` is the
+ * address that this host itself uses, which differs behind NAT. Throws INVALID_FIELD if the flag names an interface
+ * that no longer exists.
  */
 export async function resolveDataPath(
   { dataPathAddr, advertiseAddr, advertiseInterface, managers }: NodeState,
@@ -26,11 +28,13 @@ export async function resolveDataPath(
   const requested = dataPathAddr === '' ? advertised : resolveInterface(dataPathAddr, interfaces, FLAG);
   const chosen = isValidHostAddress(requested) ? requested : ''; // earlier versions accepted any address
   const isOnThisHost = interfaces.some(({ address }) => address === chosen);
+  /** Whether the flag names an interface, rather than an address. */
   const isOfInterface = dataPathAddr !== '' && isIP(dataPathAddr) === 0;
   if (isOnThisHost) return { announced: chosen, local: chosen, ...(isOfInterface && { isOfInterface }) };
   const local = await findSourceAddress(managers);
-  // While a host boots, it may reach the managers before the intended interface is up, so `local` is a stand-in. An
-  // address that was never on this host belongs to something external, such as a NAT gateway, and is not waited for.
+  // While a host boots, it may reach the managers before the intended interface is up, so `local` is only a temporary
+  // stand-in for the chosen address. An address that was never on this host belongs to something external, such as a
+  // NAT gateway, and is not waited for.
   const isExpected = chosen !== '' && (dataPathAddr !== '' || advertiseInterface !== '');
   return { announced: chosen === '' ? local : chosen, local, ...(isExpected && { isStandIn: true }) };
 }

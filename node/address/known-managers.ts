@@ -6,7 +6,8 @@ export const listOtherManagers = ({ managers, advertiseAddr }: NodeState): strin
   managers.filter((addr) => addr !== advertiseAddr);
 
 /**
- * For a node that runs a manager. Its advertised address may work only from other hosts, so a local one replaces it.
+ * Returns the addresses of all known managers, for a node that runs one itself. Its own advertised address may work
+ * only from other hosts, so a local address replaces it.
  */
 export function listManagersIncludingOwn({ managers, advertiseAddr, listenAddr }: NodeState): string[] {
   const localAddr = toLocalDialAddress(listenAddr);

@@ -1,6 +1,6 @@
 /**
  * A host whose address changes (DHCP, or a move to another network) stays the same node: it announces the new address.
- * These are pure functions of node.json and the host's addresses.
+ * These are pure functions of node.json (this node's stored settings, `NodeState`) and the host's addresses.
  *
  * An address is replaced only if it was once on an interface of this host. Otherwise it belongs to something external,
  * such as a NAT gateway, and only the user can change it. The new address must be on the same interface: while a host

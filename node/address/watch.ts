@@ -22,7 +22,7 @@ interface AddressDependencies {
   log: Log;
 }
 
-/** Returns node.json as stored, or updated for a host whose address has changed. */
+/** Returns this node's stored settings (node.json), with the host's new address if it has changed. */
 export function applyAddressChange(stored: NodeState, { interfaces, log }: AddressDependencies): NodeState {
   const addresses = interfaces();
   if (!hasHostMoved(stored, addresses)) return withAdvertiseInterface(stored, addresses);
@@ -41,7 +41,8 @@ export function applyAddressChange(stored: NodeState, { interfaces, log }: Addre
 
 /**
  * Detects a clone: a machine with a copy of another node's state directory. If a manager has a new address, but a node
- * with its identity still responds at the old one, this machine is the clone. Returns the state to use.
+ * with its identity still responds at the old one, this machine is the clone. `stored` is node.json as it was read, and
+ * `moved` the same with the new address. Returns `stored` with `isCopy` set for a clone, and otherwise `moved`.
  */
 export async function detectClone(
   stored: NodeState,
@@ -104,7 +105,7 @@ export class AddressWatcher {
     const previousNotice = this.#notice;
     this.#replacementAddr = undefined;
     this.#notice = '';
-    // A clone keeps the address of the original machine.
+    // A clone (`isCopy`) keeps the address of the original machine.
     if (!state || state.isCopy || !hasHostMoved(state, addresses)) return;
     this.#replacementAddr = computeMovedState(state, addresses)?.advertiseAddr ?? '';
     if (this.#replacementAddr !== previousReplacement) return;

@@ -1,4 +1,7 @@
-/** Restarts the node's Member (agent and manager) when the host has a new address. Containers keep running. */
+/**
+ * Restarts this node's agent and manager (together the `member`) when the host has a new IP address. Containers keep
+ * running.
+ */
 import { getErrorMessage } from '../../lib/errors.js';
 import { AddressWatcher } from '../address/watch.js';
 import type { HostMembership } from '../membership/membership.js';

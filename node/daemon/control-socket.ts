@@ -1,6 +1,7 @@
 /**
- * The local control socket, which the `swarm` CLI talks to. It always serves the LocalNode service. The Control service
- * is served by this host's manager; without a manager, its calls fail with advice.
+ * The local control socket, which the `swarm` CLI talks to. It always serves the gRPC service LocalNode (this host's
+ * status, init, join, leave). The service Control (the cluster's API) is served by this host's manager; without a
+ * manager, its calls fail with advice.
  */
 import type { Socket } from 'node:net';
 import type {
@@ -76,8 +77,8 @@ export class ControlSocket {
 }
 
 /**
- * Authorizes LocalNode calls. The manager authorizes Control calls itself, since the Docker API and the web UI bypass
- * this server.
+ * Returns an error if an authenticated user's role forbids a LocalNode call. The manager authorizes Control calls
+ * itself, since the Docker API and the web UI bypass this server.
  */
 function findRoleError(holder: GrantHolder, method: string): SwarmError | undefined {
   const [service, name = ''] = method.split('.');

@@ -21,6 +21,10 @@ export function createSocketFoldersPart({ dockerApi }: SwarmdOptions): Lifecycle
   };
 }
 
+/**
+ * Returns the component of the daemon that starts and stops the API's servers. `faults` raises an alert if the port of
+ * `--api` cannot be opened.
+ */
 export function createDockerApiPart(
   options: SwarmdOptions,
   membership: HostMembership,
@@ -47,9 +51,10 @@ export function createDockerApiPart(
     },
   });
   const cluster = (): ClusterApi => membership.requireManager().api;
+  /** Reads go to another node's manager if this node may use one, unless its own manager is a voting raft member. */
   const reads = (): ClusterReads => {
     const { remote, manager } = membership.member ?? {};
-    // A manager rejects calls while it joins or leaves the raft group.
+    // A manager that is no voter rejects calls: it is still joining the raft group, or leaving it.
     return remote?.api && !(hasManager && manager?.standing.voter) ? remote.api : cluster();
   };
 

@@ -7,7 +7,10 @@ import type { MetricsServer } from '../metrics/server.js';
 import type { LifecyclePart } from '../parts.js';
 import type { SwarmdOptions } from './options.js';
 
-/** Serves Prometheus metrics if `swarmd --metrics` is set. Otherwise the metrics code is not even loaded. */
+/**
+ * Returns the component of the daemon that serves Prometheus metrics if `swarmd --metrics` is set. Otherwise the
+ * metrics code is not even loaded. A manager's `probe` is the source of its metrics.
+ */
 export function createMetricsPart(
   { metricsAt: at, version, clock, log }: SwarmdOptions,
   membership: HostMembership,
@@ -28,6 +31,7 @@ export function createMetricsPart(
       const { MetricsServer } = await import('../metrics/server.js');
       const exporter = new MetricsExporter(() => ({ version, member: membership.member }), clock);
       exporter.setManagerProbe(manager?.probe);
+      /** Gets the error of each attempt to listen, or "" on success. A lasting error raises an alert. */
       const onOutcome = (err: string): void => faults.reportError(createListenerFault('--metrics'), err);
       running = { exporter, server: new MetricsServer({ at, render: () => exporter.render(), onOutcome, clock, log }) };
     },

@@ -1,3 +1,4 @@
+/** Everything that the daemon, swarmd, is started with: its parsed flags, and its access to the host. */
 import type { Engine } from '../../agent/engine/engine.js';
 import type { CommandRunner } from '../../agent/network/commands.js';
 import type { FindShortcomings } from '../../agent/shortcomings.js';

@@ -2,7 +2,12 @@
 import type { LocalStatusInput } from '../../proto/gen/swarm/v1/LocalStatus.js';
 import type { HostMembership } from '../membership/membership.js';
 
-/** `addressNotice`: what the administrator must do about the host's address, or "". */
+/**
+ * `member` is the running agent and manager, if this host is in a swarm. `blocked` is the error that keeps a stored
+ * membership from being resumed. `isChanging`: a command such as `join` or `leave` is running. `addressNotice`: what
+ * the administrator must do about the host's address, or "". In the result, `manager` is the local manager's raft
+ * status.
+ */
 export function buildLocalStatus(
   { member, blocked, isChanging }: HostMembership,
   addressNotice: string,

@@ -7,7 +7,10 @@ import type { SharedWebUi } from '../page/shared-web-ui.js';
 import type { LifecyclePart } from '../parts.js';
 import type { SwarmdOptions } from './options.js';
 
-/** Serves the web UI on the network if `swarmd --ui` is set. Otherwise its code is not even loaded. */
+/**
+ * Returns the component of the daemon that serves the web UI on the network, if `swarmd --ui` is set (`options.page`).
+ * Otherwise its code is not even loaded. `faults` raises an alert if the web UI cannot be served.
+ */
 export function createWebUiPart(
   options: SwarmdOptions,
   membership: HostMembership,

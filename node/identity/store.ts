@@ -41,6 +41,9 @@ export class IdentityStore {
       this.#useKeyRing(ring);
     });
   }
+  /**
+   * Also has the ring call back before it drops an old key, so that the file is first encrypted with the current one.
+   */
   #useKeyRing(ring: KeyRing | undefined): void {
     this.#keyRing = ring;
     ring?.registerResealer(() =>

@@ -80,6 +80,11 @@ export class KeyFile implements ManagerKeys {
     return this.#lock.unlockKey;
   }
 
+  /**
+   * Seals the file with a new unlock key (undefined turns autolock off), and adds a new data key. `version` is the raft
+   * index of the cluster object with that key. Returns false, and changes nothing, if the version is not newer or the
+   * key is the same.
+   */
   async lockWith(unlockKey: Uint8Array | undefined, version: number): Promise<boolean> {
     if (version <= this.#lock.version || isSameKey(this.#lock.unlockKey, unlockKey)) return false;
     const lock = { unlockKey, version };

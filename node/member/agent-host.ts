@@ -1,9 +1,11 @@
 /**
- * Runs this node's agent, and passes the managers' updates on to the node's other parts: the role and root CA
- * reconcilers, remote reads and the clone guard.
+ * Runs this node's agent, and passes the managers' updates on to the node's other parts: `roles` promotes or demotes
+ * the node, `roots` follows a rotation of the root CA, and `remote` reads the cluster's state through another node's
+ * manager. `cloneGuard` is told if the managers find that this machine is a clone (`isCopy`): it has a copy of the
+ * state directory of a node that still runs.
  *
  * Owns: the agent, and the managers' notice for this node's administrator.
- * Writes: the managers' addresses and the permission to read, in node.json.
+ * Writes: the managers' addresses and the permission to read, in this node's stored settings (node.json, `file`).
  */
 import { Agent, type StopReason } from '../../agent/agent.js';
 import { createJournalFile } from '../../agent/directories/journal-file.js';
@@ -63,6 +65,7 @@ export class AgentHost implements LifecyclePart, AgentOwner {
   constructor(options: AgentHostOptions) {
     this.#options = options;
     const { identity, file, manager, cloneGuard, interfaces, random } = options;
+    /** Tells this run of the agent from every other run with the same node id. */
     const incarnationId = generateId(random);
     this.agent = new Agent({
       nodeId: identity.current.nodeId,
@@ -154,6 +157,10 @@ export class AgentHost implements LifecyclePart, AgentOwner {
   }
 }
 
+/**
+ * Returns what measures this node's resource usage. If the engine's address is known, it also measures what fills the
+ * disks.
+ */
 function createMeter({
   meter,
   engineAddr,
@@ -167,6 +174,7 @@ function createMeter({
   return new DiskContentsMeter({ meter, engine, keptLogs: getLogsFolder(stateDir), clock, log });
 }
 
+/** Returns how the agent creates its HTTP reverse proxy, or undefined if this node serves no routes. */
 function createProxyFactory({
   proxyDir,
   identity,
@@ -181,6 +189,10 @@ function createProxyFactory({
   return (events) => new ProxyOnDemand({ nodeId, proxyDir, engine, commands, clock, random, log }, events);
 }
 
+/**
+ * Returns how the agent opens tunnels: connections from this node to a manager, through which the manager reaches the
+ * node's containers, images and volumes. A fileset is an uploaded file or folder of a project that tasks mount.
+ */
 function createTunnelsFactory(options: AgentHostOptions): CreateTunnels | undefined {
   const { engineAddr, engine, identity, file, manager, stateDir, clock, random, log } = options;
   if (engineAddr === undefined) return undefined;

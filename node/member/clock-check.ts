@@ -1,6 +1,7 @@
 /**
- * While this node has no session with a manager, compares its clock with the managers'. So `swarm status` can name a
- * wrong clock on both sides, although TLS rejects every other call.
+ * While this node's agent is not connected to a manager, compares this host's clock with the managers' clocks. A wrong
+ * clock makes TLS reject every other call. With this check, `swarm status` can name the cause, both here and on the
+ * managers.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';

@@ -11,7 +11,7 @@ import type { HostPort } from '../../proto/rpc/address.js';
 import type { FaultTracker } from '../../agent/faults.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
 
-/** What a SwarmMember and its parts get from the daemon. */
+/** What the daemon provides to a SwarmMember, which runs the agent and the manager while this host is in a swarm. */
 export interface MemberDependencies {
   stateDir: string;
   /** Returns this host's current addresses. */
@@ -27,15 +27,19 @@ export interface MemberDependencies {
   pageAt?: HostPort | undefined;
   /** The daemon's listeners, besides the cluster port. */
   listeners?: readonly OwnListener[];
-  /** For the agent: folder in memory for the files of tasks, and what tasks may do here (model/service/opt-ins.ts). */
+  /** Folder in memory for the files of tasks' secrets and configs. */
   tasksDir: string;
+  /** What tasks may do on this host beyond a plain container (`swarmd --allow`). */
   allowed: readonly string[];
   /** Folder in memory for the files of the reverse proxy. Undefined: the node serves no routes. */
   proxyDir?: string | undefined;
+  /** Runs the programs that set up networks. */
   commands: CommandRunner;
+  /** Lists the requirements of a node that this host does not meet. */
   shortcomings?: FindShortcomings | undefined;
   /** The daemon's faults (problems that raise an alert), which the agent reports along with its own. */
   faults?: FaultTracker | undefined;
+  /** Measures the resource usage of the host and its containers. */
   meter?: UsageMeter | undefined;
   clock: Clock;
   random: Random;

@@ -38,6 +38,7 @@ export interface ManagerBootstrap {
 interface ManagerHostOptions extends MemberDependencies, ManagerBootstrap {
   identity: LiveIdentity;
   identities: IdentityStore;
+  /** This node's stored settings (node.json), with its addresses and those of the managers. */
   file: NodeFile;
   diskMonitor: DiskSpaceMonitor;
   /** Called when the manager cannot continue now, but may after it is closed and opened again. */
@@ -77,6 +78,10 @@ export class ManagerHost implements LifecyclePart {
     return this.#manager ? listManagersIncludingOwn(state) : state.managers;
   }
 
+  /**
+   * Opens the first manager of a new cluster: `found` means that it founds the raft group. Any other manager waits for
+   * `open`.
+   */
   async start(): Promise<void> {
     const { seed } = this.#options;
     if (seed) await this.#open({ kind: 'found', seed });
@@ -180,8 +185,9 @@ export class ManagerHost implements LifecyclePart {
   }
 
   /**
-   * Throws unless a leader responds, which it does only if a majority without this manager confirms its leadership.
-   * Until then, the local log may be all that is left of the swarm.
+   * Asks to join the raft group as a member that still has a log. Throws unless a leader responds, which it does only
+   * if a majority without this manager confirms its leadership. Until then, the local log may be all that is left of
+   * the swarm.
    */
   async #assertMajority(): Promise<void> {
     const { identity, file, clock, random } = this.#options;

@@ -1,4 +1,9 @@
-/** Implements the steps of a promotion or demotion for the RoleReconciler (membership/role-reconciler.ts). */
+/**
+ * Implements the steps of promoting this node to a manager, or demoting it to a worker: renew the certificate, store
+ * the role in node.json (`file`), open or close the manager, and delete (`wipe`) its raft log and encryption keys.
+ * Those keys also encrypt the private key of the node, which a demotion must therefore decrypt first. The
+ * RoleReconciler decides which step is next.
+ */
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { resolvePromotedAddress } from '../address/interfaces.js';
 import type { CertificateRenewer } from '../identity/renewal.js';
@@ -14,6 +19,7 @@ interface RoleActionDependencies {
   renewer: CertificateRenewer;
   file: NodeFile;
   manager: ManagerHost;
+  /** Refuses to open the manager on a machine that runs with a copy of another node's state directory. */
   cloneGuard: CloneGuard;
 }
 
@@ -38,7 +44,7 @@ export function createRoleActions({
       const { advertiseAddr, listenAddr, managers } = file.state;
       const addr =
         advertiseAddr || role === 'worker' ? advertiseAddr : await resolvePromotedAddress(listenAddr, managers);
-      if (role === 'worker') await identities.sealWith(undefined); // before `wipe` removes the encryption keys
+      if (role === 'worker') await identities.sealWith(undefined); // stores the private key unencrypted
       await file.updateRole(role, addr);
     },
     open: () => cloneGuard.openManager(),

@@ -1,4 +1,7 @@
-/** The commands about this host's membership. Those that change it run one at a time, or throw MEMBERSHIP_BUSY. */
+/**
+ * The commands about this host's membership in a swarm. Those that change it go through `membership.change`, which
+ * throws MEMBERSHIP_BUSY while another one runs.
+ */
 import type { HostApi } from '../../api/host.js';
 import type { RecoveryApi } from '../../proto/rpc/backup-service.js';
 import { initSwarm } from './init.js';

@@ -1,4 +1,7 @@
-/** `swarm init`: creates a cluster. node.json is written last, and commits the membership. */
+/**
+ * `swarm init`: creates a cluster. node.json, which records that this host is a member, is written last: it is the
+ * commit point.
+ */
 import { X509Certificate } from 'node:crypto';
 import { isIPv6 } from 'node:net';
 import { HostSubnetWatcher } from '../../agent/network/host-subnets.js';
@@ -81,6 +84,7 @@ async function bootstrapCluster(
     manager_status: { leader: true, reachability: 'reachable', addr: state.advertiseAddr },
     certificate: { role: 'manager', certificate, not_after: formatRfc3339(notAfter) },
   });
+  /** The addresses and local subnets of this first host, which the cluster's networks must not overlap. */
   const founder = { hosts: listHostAddresses(node), routed: await listHostSubnets(dependencies) };
   const seed: StoreChange[] = [
     ...planNewCluster(cluster, random, { ipv6: request.ipv6 || isIPv6(advertised.host), founder }),

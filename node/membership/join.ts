@@ -1,5 +1,6 @@
 /**
- * `swarm join`: makes this host a node of an existing cluster. node.json is written last, and commits the membership.
+ * `swarm join`: makes this host a node of an existing cluster. node.json, which records that this host is a member, is
+ * written last: it is the commit point.
  */
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { JoinRequest } from '../../proto/gen/swarm/v1/JoinRequest.js';

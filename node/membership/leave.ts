@@ -19,7 +19,11 @@ import type { HostMembership } from './membership.js';
 /** How long a leaving manager waits until the others have removed it. Handing over the leadership takes much less. */
 const STEP_DOWN_MS = 15_000;
 
-/** Throws NOT_IN_SWARM. Without `force`: SWARM_LOCKED, and on a manager LAST_MANAGER, LEAVE_AS_MANAGER. */
+/**
+ * `member` is the running agent and manager. `blocked` is set instead if they cannot start, because the state directory
+ * is locked or damaged. Throws NOT_IN_SWARM. Without `force`: SWARM_LOCKED, and on a manager LAST_MANAGER,
+ * LEAVE_AS_MANAGER.
+ */
 export async function leaveSwarm(membership: HostMembership, { force }: LeaveRequest): Promise<LeaveResponseInput> {
   const { member, blocked, dependencies } = membership;
   if (!force) membership.assertNotBlocked();
@@ -34,7 +38,7 @@ export async function leaveSwarm(membership: HostMembership, { force }: LeaveReq
   await dependencies.engine.info();
   const { nodeId } = member.identity.current;
   const isLastManager = member.state.role === 'manager' && !isOneOfSeveralManagers(member);
-  // A clone (a machine with a copied state directory) holds no data that the original node's tasks need.
+  // A clone (`isCopy`: a machine with a copied state directory) holds no data that the original node's tasks need.
   const warnings = member.isCopy ? [] : await listDataWarnings(dependencies, nodeId, isLastManager);
   // The raft group counts on the original machine, not on its clone.
   const needsDemotion = isOneOfSeveralManagers(member) && !member.isCopy;

@@ -1,6 +1,7 @@
 /**
- * This host's membership in a swarm. There is either none, or a blocked one (locked or damaged), or a running
- * SwarmMember, which holds the agent and the manager. The commands in this folder change the membership.
+ * This host's membership in a swarm. There is either none, or a running SwarmMember, which holds the agent and the
+ * manager, or a blocked one: it is stored in the state directory, but autolock or a damaged file keeps it from
+ * starting. The commands in this folder change the membership.
  *
  * Owns: the SwarmMember, and resuming it from the state directory.
  * Never: runs two changes at the same time.
@@ -78,6 +79,7 @@ export class HostMembership implements LifecyclePart {
   assertNotBlocked(): void {
     if (this.#blockingError) throw this.#blockingError;
   }
+  /** Throws unless this host is in no swarm. */
   assertInactive(): void {
     this.assertNotBlocked();
     if (this.#member) throw swarmError('ALREADY_IN_SWARM', {});
@@ -109,8 +111,9 @@ export class HostMembership implements LifecyclePart {
   }
 
   /**
-   * Starts the member that is stored in the state directory, if any. Throws SWARM_LOCKED, UNLOCK_KEY_WRONG,
-   * STATE_FORMAT, NODE_DAMAGED, and STATE_DAMAGED for the agent's state.
+   * Starts the member that is stored in the state directory, if any. First adopts a new address of the host, unless the
+   * host turns out to be a clone of a machine that still runs. Throws SWARM_LOCKED, UNLOCK_KEY_WRONG, STATE_FORMAT,
+   * NODE_DAMAGED, and STATE_DAMAGED for the agent's state.
    */
   async resume(unlockKey?: Uint8Array): Promise<void> {
     const { dependencies } = this;
@@ -143,8 +146,8 @@ export class HostMembership implements LifecyclePart {
   }
 
   /**
-   * Resumes what a change has left on disk, or exits the process: on an inactive host, `swarm init` could delete that
-   * state.
+   * Resumes what a change has left on disk, or exits the process: if the host appeared to be in no swarm, `swarm init`
+   * could delete that state.
    */
   async resumeOrExit(unlockKey: Uint8Array | undefined): Promise<void> {
     try {

@@ -5,7 +5,10 @@ import type { NodeState } from '../state/directory.js';
 
 type AddressFlags = Pick<InitRequest, 'listen_addr' | 'data_path_addr' | 'data_path_port'>;
 
-/** Returns the initial content of node.json for a new membership. */
+/**
+ * Returns the initial content of node.json, the file with this node's role and addresses, when the host creates, joins
+ * or restores a swarm.
+ */
 export function createNodeState(
   role: NodeState['role'],
   request: AddressFlags,
@@ -18,7 +21,7 @@ export function createNodeState(
     role,
     listenAddr: formatAddr(listen),
     advertiseAddr,
-    advertiseInterface: '', // NodeFile fills it in with its first write
+    advertiseInterface: '', // filled in when the running node first saves the file
     dataPathAddr: request.data_path_addr,
     dataPathPort: request.data_path_port || DATA_PATH_PORT_DEFAULT,
     managers,

@@ -2,10 +2,11 @@
  * Rebuilds the state directory after managers are lost: from the state of this manager alone, or from a backup. Both
  * need a directory that is not in use, and leave a stored membership in it, which recover.ts then resumes.
  *
- * A crash during `rebuildAsSoleManager` leaves the raft log either as it was or rebuilt. node.json is written after the
- * log, with the new address if there is one. If the crash comes in between, the log is complete and the address is the
- * old one. Running the same command again updates the address. `restoreCluster` writes node.json last, like `init` and
- * `join` (node/state/directory.ts). What a crash leaves before that is removed by the next attempt.
+ * A crash during `rebuildAsSoleManager` leaves the raft log either as it was or rebuilt. node.json (this node's role
+ * and addresses) is written after the log, with the new address if there is one. If the crash comes in between, the log
+ * is complete and the address is the old one. Running the same command again updates the address. `restoreCluster`
+ * writes node.json last, like `init` and `join` (node/state/directory.ts). What a crash leaves before that is removed
+ * by the next attempt.
  */
 import type { Engine } from '../../agent/engine/engine.js';
 import { NODE_LABEL } from '../../engine/labels.js';
@@ -68,7 +69,7 @@ export function buildSoleManagerState(
     advertiseInterface: findInterfaceName(advertiseAddr, interfaces),
     dataPathAddr: data_path_addr || state.dataPathAddr,
     dataPathPort: data_path_port || state.dataPathPort,
-    isCopy: false, // this machine now is the node, even if it was a clone
+    isCopy: false, // this machine is now the node, even if it had a copy of its state
     managers: [advertiseAddr], // the others may still be in the old raft group, and must not be called
   };
 }
@@ -101,9 +102,9 @@ export async function rebuildAsSoleManager(
 }
 
 /**
- * `swarm restore`. Validates the file (BACKUP_FOREIGN, BACKUP_FORMAT, BACKUP_DAMAGED, BACKUP_SEALED), the unlock key
- * and the addresses before it changes anything. `setDamagedStateAside` returns the folder to which it has moved that
- * state.
+ * `swarm restore`. Validates the file (BACKUP_FOREIGN, BACKUP_FORMAT, BACKUP_DAMAGED, BACKUP_SEALED if it needs an
+ * unlock key), the unlock key and the addresses before it changes anything. `setDamagedStateAside` returns the folder
+ * to which it has moved that state.
  */
 export async function restoreCluster(
   { stateDir, engine, clock, random, log }: RecoveryDependencies,
@@ -121,6 +122,7 @@ export async function restoreCluster(
   const formerId = await findFormerNodeId(engine, store.view, log);
   const nodeId = formerId ?? generateId(random);
   const others = listOtherManagers(store.view, nodeId);
+  /** The addresses of all managers in the backup: the id "" excludes none. */
   const managers = listOtherManagers(store.view, '').flatMap(({ manager_status: status }) => status?.addr || []);
 
   const set_aside = await setDamagedStateAside();

@@ -1,6 +1,8 @@
 /**
  * The commands that recover a cluster after managers are lost: `swarm init --force-new-cluster` and `swarm restore`.
- * Each stops the member, has rebuild-state.ts change the files, and resumes the result. Containers keep running.
+ * Each stops the `member` (this host's agent and manager), has rebuild-state.ts change the files in the state
+ * directory, and starts the member again. Containers keep running. If autolock or a damaged file kept the member from
+ * starting, `blocked` holds that error.
  */
 import { existsSync } from 'node:fs';
 import { must } from '../../lib/assert.js';
@@ -77,7 +79,10 @@ export async function restoreSwarm(
   }
 }
 
-/** Never throws: the recovery is complete by now, and must not fail because of its warnings. */
+/**
+ * Warns about tasks that wait for their volumes after the recovery. Never throws: the recovery is complete by now, and
+ * must not fail because of its warnings.
+ */
 async function listVolumeWarnings(membership: HostMembership): Promise<string[]> {
   try {
     const call = { caller: { kind: 'local' as const }, signal: new AbortController().signal };
@@ -87,7 +92,10 @@ async function listVolumeWarnings(membership: HostMembership): Promise<string[]>
   }
 }
 
-/** Recreates node.json for a manager that has lost only that file, and resumes the manager. */
+/**
+ * Recreates node.json (the node's role and addresses) for a manager that has lost only that file, and resumes the
+ * manager.
+ */
 async function replaceLostNodeFile(membership: HostMembership, request: InitRequest): Promise<void> {
   const { stateDir, interfaces } = membership.dependencies;
   if (!membership.blocked || !hasLostNodeFile(stateDir) || !existsSync(getRaftFolder(stateDir))) return;

@@ -33,8 +33,9 @@ export function isBlockingError(error: unknown): error is SwarmError {
 }
 
 /**
- * Returns what a host needs to resume its membership, or undefined if it has none. Throws SWARM_LOCKED,
- * UNLOCK_KEY_WRONG, STATE_FORMAT, NODE_DAMAGED.
+ * Returns what a host needs to resume its membership, or undefined if it has none. Lost files are first restored from
+ * their spare copies, and the copies are updated once everything has loaded. Throws SWARM_LOCKED, UNLOCK_KEY_WRONG,
+ * STATE_FORMAT, NODE_DAMAGED.
  */
 export async function loadMembership(
   { stateDir, log }: { stateDir: string; log: Log },
@@ -65,7 +66,8 @@ async function loadIdentityAndKeys(
   { role }: NodeState,
   unlockKey: Uint8Array | undefined,
 ): Promise<Pick<StoredMembership, 'identity' | 'keys'>> {
-  // On a worker, a key file is left over from its time as a manager, and encrypts nothing that is still needed.
+  // On a worker, a key file is left over from its time as a manager, and is not needed unless the private key is still
+  // sealed (encrypted) with it.
   const needsKeys = role === 'manager' || (await isIdentitySealed(stateDir));
   if (!needsKeys) await dropKeys(stateDir, log);
   const keys = needsKeys ? await KeyFile.load(stateDir, unlockKey) : undefined;

@@ -1,11 +1,13 @@
 /**
- * Promotes or demotes this node, until it runs in the role that its certificate states: worker or manager.
+ * Promotes or demotes this node, until it runs in the role that its certificate states: worker or manager. A promotion
+ * has the steps `renew` (get a certificate), `appoint` (store the role in node.json) and `open` (start the manager). A
+ * demotion has `renew`, `retire` (close the manager, store the role) and `wipe` (delete the raft log). `suspend` closes
+ * a manager that cannot continue, as on a full disk. `rest` means that nothing is left to do.
  *
  * Owns: running the steps that role.ts decides. They run one at a time, and each is retried with backoff until it
  * succeeds.
- * Watches: the desired role that the managers send, the certificate, and reports that the raft group has removed this
- * manager.
- * Writes: through its `RoleActions`: the certificate, node.json and the raft folder. Opens and closes the manager.
+ * Watches: the desired role that the managers send, the certificate, and reports that the raft group has removed
+ * (expelled) this manager.
  * Never: touches the agent or its containers, or gives up.
  */
 import { createRetryingFault, type FaultTracker } from '../../agent/faults.js';
@@ -36,6 +38,7 @@ export interface RoleActions {
   wipe(): Promise<void>;
 }
 
+/** Reported while a step keeps failing, so that the managers raise an alert. */
 const ROLE_STUCK_FAULT = createRetryingFault(
   'daemon_failing',
   'it cannot take the role that the managers have given it',

@@ -22,7 +22,7 @@ export interface NodeRoleState {
    * certificate.
    */
   certificateRole: NodeRole;
-  /** The role in node.json. */
+  /** The role in node.json, the file with this node's settings. */
   storedRole: NodeRole;
   /** Whether the raft folder exists. */
   hasLog: boolean;

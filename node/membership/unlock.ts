@@ -4,7 +4,10 @@ import type { UnlockRequest } from '../../proto/gen/swarm/v1/UnlockRequest.js';
 import { parseUnlockKey } from '../../proto/unlock-key.js';
 import type { HostMembership } from './membership.js';
 
-/** Throws SWARM_NOT_LOCKED, NOT_IN_SWARM, UNLOCK_KEY_FORMAT or UNLOCK_KEY_WRONG, without changing anything. */
+/**
+ * `member` is set if this node already runs. `blocked` is the error that has kept it from starting. Throws
+ * SWARM_NOT_LOCKED, NOT_IN_SWARM, UNLOCK_KEY_FORMAT or UNLOCK_KEY_WRONG, without changing anything.
+ */
 export async function unlockSwarm(membership: HostMembership, request: UnlockRequest): Promise<void> {
   const { member, blocked } = membership;
   if (member) throw swarmError('SWARM_NOT_LOCKED', {});

@@ -21,7 +21,7 @@ const DELAY_SAMPLE_INTERVAL: Millis = 100;
 
 interface DaemonSnapshot {
   version: string;
-  /** Undefined on a host that is in no swarm. */
+  /** Undefined on a host that is in no swarm. `measured` is the latest resource usage of the node and its tasks. */
   member: Pick<SwarmMember, 'manager' | 'identity' | 'measured'> | undefined;
 }
 

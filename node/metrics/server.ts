@@ -27,7 +27,10 @@ export class MetricsServer {
     limitPipelining(limits.pipelined_requests_max),
     serializeRequests((request, response) => this.#handleRequest(request, response)),
   );
-  /** No connection counts as authenticated: anyone may connect, and could hold a slot by not reading the response. */
+  /**
+   * All connections count as unauthenticated (`pending`), and none as authenticated (`admitted`): anyone may connect,
+   * and could hold a slot by not reading the response.
+   */
   readonly #connections = new ConnectionLimiter(this.#server, { pending: getConnectionLimit('metrics'), admitted: 0 });
   #cancel: Cancel = () => undefined;
   #lastError = '';

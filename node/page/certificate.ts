@@ -1,4 +1,7 @@
-/** The sources of the TLS certificate for `swarmd --ui`: files that the user provides, or the swarm's own CA. */
+/**
+ * The sources of the TLS certificate for the web UI (`swarmd --ui`, "PAGE" in error codes): files that the user
+ * provides, or the swarm's own CA.
+ */
 import { readFile } from 'node:fs/promises';
 import { DAY, isWithinLast, type Clock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
@@ -15,8 +18,8 @@ const RENEW_EVERY: Millis = 7 * DAY;
 export type CertificateRefresher = (names: readonly string[], use: (pair: WebUiKeyPair) => void) => Promise<void>;
 
 /**
- * Whoever renews the files may replace one before the other. Such a mismatched pair is rejected, and the old pair
- * stays.
+ * Reads the certificate and key from the user's files. Whoever renews the files may replace one before the other. Such
+ * a mismatched pair is rejected, and the old pair stays.
  */
 export function createFileRefresher(paths: WebUiKeyPair): CertificateRefresher {
   let current: WebUiKeyPair | undefined;
@@ -34,7 +37,10 @@ export function createFileRefresher(paths: WebUiKeyPair): CertificateRefresher {
   };
 }
 
-/** A host that has lost its manager keeps its certificate, so that browsers can read why the web UI is unavailable. */
+/**
+ * Gets the certificate from the swarm's CA, through this host's manager, and uses a placeholder until that is possible.
+ * A host that has lost its manager keeps its certificate, so that browsers can read why the web UI is unavailable.
+ */
 export function createSwarmCaRefresher(
   getIssuer: () => Pick<WebUiCertificateIssuer, 'issuer' | 'issue'> | undefined,
   dependencies: { clock: Clock; random: Random },

@@ -1,7 +1,7 @@
 /**
  * `swarmd --ui`: serves the web UI to a team on a port of this host, backed by the host's own manager. Without a
  * manager, the port responds with the reason. If the port or the certificate fails, the node runs without the web UI,
- * and keeps retrying.
+ * and keeps retrying. Fields and error codes call the web UI `page`.
  */
 import { once } from 'node:events';
 import { hostname } from 'node:os';

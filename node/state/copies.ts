@@ -1,6 +1,7 @@
 /**
  * Keeps a second copy, in the folder `spare`, of the small files that make a host a node: node.json, the keys and the
- * certificates. If a disk repair or a bad copy removes, empties or truncates one of them, the next start restores it.
+ * certificates. If a disk repair or a faulty transfer of the directory removes, empties or truncates one of them, the
+ * next start restores it.
  *
  * The copy is written first. After a crash between the two writes, the unchanged original wins, and the next successful
  * start updates its copy.
@@ -94,7 +95,7 @@ export async function refreshCopies(stateDir: string, log: Log): Promise<void> {
   }
 }
 
-/** Removes access for other users, which a copy of the folder may have granted. */
+/** Removes access for other users, which they may have gained when someone copied the state directory. */
 async function fixPermissions(path: string, text: string, mode: number, log: Log): Promise<void> {
   if (!(await isExposed(path, mode))) return;
   log.warn({ path }, 'other users could access this file, possibly after a copy: restricted it to its owner');

@@ -4,7 +4,10 @@ import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../lib/erro
 import { asSwarmError } from '../../proto/rpc/to-status.js';
 import { hasLostNodeFile, getRaftFolder } from './directory.js';
 
-/** Converts STATE_DAMAGED to NODE_DAMAGED: this host cannot continue as its node. Returns other errors unchanged. */
+/**
+ * Converts STATE_DAMAGED to NODE_DAMAGED: this host cannot continue as its node. The advice differs for a manager,
+ * which has a raft folder, and for one that has lost only its settings file, node.json. Returns other errors unchanged.
+ */
 export function toNodeDamagedError(error: unknown, stateDir: string): unknown {
   if (!hasCode(error, 'STATE_DAMAGED')) return error;
   const rejoinAdvice = 'run "swarm leave --force" here, which removes its containers, and join again';

@@ -29,12 +29,12 @@ export interface NodeState {
   dataPathPort: number;
   /** host:port of every known manager, best first */
   managers: string[];
-  /**
-   * This machine is a clone: the directory was copied, and the managers or the original machine have shown that it
-   * still runs.
-   */
+  /** This machine is a clone: its state directory was copied from another machine, which still runs as this node. */
   isCopy?: boolean;
-  /** The managers last said that this node may read the swarm. They check it with each read. */
+  /**
+   * Whether the managers last allowed this node to read the cluster's state, even as a worker. They check it again with
+   * each read.
+   */
   mayRead?: boolean;
 }
 
@@ -44,10 +44,13 @@ const RAFT_FOLDER = 'raft';
 const KEY_FILE = 'manager-keys.json';
 /** What cannot be replaced. The managers send everything else again. */
 const IRREPLACEABLE_ENTRIES = ['certificates', RAFT_FOLDER, KEY_FILE];
+/** Holds second copies of node.json, the keys and the certificates, from which a lost file is restored. */
 const SPARE_FOLDER = 'spare';
+/** If none of these exists, the host is in no swarm. */
 const CORE_ENTRIES = [NODE_FILE, ...IRREPLACEABLE_ENTRIES, 'agent', 'networks'];
 const LOGS_FOLDER = 'logs';
 const PROJECT_FILES_FOLDER = 'project-files';
+/** Everything that is removed or set aside when a membership ends or is replaced. */
 const MEMBERSHIP_ENTRIES = [SPARE_FOLDER, LOGS_FOLDER, PROJECT_FILES_FOLDER, ...CORE_ENTRIES];
 /** Cluster backups do not contain filesets (uploaded project files), so this folder is kept during a restore. */
 const FILESETS_FOLDER = 'filesets';
@@ -115,8 +118,8 @@ export async function wipeRaft(stateDir: string): Promise<void> {
 }
 
 /**
- * Removes a former manager's keys. They may come back from their spare copy, and after a later promotion could not be
- * opened.
+ * Removes a former manager's keys. A restored spare copy may have brought the file back, and after a later promotion it
+ * could not be opened.
  */
 export async function dropKeys(stateDir: string, log: Log): Promise<void> {
   await removeWithCopy(stateDir, KEY_FILE).catch((error: unknown) =>

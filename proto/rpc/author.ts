@@ -1,6 +1,6 @@
 /**
- * The author of a change, for the history. A caller claims an author in a header of its calls. That claim is not
- * verified; only the name of an authenticated user is.
+ * The author of a change, as the revision history and the audit log show it. A caller claims an author in a header of
+ * its calls. That claim is not verified; only the name of an authenticated user is.
  */
 import { truncateToBytes } from '../../lib/truncate.js';
 import { limits } from '../../lib/limits.js';
@@ -22,8 +22,8 @@ export function readAuthorHeader(metadata: { get(key: string): unknown[] }): str
 }
 
 /**
- * An authenticated user's name comes first, so that no claim can impersonate that name or push it past the length
- * limit.
+ * Returns the author to record. An authenticated user's name (`holder`) comes first, so that no claim can impersonate
+ * that name or push it past the length limit.
  */
 export function resolveAuthor(caller: Caller, claimedAuthor: string): string {
   if (caller.kind !== 'user') return claimedAuthor;

@@ -42,9 +42,12 @@ export interface AuthorizationOptions {
   isRemoved: (nodeId: string) => boolean;
   /** Whether the caller was demoted after its manager's certificate was issued. Checked with each call. */
   wasDemoted?: () => boolean;
-  /** Whether this worker may read the swarm. Checked with each call. */
+  /** Whether this worker may read the cluster's state. Checked with each call. */
   isReader: (nodeId: string) => boolean;
-  /** Returns why a user's role forbids a method, such as "LocalNode.Leave". If omitted, users may call no method. */
+  /**
+   * Returns why the role of an authenticated user (`holder`) forbids a method, such as "LocalNode.Leave". If omitted,
+   * users may call no method.
+   */
   refusalByRole?: ((holder: GrantHolder, method: string) => SwarmError | undefined) | undefined;
   peer: string;
   connection?: TcpConnection | undefined;

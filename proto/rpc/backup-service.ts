@@ -13,7 +13,7 @@ import { endWithError, toCallStatus } from './handlers.js';
 
 /** The daemon's operations behind `swarm backup` and `swarm restore`. */
 export interface RecoveryApi {
-  /** Returns the backup file. */
+  /** Returns the bytes of the backup file, as a list of buffers. */
   backup(): Promise<Pieces>;
   restore(options: RestoreOptions, file: Buffer): Promise<RestoreResponseInput>;
 }

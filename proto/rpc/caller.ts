@@ -12,9 +12,9 @@ export interface GrantHolder {
   id: string;
   name: string;
   role: Role;
-  /** The stacks that the role `deploy` may change. */
+  /** For a user with the role `deploy`: the stacks that the user may change. */
   stacks: readonly string[];
-  /** What these stacks may use besides their own objects, such as "network:proxy". */
+  /** Objects from outside those stacks that they may use too, such as "network:proxy". */
   shared: readonly string[];
 }
 

@@ -128,15 +128,16 @@ export interface UnaryOptions {
   author?: string;
 }
 
-/** The simulator's clients run in virtual time and cannot use the deadline, so they read the timeout instead. */
+/** In simulation tests, clients run in virtual time and cannot use the deadline, so they read the timeout instead. */
 export type TimedCallOptions = CallOptions & { timeoutMs?: Millis };
 
 const TIMEOUT_MS = 10_000;
 const systemClock = new SystemClock(); // grpc-js expects a deadline in the system's time
 
 /**
- * Calls `client.method(request)`. Throws the error of the other side with its code, UNREACHABLE with the address on a
- * timeout, and CANCELLED if `signal` was aborted.
+ * Calls `client.method(request)`, and sends this version's feature level: a number that tells the server which options
+ * the client knows. Throws the error of the other side with its code, UNREACHABLE with the address on a timeout, and
+ * CANCELLED if `signal` was aborted.
  */
 export function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,

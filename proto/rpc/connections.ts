@@ -1,7 +1,7 @@
 /**
  * Tracks and limits the connections of one port or socket. A connection is pending until its server admits it, after
  * seeing a certificate or a request. New pending connections evict old ones, so a real client gets in despite any
- * number of silent ones. Admitted connections have their own limit, and are never evicted.
+ * number of clients that connect and send nothing. Admitted connections have their own limit, and are never evicted.
  */
 import type { Server, Socket } from 'node:net';
 import { EvictingPool } from './anonymous-limits.js';

@@ -19,8 +19,8 @@ export interface FilesetDownload {
 }
 
 /**
- * Gets a fileset from the first manager that has it. Throws FILESET_MISSING if all have responded, FILESET_UNREACHABLE
- * if not, and the errors of the local disk.
+ * Gets a fileset from the first manager that has it. Throws FILESET_MISSING if all managers report that they lack it,
+ * FILESET_UNREACHABLE if one has failed otherwise, and the errors of the local disk.
  */
 export async function downloadFileset(
   dialer: Pick<ManagerDialer, 'connect'>,

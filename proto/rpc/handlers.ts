@@ -14,9 +14,12 @@ export interface RpcCallContext {
   signal: AbortSignal;
   /** address:port of the caller, for logs. */
   peer: string;
-  /** The feature level of the caller's version. */
+  /**
+   * The caller's feature level: a number that says which options its version knows. Errors are converted to codes that
+   * it knows.
+   */
   featureLevel: number;
-  /** Who requests the change, for the history. "" if the caller names nobody. */
+  /** Who requests the change, for the revision history and the audit log. "" if the caller names nobody. */
   author: string;
 }
 

@@ -16,19 +16,25 @@ import { HandshakeQueue } from './handshake-queue.js';
 import { buildTlsOptions, type LiveIdentity } from './identity.js';
 import { getPeerChain } from './peer-chain.js';
 
-/** Long, since either side may be overloaded. Silent clients cannot exhaust the port meanwhile: see connections.ts. */
+/**
+ * Long, since either side may be overloaded. Clients that send nothing cannot exhaust the port meanwhile, since new
+ * connections evict them.
+ */
 const HANDSHAKE_TIMEOUT_MS = 60_000;
 /**
  * All agents of a lost manager connect at once. The kernel drops what exceeds the backlog, and the retry takes a
  * second.
  */
 const BACKLOG = 4096;
-/** The ALPN name (RFC 7301) of raw connections without gRPC: see tunnel.ts. */
+/**
+ * The ALPN name (RFC 7301) of tunnels: raw connections without gRPC, through which a manager reaches a node's
+ * containers, images and volumes.
+ */
 export const TUNNEL_PROTOCOL = 'swarm-tunnel';
 
 export interface AcceptedConnection {
   socket: Duplex;
-  /** The same socket, if the other side has requested a tunnel (tunnel.ts) and not gRPC. */
+  /** The same socket, if the other side has requested a tunnel and not gRPC. */
   tunnel?: tls.TLSSocket;
   peer: string;
   /**
@@ -87,6 +93,7 @@ export async function listenTls(
     ALPNProtocols: ['h2', TUNNEL_PROTOCOL],
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
   });
+  /** A connection is pending during its handshake, and is then admitted, up to this limit. */
   const admittedMax = getConnectionLimit('nodes');
   const connections = new ConnectionLimiter(server, {
     pending: getConnectionLimit('handshakes'),

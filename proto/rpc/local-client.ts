@@ -150,6 +150,10 @@ class ClientCall extends Duplex {
     this.#pendingBytes = rest.length;
   }
 
+  /**
+   * Ends the call with its gRPC status. For some error codes the dialer wants the call to fail as if the connection had
+   * broken (`broken`).
+   */
   #finish(session: ClientHttp2Session): void {
     if (this.#isFinished) return;
     const errorCode = String(this.#statusHeaders?.[CODE_KEY]);
@@ -198,8 +202,9 @@ const connections = new WeakMap<object, DaemonConnection>();
 export const isClientClosed = (client: Client): boolean => connections.get(client)?.isClosed === true;
 
 /**
- * Returns a client of `service`. `endpoint`: the path of a local socket, or a dialer. Its methods take the arguments of
- * those of grpc-js. Callers must `close()` it after use.
+ * Returns a client of `service`. `endpoint`: the path of a local socket, or a dialer. `author` names the user in the
+ * history of changes. The client's methods take the same arguments as those of grpc-js. Callers must `close()` it after
+ * use.
  */
 export function createLocalClient<C extends Client>(service: string, endpoint: string | DaemonDialer, author = ''): C {
   const dialer =

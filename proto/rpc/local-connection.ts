@@ -31,7 +31,10 @@ export interface DaemonDialer {
 /** Connects lazily: on the first call, and on the first call after the connection broke. */
 export class DaemonConnection {
   isClosed = false;
-  /** The headers that identify the caller in each call. */
+  /**
+   * The headers of each call: the feature level (which options this version knows), and the user's name for the history
+   * of changes.
+   */
   readonly headers: Readonly<Record<string, string>>;
   readonly dialer: DaemonDialer;
   /** Includes abandoned sessions that still serve a stream. */

@@ -6,13 +6,16 @@ import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { assertNever } from '../../lib/assert.js';
 import type { Caller } from './caller.js';
 
-/** `reader`: a worker that an administrator has allowed to read the swarm. */
+/**
+ * `local`: a client of the local control socket. `anonymous`: has no valid certificate. `reader`: a worker that an
+ * administrator has allowed to read the cluster's state.
+ */
 type CallerClass = 'local' | 'manager' | 'worker' | 'reader' | 'anonymous';
 
 /**
- * The effect of a call on stored objects, which tells a caller without a response what may have happened. Calls that
- * create an object by name, update it from a version or remove it are safe to retry, since they take effect at most
- * once. `acts` is any other change.
+ * The effect of a call on stored objects. A caller that got no response uses it to tell what may have happened. Calls
+ * that create an object by name, update it from a version or remove it are safe to retry, since they take effect at
+ * most once. `acts` is any other change.
  */
 export type CallEffect = 'reads' | 'creates' | 'updates' | 'removes' | 'acts';
 
@@ -22,6 +25,7 @@ interface MethodPolicy {
 }
 
 const LOCAL: readonly CallerClass[] = ['local'];
+/** Users call a daemon directly (`local`), or a manager forwards their call. */
 const USERS: readonly CallerClass[] = ['local', 'manager'];
 const READERS: readonly CallerClass[] = [...USERS, 'reader'];
 const MANAGERS: readonly CallerClass[] = ['manager'];
@@ -39,6 +43,7 @@ const [reads, creates, updates, removes, acts] = [
   withEffect('acts'),
 ];
 
+/** By gRPC service and method. `reads(USERS)` means that the method only reads, and that USERS may call it. */
 const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
   Control: {
     GetCluster: reads(READERS),

@@ -18,8 +18,9 @@ export interface ReadListOptions {
 }
 
 /**
- * Yields the items in slices. Throws the error of the other side, UNREACHABLE if a slice did not come in time, and
- * CANCELLED if `signal` was aborted.
+ * Yields the items in the slices in which the server streams them. An older server has no such stream, and sends all
+ * items in one response. Throws the error of the other side, UNREACHABLE if a slice did not come in time, and CANCELLED
+ * if `signal` was aborted.
  */
 export async function* readList(
   client: ControlClient,

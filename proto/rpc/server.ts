@@ -45,6 +45,7 @@ const ANONYMOUS_LIFETIME_MS = 30_000;
  */
 const CLOSE_FLUSH_MS = 100;
 
+/** Hands one accepted connection to grpc-js, and can later drain or close it. */
 type Injector = Pick<ReturnType<Server['createConnectionInjector']>, 'drain' | 'destroy'>;
 interface OpenConnection {
   injector: Injector;
@@ -58,7 +59,7 @@ export interface NodeAuthState {
   isRemoved: (nodeId: string) => boolean;
   /** Whether a node with a manager's certificate has become a worker since that was issued. */
   wasDemoted: (certificate: NodeCertificateInfo) => boolean;
-  /** Whether a worker may read the swarm. */
+  /** Whether a worker may read the cluster's state. */
   isReader: (nodeId: string) => boolean;
 }
 
@@ -66,6 +67,10 @@ interface RpcServerOptions extends Partial<NodeAuthState>, Pick<AuthorizationOpt
   clock: Clock;
   log: Log;
   idleMs?: Millis;
+  /**
+   * The maximum number of anonymous connections: those without a valid certificate. The limits call such callers
+   * strangers.
+   */
   strangersMax?: number;
 }
 
@@ -117,8 +122,8 @@ export class RpcServer {
   }
 
   /**
-   * Receives the raw connections of nodes (tunnel.ts). By default they are closed. `id`: the tunnel id that the node
-   * has sent.
+   * Receives tunnels: raw connections that nodes open so that a manager can reach their containers, images and volumes.
+   * By default they are closed. `id`: the tunnel id that the node has sent.
    */
   onTunnel: (nodeId: string, id: string, stream: Duplex) => void = (_nodeId, _id, stream) => void stream.destroy();
 

@@ -1,4 +1,4 @@
-/** How a manager calls other managers, and serves its cluster port. The simulator has another implementation. */
+/** How a manager calls other managers, and serves its cluster port. Simulation tests have another implementation. */
 import type { Client } from '@grpc/grpc-js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';

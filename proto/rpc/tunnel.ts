@@ -1,5 +1,6 @@
 /**
- * Tunnels: raw connections between a node and a manager, on the same port as gRPC. Both sides authenticate with
+ * Tunnels: raw connections between a node and a manager, on the same port as gRPC. A node opens one when a manager asks
+ * for it, so that the manager can reach the node's containers, images and volumes. Both sides authenticate with
  * certificates, and ALPN selects the protocol. There is no framing, so that files are copied as fast as TLS allows.
  */
 import type { Duplex } from 'node:stream';

@@ -1,6 +1,7 @@
 /**
- * Validates a project after its files are merged. These checks cannot run earlier, because a later file may add what an
- * earlier file leaves out.
+ * Validates a Compose project after its stack files are merged. These checks cannot run earlier, because a later file
+ * may add what an earlier file leaves out. `context.refused` has the YAML paths for which a problem has been reported
+ * already, so that none is reported twice.
  */
 import { suggestWord } from '../../lib/suggestion.js';
 import { checkForManagers } from './managers.js';
@@ -26,6 +27,7 @@ interface CheckContext extends ReadContext {
    * would refuse.
    */
   toDeploy: boolean;
+  /** The images of services with `build` are going to be built. */
   toBuild: boolean;
   /** The name of the stack, if it has one. */
   stack: string | undefined;
@@ -253,6 +255,7 @@ function checkDependencies(
   }
 }
 
+/** Validates `x-pre-deploy`: a command that runs as a job before its service is updated. */
 function checkPreDeploy({ services, source }: Project, key: string, { locate, addProblem }: ServiceChecker): void {
   const { 'x-pre-deploy': command, deploy } = services[key] ?? {};
   if (!command) return;

@@ -112,6 +112,7 @@ function checkMemory(service: ServiceConfig, path: string, addProblem: AddProble
       addProblem('VALUE', `${path}.${key}`, `: ${bytes} bytes are too little: write for example 64M`);
 }
 
+/** Validates `x-ready`, the service's readiness check. */
 function checkReadiness(
   project: Project,
   service: ServiceConfig,

@@ -36,7 +36,10 @@ interface LocatedRoute {
   route: Route;
   /** The key of its service. */
   service: string;
-  /** The names of the route's certificate and users secrets, as written in the stack file. */
+  /**
+   * The names of the route's secrets with its TLS certificate and its basic-auth users (htpasswd), as written in the
+   * stack file.
+   */
   certificate: string;
   users: string;
   refuse: (code: ProblemCode, reason: string) => void;
@@ -73,7 +76,8 @@ export function checkRoutes(project: Project, stack: string, context: RouteCheck
     );
     const data = key === undefined ? undefined : readSecretData(project, key);
     for (const use of usesOfSecret) {
-      // An external secret has no data here. The managers validate it.
+      // An external secret has no data here, so the managers validate it. A sealed variable is a secret value that the
+      // cluster stores and gives only to tasks, so a route cannot use it.
       const [sealed] = project.source.stored.listReferenced(data?.toString() ?? '');
       const reason = sealed
         ? `only tasks get the sealed variable ${sealed.name}. Use an external secret`
@@ -122,6 +126,7 @@ function warnAboutContainerLabel(
   if (ROUTE_LABEL in labels) warn(locate(path), `${path} has no effect on a container: write it under "deploy.labels"`);
 }
 
+/** Checks that the routes of one host name have different paths, and the same TLS settings. */
 function checkHost(routes: readonly LocatedRoute[]): void {
   const owners = new Map<string, string>();
   for (const { route, service, refuse } of routes) {

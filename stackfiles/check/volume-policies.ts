@@ -1,6 +1,8 @@
 /**
- * Validates a volume's policy (`x-backup`, `x-on-loss`, `x-shared`, `x-standby`) against its other settings, and
- * against the services that mount it.
+ * Validates a volume's policy against its other settings, and against the services that mount it. The policy consists
+ * of `x-backup`, `x-on-loss` (what to do if the volume's node is lost), `x-shared` (several tasks use the same data)
+ * and `x-standby` (a PostgreSQL standby). A volume is untracked if the cluster cannot record which node has its data.
+ * In a project that `isTemplate`, variables are not interpolated, so checks that need their values are skipped.
  */
 import { suggestWord } from '../../lib/suggestion.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../../model/stack/backup.js';
@@ -22,6 +24,7 @@ import { NEEDS_TARGET, type BackupConfig } from '../schema/volume-policy.js';
 
 /** Reports at a YAML path, which also becomes the prefix of the message. */
 interface ProblemReporter {
+  /** Whether a problem has already been reported for this path. */
   isRefused: (path: string) => boolean;
   addProblem: (code: ProblemCode, path: string, message: string) => void;
   warn: (path: string, message: string) => void;
@@ -101,8 +104,10 @@ function explainInvalidBackupService({ services }: Project, key: string, name: s
 }
 
 /**
- * Returns why a mounted volume cannot have `x-standby` (a synchronous PostgreSQL standby on another node), or undefined
- * if it can. The checks of inherited backup policies and of bind mounts are left to the managers.
+ * Returns why the mounted volume `key` cannot have `x-standby` (a synchronous PostgreSQL standby on another node), or
+ * undefined if it can. The checks of inherited backup policies and of bind mounts are left to the managers. A volume is
+ * untracked if the cluster cannot record which node has its data. A pod is a group of services that share a network
+ * namespace.
  */
 function findStandbyProblem(project: Project, key: string): string | undefined {
   const { services, volumes } = project;

@@ -172,7 +172,10 @@ const mergeHealthcheck: MergeRule = (base, override, path) => {
   return mergeMaps({ ...base, entries }, override, path);
 };
 
-/** In `x-ready`, `path` and `command` replace each other. The short form sets `path`, and keeps the other settings. */
+/**
+ * In `x-ready` (a readiness check), `path` and `command` replace each other. The short form sets `path`, and keeps the
+ * other settings.
+ */
 const mergeReady: MergeRule = (base, override, path) => {
   if (isEmptyScalar(override)) return base;
   const [earlier, later] = [base, override].map((node) => toLongForm(node, 'path'));

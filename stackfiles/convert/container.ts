@@ -1,4 +1,4 @@
-/** Converts the container part of a service: what runs in each of its tasks. */
+/** Converts the container part of a Compose service to a container specification: what runs in each of its tasks. */
 import { normalizeCapability } from '../../model/service/capabilities.js';
 import { withTag } from '../../model/image/reference.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';

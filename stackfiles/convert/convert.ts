@@ -1,4 +1,8 @@
-/** Converts a project to specifications for the cluster, as docker/cli's cli/compose/convert does. */
+/**
+ * Converts a Compose project to specifications for the cluster, as docker/cli's cli/compose/convert does. Keys that
+ * begin with `x-` are this orchestrator's extensions; `x-pre-deploy` adds a job that runs before its service is
+ * updated. Stored variables are values that the cluster keeps for the stack, of which the plain ones are not secret.
+ */
 import { ROLLOUT_FIELDS, type RolloutField } from '../../model/disruption/default-order.js';
 import type { AutoscaleInput } from '../../proto/gen/swarm/v1/Autoscale.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
@@ -34,6 +38,8 @@ export { STACK_IMAGE_LABEL, STACK_LABEL };
 
 /**
  * Returns the specifications of the stack. Throws a StackFileError if the content of a secret or config cannot be read.
+ * The result also has hints for the planner: `retriedMigrations` (services that run once, and set no `restart`), `gaps`
+ * (missing variables and env files) and `inferredBackups` (volumes that get a PostgreSQL backup without asking for it).
  */
 export function convertProject(original: Project, stack: string): StackSpecs {
   const project = withStackDefaults(original);
@@ -82,6 +88,7 @@ function convertService(
   stack: string,
 ): ServiceSpecInput {
   const deploy = service.deploy ?? {};
+  /** The service whose network namespace this service joins, if any. */
   const owner = getNetworkOwnerKey(service);
   const bypassesMesh = findHostOrNoneNetwork(service, project) !== undefined;
   const ports = service.ports?.filter(({ mode }) => !bypassesMesh || mode === 'host');

@@ -1,6 +1,6 @@
 /**
  * Chooses the update order of a stack's services whose files set none. That depends on whether other services call the
- * service, also through a host name in a config or in an uploaded project file.
+ * service, also through a host name in a config or in an uploaded project file (a fileset).
  */
 import { buffer } from 'node:stream/consumers';
 import { limits } from '../../lib/limits.js';
@@ -28,6 +28,10 @@ export async function withDefaultOrders(
   cluster: Cluster,
   filesets: readonly LocalFileset[],
 ): Promise<ServiceSpecInput[]> {
+  /**
+   * Looks up a non-secret variable that the cluster stores for the stack. Its placeholders are filled in, since the
+   * value may be a host name.
+   */
   const findValue = (name: string): string | undefined => wanted.plainValues?.get(name);
   const services = wanted.services.map((spec) => fillServiceTexts(makeServiceSpec(spec), findValue));
   const configs = wanted.configs.map((config) =>
@@ -35,6 +39,7 @@ export async function withDefaultOrders(
       ? { ...config, data: Buffer.from(fillPlaceholders(config.data.toString(), findValue)) }
       : config,
   );
+  /** The services whose network namespace another service joins. They get no default order. */
   const networkOwners = new Set(services.map(({ task_template }) => task_template.network_owner));
   const stack = { services, configs, filesets };
   const completed: ServiceSpecInput[] = [];

@@ -1,4 +1,7 @@
-/** Converts the secrets and configs of a project, with their content. */
+/**
+ * Converts the secrets and configs of a Compose project, with their content. A "grant" is an item in a service's
+ * `secrets` or `configs`, which mounts one of them.
+ */
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { validateTemplate } from '../../model/template/template.js';
@@ -49,6 +52,7 @@ function convertObjects(
   const objects = Object.entries(definitions).map(([key, definition]): StackObject => {
     const external = definition.external === true;
     const data = external ? Buffer.alloc(0) : readContent(kind, key, definition, project, problems);
+    /** The variables stored in the cluster whose placeholders the content has. Nodes fill them in. */
     const variableNames =
       definition.file === undefined
         ? project.source.stored.listReferenced(data.toString()).map(({ name }) => name)

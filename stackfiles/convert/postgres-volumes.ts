@@ -1,6 +1,7 @@
 /**
  * Finds the PostgreSQL data volumes that the backup method `postgres` (base backups and WAL archiving) can back up
- * without losing anything. A doubtful volume is left out, since the method `stop` always works.
+ * without losing anything. If that is uncertain, the volume is left out, since the method `stop` (which pauses the
+ * tasks) always works.
  */
 import { parsePostgresMajor, getPostgresVolumePath } from '../../model/image/postgres.js';
 import { isExecOff } from '../../model/labels.js';
@@ -30,6 +31,10 @@ export function findPostgresVolumes(project: Project): Map<string, string> {
   return new Map(entries);
 }
 
+/**
+ * Returns the mount with PostgreSQL's data directory. The major version is `floating` if the image's tag names none, as
+ * with `latest`.
+ */
 function findDataMount({ image = '', environment = {}, volumes = [] }: ServiceConfig): MountConfig | undefined {
   const major = parsePostgresMajor(image);
   if (major === undefined || (major !== 'floating' && major < MAJOR_MIN)) return undefined;

@@ -1,4 +1,7 @@
-/** `x-pre-deploy` is short for a job with the settings of its service, and a `depends_on` that waits for the job. */
+/**
+ * Expands `x-pre-deploy`, a command that runs before its service is updated, such as a database migration. The key is
+ * short for a job with the settings of the service, and a `depends_on` that waits for the job.
+ */
 import { EXEC_LABEL, PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import { buildCompanionTemplate } from '../../model/service/companion.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -6,7 +9,10 @@ import type { Project } from '../project.js';
 
 const SUFFIX = '-pre-deploy';
 
-/** Returns the name of the service's job. `service` may be a key in the stack file, or a full name. */
+/**
+ * Returns the name of the service's job. `service` may be a key in the stack file, or the name in the cluster
+ * (STACK_KEY).
+ */
 export const getPreDeployJobName = (service: string): string => `${service}${SUFFIX}`;
 
 /** Returns the key of the service whose pre-deploy job has this name, or undefined if there is no such job. */

@@ -1,6 +1,7 @@
 /**
- * Applies the top-level `x-backup`, which backs up the whole stack as backup sets, to services and volumes. For volumes
- * that get no policy here, the managers choose the method `stop`.
+ * Applies the top-level `x-backup` of a stack file to services and volumes. It backs up the whole stack as of one
+ * moment, and each such backup is called a backup set. For volumes that get no policy here, the managers choose the
+ * method `stop`, which pauses their tasks. The method `postgres` makes base backups and archives the WAL.
  */
 import { getSetRetention } from '../../model/stack/backup.js';
 import { makeBackupRetention } from '../../proto/blank.js';
@@ -11,6 +12,7 @@ import { getClusterVolumeName } from './mounts.js';
 import { findPostgresVolumes } from './postgres-volumes.js';
 import { listVolumeKeys } from './volume-policies.js';
 
+/** An empty schedule means never. */
 const normalizeSchedule = (schedule: string): string => (schedule.trim().toLowerCase() === '@never' ? '' : schedule);
 
 export function convertStackBackup(

@@ -55,8 +55,9 @@ export function fillServiceTexts(spec: ServiceSpec, findValue: (name: string) =>
 }
 
 /**
- * Adds references to the stored variables that the service uses. `key`: the service's key in the stack file.
- * `payloads`: the stack's secrets and configs.
+ * Adds references to the stored variables that the service uses. `key`: the service's key in the stack file. A
+ * reference is `in_files` if a mounted secret or config has its placeholder. `environment_recipe` records how the files
+ * compute the environment, so that a variable can later change without them.
  */
 export function withStoredVariables(
   spec: ServiceSpecInput,
@@ -67,6 +68,7 @@ export function withStoredVariables(
   if (source.stored.isEmpty) return spec;
   const container = makeServiceSpec(spec).task_template.container_spec;
   const plainValues = source.stored.listPlainValues();
+  /** The fields that the cluster must read for its own decisions get plain values instead of placeholders. */
   const inlinedFields = fillDecidingValues(container, (name) => plainValues.get(name));
   const mountedNames = {
     secret: container.secrets.map(({ secret_name }) => secret_name),

@@ -1,4 +1,7 @@
-/** Gives each service the `x-on-loss`, `x-backup`, `x-shared` and `x-standby` of the volumes that it mounts. */
+/**
+ * Gives each service the policies of the volumes that it mounts: `x-backup`, `x-on-loss` (what to do if the volume's
+ * node is lost), `x-shared` (several tasks use the same data) and `x-standby` (a PostgreSQL standby).
+ */
 import { getBackupMethod } from '../../model/volume/methods/table.js';
 import { resolveStableVolumeName } from '../../model/volume/names.js';
 import { buildFirstSlotTask, UNTRACKED_REASONS } from '../../model/volume/policy.js';
@@ -21,6 +24,7 @@ export function convertVolumePolicies(key: string, project: Project, stack: stri
       project.volumes[volumeKey]?.['x-standby'] === true && listLongRunningUsers(volumeKey, project).includes(key);
     if (!on_loss && !backup && !isShared && !standby) continue;
     const source = getClusterVolumeName(volumeKey, project, stack);
+    /** The service in whose task the backup's commands run. */
     const commandService =
       backup && hasBackupCommands(backup)
         ? (backup.service ?? listLongRunningUsers(volumeKey, project)[0] ?? key)
@@ -56,7 +60,7 @@ export function listLongRunningUsers(volumeKey: string, project: Project): strin
 
 /**
  * Returns why the cluster cannot track which node has the volume's data, as backups and standbys require. Returns
- * undefined if it can.
+ * undefined if it can, which takes a local volume with a name that does not change with each task.
  */
 export function explainUntrackedVolume({ name = '', driver = 'local', driver_opts }: VolumeConfig): string | undefined {
   if (driver !== 'local' || driver_opts) return UNTRACKED_REASONS.driver;
@@ -65,6 +69,7 @@ export function explainUntrackedVolume({ name = '', driver = 'local', driver_opt
     : undefined;
 }
 
+/** `service`: where the backup's commands run, or "" for the service that gets this policy. */
 function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput {
   const { defaults } = getBackupMethod(backup);
   const { to = '', schedule = defaults?.schedule ?? '', keep = defaults?.keep ?? null, method = 'unset' } = backup;

@@ -1,6 +1,7 @@
 /**
  * Predicts what a deploy of a project would run, with the variable values that its tasks would get, and compares two
- * such outcomes. The import of an env file uses this to check that it changes nothing. Pure.
+ * such outcomes. `swarm stack env import`, which moves the variables of an env file into the cluster, uses this to
+ * check that it changes nothing. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { SwarmError } from '../../lib/errors.js';
@@ -21,8 +22,12 @@ import type { Project } from '../project.js';
 import type { StackObject } from '../stack-specs.js';
 
 export interface DeployOutcome {
-  /** If there are problems, the other fields are empty. */
+  /** If the stack files have problems, the other fields are empty. */
   problems: readonly StackFileProblem[];
+  /**
+   * `decisions`: what the cluster detects from a container's command and environment, such as the kind of server that
+   * it runs.
+   */
   services: ReadonlyMap<string, { spec: ServiceSpec; decisions: ReturnType<typeof describeDecisions> }>;
   /** Networks, secrets, configs and builds, by titles such as "secret key". */
   objects: ReadonlyMap<string, unknown>;

@@ -38,13 +38,15 @@ export interface EnvImport {
 
 export interface ImportReview {
   /**
-   * The variables that must be plain, and safely can be. Excludes variables in keys that reject a sealed value anyway.
+   * The variables that must be plain, and safely can be. Excludes `misplaced` variables: those in keys of the stack
+   * file that reject a sealed value anyway.
    */
   plain: string[];
   /** One warning for each variable that still changes the deploy. No warning contains a sealed value. */
   warnings: string[];
 }
 
+/** The variables that change the predicted deploy, each with the differences that it causes. */
 type Culprits = Map<string, OutcomeDifference[]>;
 
 export async function reviewImport(checkout: LoadInput, envImport: EnvImport): Promise<ImportReview> {
@@ -60,6 +62,7 @@ export async function reviewImport(checkout: LoadInput, envImport: EnvImport): P
       ),
       imported_files: after.imported_files.filter((item) => item !== file),
     });
+  /** Predicts a deploy after the import, with only these imported variables sealed. */
   const predictSealed = (sealed: readonly string[]): Promise<DeployOutcome> =>
     predictOutcome(
       outcomeInput,

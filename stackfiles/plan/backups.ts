@@ -1,4 +1,4 @@
-/** Describes, for a plan, which of the stack's data is backed up and which is not. Pure. */
+/** Describes, for the plan of a deploy, which of the stack's data is backed up and which is not. Pure. */
 import { groupBy } from '../../lib/group-by.js';
 import { listStackData, describeMissingBackups } from '../../model/stack/backup-coverage.js';
 import type { Service, Volume } from '../../proto/types.js';
@@ -6,7 +6,8 @@ import type { DeployPlan } from './operations.js';
 
 /**
  * Data without a backup is normally a note. With a top-level `x-backup` it is a warning, since the user expects
- * everything to be covered.
+ * everything to be covered. Returns nothing for a rollback, whose plan has `restores` set. The argument `Infinity`
+ * lists all names.
  */
 export function describeBackupCoverage(
   { stack, operations, restores }: DeployPlan,

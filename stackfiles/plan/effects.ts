@@ -53,6 +53,10 @@ export function listTaskEffects(impact: ServiceImpact, maxNames = Infinity): Pla
   ];
 }
 
+/**
+ * Returns the effects of one operation of a deploy plan. `skipped`: the jobs and database migrations that get their new
+ * specification without running again.
+ */
 export function listOperationEffects(
   operation: PlanOperation,
   { skipped = [] }: DeployPlan,
@@ -87,7 +91,10 @@ function listPodEffects(
   return restarts > 0 ? [{ kind: 'replace', text: `restarts with ${owner}, whose network it shares` }] : [];
 }
 
-/** Describes how a newly added standby or backup method affects the service, and the removal of a standby. */
+/**
+ * Describes how a newly added PostgreSQL standby or backup method affects the service, and the removal of a standby. An
+ * empty `backup.service` means that this service itself runs the backup.
+ */
 function listPolicyEffects(spec: ServiceSpec, before: ServiceSpec | undefined): PlannedTaskEffect[] {
   const listEffectTexts = ({ volumes }: Pick<ServiceSpec, 'volumes'>): string[] =>
     volumes.flatMap(({ backup, standby }) =>

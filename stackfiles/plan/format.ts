@@ -1,6 +1,7 @@
 /**
- * Formats plans as text and as JSON. Neither contains credentials or the data of secrets, because the operations do not
- * show them.
+ * Formats the plans of deploys and rollbacks as text and as JSON. Neither contains credentials or the data of secrets,
+ * because the operations do not show them. A revision is a stored deploy, and the plan of a rollback `restores` one.
+ * `orphans` are services that still run, but are no longer in the stack files.
  */
 import { maskDifferences } from '../../model/access/passwords.js';
 import { describeDowntime, encodeDowntimes } from '../../model/disruption/format.js';
@@ -16,7 +17,8 @@ export interface PlanImpact {
   warnings: readonly string[];
   downtimes?: readonly ServiceDowntime[];
   /**
-   * The changes that would give a service older data, which need the user's consent. They are among the warnings too.
+   * The changes that would give a service older data than it last wrote, which need the user's consent. They are among
+   * the warnings too.
    */
   olderData?: readonly string[];
   /** Notes that only the printed plan shows. A deploy does not print them. */
@@ -136,6 +138,7 @@ export function toPlanJson(
   };
 }
 
+/** `kept`: the fields in which an existing network differs from the file, and keeps its old values. */
 function getKindSpecificFields(operation: PlanOperation, services: PlanImpact['services']): object {
   switch (operation.kind) {
     case 'service':

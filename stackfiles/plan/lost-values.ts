@@ -1,6 +1,7 @@
 /**
- * Finds the values of running services that a plan would lose because a variable or an env file is missing on this
- * machine. Each use of such a missing source is called a gap. Pure.
+ * Finds the values of running services that a deploy would lose because a variable or an env file is missing on this
+ * machine. Each use of such a missing source is called a gap, and its `keys` are the YAML path of that use. A stored
+ * value is one that the cluster keeps for the stack; settings have a placeholder for it. Pure.
  */
 import { isPasswordName, maskValue } from '../../model/access/passwords.js';
 import { formatSettingKey } from '../../model/words/formatters.js';
@@ -22,6 +23,10 @@ const hasPassword = ({ key, old }: SettingDifference): boolean => old !== null &
 const hasStoredValue = ({ old, new: next }: SettingDifference): boolean =>
   listPlaceholderNames(old ?? '').length > listPlaceholderNames(next ?? '').length;
 
+/**
+ * `unset`: the variable has no value. `default`: its default is used. `file`: stored values replace an env file, and
+ * lack the key.
+ */
 const CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
   unset: (name) => `${name} is not set`,
   default: (name) => `${name} is not set`,
@@ -29,7 +34,7 @@ const CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
   'optional file': (path) => `the env file ${path} is missing`,
 };
 
-/** `absent`: the variables and env files that were already missing when the running release was deployed. */
+/** `absent`: the variables and env files that were already missing at the last deploy. */
 export function findLostValues(
   { stack, operations }: DeployPlan,
   { gaps = [], configs }: StackSpecs,
@@ -54,6 +59,10 @@ export function findLostValues(
     }
     const service = section === 'services' ? updates.find(({ name }) => name === `${stack}_${key}`) : undefined;
     const { templates = {}, inherited = [] } = service?.current?.spec.environment_recipe ?? {};
+    /**
+     * The environment variables that the running service has from `environment`, not from an env file. Its
+     * `environment_recipe` records that.
+     */
     const explicitKeys = new Set(
       [...Object.keys(templates), ...inherited].map((name) => formatSettingKey(['environment', name])),
     );

@@ -20,6 +20,7 @@ export class NetworkPlanner {
   readonly missing: SwarmError[] = [];
   readonly #stack: string;
   readonly #wanted: readonly StackNetwork[];
+  /** The networks that exist in the cluster. */
   readonly stored: readonly Network[];
   /** Network ids by the names in the files. A network that is not created yet has no entry. */
   readonly #idByName = new Map<string, string>();

@@ -16,6 +16,7 @@ import { diffSettings } from '../../model/words/differences.js';
 import { at, mapping, type SettingFormatter } from '../../model/words/formatters.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 
+/** Shows an object's labels as settings in a plan: the user's labels, then its stack and its version. */
 const formatLabels: SettingFormatter<Record<string, string>> = (allLabels) => [
   ...at('labels', mapping(STACK_LABEL, BASE_LABEL, VERSION_LABEL))(allLabels),
   ...at('stack')(allLabels[STACK_LABEL]),
@@ -70,7 +71,7 @@ function findCurrentVersion<Stored extends Secret | Config>(
   return exact && getBaseName(exact) !== name ? exact : (newest ?? exact);
 }
 
-/** Plans the secrets or the configs of a stack. */
+/** Plans the secrets or the configs of a stack. `wanted` are those in the files, and `stored` those in the cluster. */
 export class ObjectPlanner<K extends ObjectKind> {
   /** Errors for references to missing objects. The plan fails if there are any. */
   readonly missing: SwarmError[] = [];

@@ -1,4 +1,8 @@
-/** What a deploy or a rollback would do. A plan is data: the same operations are printed and executed. */
+/**
+ * What a deploy or a rollback would do. A plan is data: the same operations are printed and executed. The cluster
+ * stores each deploy as a numbered revision. Project files are bind-mounted files beside the stack file, which a deploy
+ * uploads.
+ */
 import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
 import type {
@@ -73,6 +77,7 @@ export type NetworkOperation = ChangeDescription & {
   );
 
 export type ObjectKind = keyof PayloadTypes;
+/** The types of the stored object and of its specification, for secrets and for configs. */
 export interface PayloadTypes {
   secret: { stored: Secret; spec: SecretSpec };
   config: { stored: Config; spec: ConfigSpec };

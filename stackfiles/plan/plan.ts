@@ -27,10 +27,13 @@ export interface PlanInput {
   sameSecrets: ReadonlySet<string>;
   /** Tasks that run or will run. The versions of secrets and configs that they use are kept. */
   tasks: readonly Task[];
-  /** Ids of the secrets and configs that stored revisions refer to. Undefined if the cluster keeps no revisions. */
+  /**
+   * Ids of the secrets and configs that stored revisions (earlier deploys, kept for rollbacks) refer to. Undefined if
+   * the cluster keeps no revisions.
+   */
   ofRevisions?: readonly string[] | undefined;
   images: ResolvedImages;
-  /** Names of the migrations whose last run has failed. */
+  /** Names of the migration jobs whose last run has failed. */
   failedJobs?: ReadonlySet<string>;
   prune: boolean;
 }
@@ -71,8 +74,8 @@ export function computePlan(input: PlanInput): DeployPlan {
 }
 
 /**
- * Returns the stack's running services that are not in the plan. Jobs of `x-pre-deploy` are left out, since users know
- * them only as a key of their service.
+ * Returns the stack's running services that are not in the plan. Jobs of `x-pre-deploy` (a command that runs before a
+ * service is updated) are left out, since users know them only as a key of their service.
  */
 function findOrphans({ stack, services }: PlanInput, operations: readonly ServiceOperation[]): string[] {
   const planned = new Set(operations.map(({ name }) => name));

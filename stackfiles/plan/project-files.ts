@@ -1,7 +1,10 @@
 /**
  * The lines and warnings of a plan about project files: bind-mounted paths of the project that a deploy uploads.
  * Read-only paths are copied for each task. Writable paths are merged into a volume, where files that tasks have
- * written take precedence. Pure.
+ * written take precedence.
+ * In a `ProjectMount`, `volume` is empty for a read-only copy, `file` is empty for a folder, `digest` is empty if there
+ * are no files, and `is_data` means that the volume has begun without project files. `preview` is the managers' dry run
+ * of the change. Pure.
  */
 import { posix } from 'node:path';
 import { groupBy } from '../../lib/group-by.js';
@@ -33,7 +36,7 @@ export function describeMountChange(
     const paths = (preview?.[changeKind] ?? []).map((changedPath) => changedPath || '.');
     return paths.length > 0 ? `${changeKind} ${formatShortList(paths, NAMES_MAX)}` : [];
   });
-  // An equal digest is not enough: after a failed release, the folder has other files than the services' digest says.
+  // An equal digest is not enough: after a failed deploy, the folder has other files than the services' digest says.
   if (before.digest === digest && changes.length === 0) return undefined;
   return `${path}: ${(file === '' && changes.join('; ')) || 'changed'}`;
 }

@@ -1,4 +1,8 @@
-/** Warnings about the target revision of a rollback. Pure. Each history lists the oldest revision first. */
+/**
+ * Warnings about the target revision of a stack's rollback. A revision is a stored deploy, rollback or removal of the
+ * stack, and a history lists the oldest first. A rollback's `restores` is the revision that it returned to. A removal's
+ * `target` is the revision that served until then. A `fault` is a failure after all tasks had started. Pure.
+ */
 import { listMissingMigrationWarnings } from '../../model/revision/missing-migrations.js';
 import {
   findLastGoodStackRevision,
@@ -21,7 +25,7 @@ export const listRollbackWarnings = (target: StackRevision, history: RevisionHis
   ...listMissingMigrationWarnings(target, history),
 ];
 
-/** For a removed stack: explains that its last release is skipped because it had not succeeded. */
+/** For a removed stack: explains that its last deploy is skipped because it had not succeeded. */
 function describeSkippedRelease(target: StackRevision, history: RevisionHistory): string | undefined {
   const removalRevision = findRemovalAfter(history, target.number);
   const lastRelease = removalRevision && history[history.indexOf(removalRevision) - 1];
@@ -59,8 +63,8 @@ export function describeUndoneRollback(target: StackRevision, history: RevisionH
 }
 
 /**
- * Warns about volumes that a skipped job or migration writes to. Only the user knows whether it migrates the data
- * there, or copies files from its image and so should run again.
+ * Warns about volumes that a job or migration writes to, if the rollback does not run it again. Only the user knows
+ * whether it migrates the data there, or copies files from its image and so should run again.
  */
 export function listStaleVolumeWarnings(skipped: ServiceSpec, { services }: StackRevision): string[] {
   const { name } = skipped;

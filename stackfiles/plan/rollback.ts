@@ -1,6 +1,7 @@
 /**
- * Computes the operations that roll a stack back to one of its revisions. Jobs and migrations whose version has already
- * run successfully are skipped. Pure.
+ * Computes the operations that roll a stack back to one of its revisions (stored deploys). The removal of a stack is a
+ * revision too: its `removal` has the replica counts at that time, and as `target` the revision that served until then.
+ * Jobs and migrations whose version has already run successfully are skipped. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
@@ -33,7 +34,7 @@ export interface RollbackInput {
   configs: readonly Config[];
   /** The objects that were removed with the stack, and that the managers can create again. */
   recoverable?: readonly ObjectName[];
-  /** The feature level of the cluster. */
+  /** The feature level of the cluster: a number that says which features all its managers support. */
   level?: number;
 }
 
@@ -72,6 +73,7 @@ export function planRollback(input: RollbackInput): DeployPlan {
   const skipped = target.services.filter(
     (spec) => canSkipOnRollback(target.services, spec, level) && hasVersionSucceeded(spec, target, revisions),
   );
+  /** The skipped jobs whose volumes may hold what another version of the job has written. */
   const stale = skipped.filter((spec) =>
     byName.has(spec.name) ? !hasVersion(liveSpecs, spec) : numberBeforeRemoval !== number,
   );
@@ -113,7 +115,8 @@ function listMissingObjects(
     ![...stored, ...recoverable].some(({ id }) => id === wantedId);
   const usable = networks.filter(({ pending_delete }) => !pending_delete);
   return [
-    // The secrets that hold stored variables are never listed, and exist as long as the revision does.
+    // The secrets that hold stored variables (values that the cluster keeps for the stack) are never listed, and exist
+    // as long as the revision does.
     ...listSecretRefs(spec)
       .filter((ref) => !parseVariableSecretName(ref.secret_name))
       .flatMap((ref) => (isMissing(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),

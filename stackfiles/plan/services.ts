@@ -1,4 +1,8 @@
-/** Plans the changes of a stack's services. */
+/**
+ * Plans the changes of a stack's services: compares what the files want with what runs. A migration is a service that
+ * runs once, and must succeed before its dependents are updated. A pre-deploy job is such a job that the key
+ * `x-pre-deploy` adds to a service, its owner.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { isSameTaskTemplate } from '../../model/revision/version.js';
 import { parseVariableSecretName } from '../../model/variables/names.js';
@@ -29,12 +33,16 @@ export type ResolvedImages = ReadonlyMap<string, { image: string; platforms: Pla
 
 interface ServicePlanInput {
   stack: string;
+  /**
+   * `retriedMigrations`: the names of the migrations whose files set no restart policy, so that they get the default.
+   */
   wanted: { services: ServiceSpecInput[]; retriedMigrations?: string[] };
   services: readonly Service[];
   networks: NetworkPlanner;
   secrets: ObjectPlanner<'secret'>;
   configs: ObjectPlanner<'config'>;
   images: ResolvedImages;
+  /** The names of the migrations whose last run has failed. */
   failedJobs?: ReadonlySet<string>;
   prune: boolean;
 }
@@ -203,6 +211,10 @@ function keepLiveSettings(wanted: ServiceSpec, current: Service | null, images: 
   };
 }
 
+/**
+ * Points the service to the planned versions of its secrets and configs. Secrets that hold the stack's variables are
+ * resolved already.
+ */
 function resolvePayloadReferences(
   spec: ServiceSpec,
   secrets: ObjectPlanner<'secret'>,

@@ -2,8 +2,10 @@
  * Applies changed stored variables (values that the cluster keeps for a stack) to its running services, without the
  * stack's files. Pure.
  * - A specification normally has a placeholder and a reference for each variable. Nodes fill in the value.
- * - A value is inlined as text if managers or nodes decide by it, as by PGDATA.
- * - A service's `environment_recipe` has the templates from which its environment was computed.
+ * - A plain (not secret) value is inlined as text if managers or nodes must read it to make a decision, as with PGDATA.
+ *   Such a value is called deciding.
+ * - A service's `environment_recipe` has the templates from which its environment was computed, the keys without a
+ *   value (`inherited`), and what came from the deploying machine (`local_keys`, `local_variables`).
  * - A change is deferred until the next deploy if the value is inlined where the recipe has no template.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -106,6 +108,7 @@ const withReferences = (spec: ServiceSpec, variables: VariableReference[]): Serv
   task_template: { ...spec.task_template, container_spec: { ...spec.task_template.container_spec, variables } },
 });
 
+/** Recomputes the environment entries that depend on the changed variables. */
 function applyRecipe(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const { environment_recipe: recipe } = spec;
@@ -192,7 +195,7 @@ export function withAdoptedValues(
 
 /**
  * Returns the names in `values` that would replace a different value with which the service runs, and which is not
- * stored. `later`: versions of the service that show where the variables are used. If there are none, environment
+ * stored. `newVersions`: versions of the service that show where the variables are used. If there are none, environment
  * variables of the same name are compared.
  */
 export function findDisplacingVariables(
@@ -258,7 +261,8 @@ function withContainerFields(
 }
 
 /**
- * Warns if a value with spaces is a single argument of a command. Compose would have split it into several arguments.
+ * Warns if a value with spaces (the shape `words`) is a single argument of a command. Compose would have split it into
+ * several arguments.
  */
 export function listWordSplitWarnings(specs: readonly ServiceSpec[], stored: readonly StoredVariable[]): string[] {
   return stored

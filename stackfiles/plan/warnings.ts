@@ -1,4 +1,7 @@
-/** Warnings that only a plan can give. The general warnings about services are in model/warnings/rules.ts. */
+/**
+ * Warnings that only the plan of a stack deploy can give. The general warnings about services are in
+ * model/warnings/rules.ts.
+ */
 import { listNetworkOptionWarnings } from '../../model/network/options.js';
 import { listSecretRefs } from '../../model/route/secrets.js';
 import { joinsStoppedStack, describeStoppedServices } from '../../model/service/stopped.js';
@@ -31,8 +34,8 @@ function listStoppedWarnings({ stack, operations }: DeployPlan, services: readon
 }
 
 /**
- * Warns about services outside the stack that use an earlier version of a secret or config. This deploy does not update
- * them.
+ * Warns about services outside the stack that use an earlier version of a secret or config. Changed content becomes a
+ * new version (`NAME.v2`), and this deploy does not update those services.
  */
 function listOldVersionWarnings(operation: PlanOperation, services: readonly Service[]): string[] {
   const { kind, name, current, spec } = operation;
@@ -57,6 +60,7 @@ function listOldVersionWarnings(operation: PlanOperation, services: readonly Ser
 
 const formatValue = (value: unknown): string => (value === null ? 'none' : JSON.stringify(value));
 
+/** An existing network is never changed. `kept`: the fields in which it differs from the file. */
 function listNetworkOperationWarnings({ name, action, spec, kept }: NetworkOperation): string[] {
   if (action === 'create') return listNetworkOptionWarnings(name, { driver: spec.driver_config?.options ?? {} });
   if (kept.length === 0) return [];

@@ -1,7 +1,10 @@
 /**
- * Reconciles an upload of project files with the deployed files. Checkouts of the same commit differ in the files that
- * git ignores. So a deployed file of that kind is kept if this checkout lacks it, and uploading such a file causes a
- * warning.
+ * Reconciles a bind-mounted project folder that a deploy uploads with the files that are deployed already. Checkouts of
+ * the same commit differ in the files that git ignores. So a deployed file of that kind is kept if this checkout lacks
+ * it, and uploading such a file causes a warning.
+ * A fileset is the uploaded folder, and its manifest lists the files. `getTracking` classifies a path as `tracked` (an
+ * ordinary file), `private` (an env file, or ignored by git), `left out` (not uploaded, as when `.swarmignore` lists
+ * it) or `included` (named with "!" in `.swarmignore`).
  */
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
@@ -31,8 +34,9 @@ interface MountedFolder extends MountContentInput {
 }
 
 /**
- * Adds the deployed files that this checkout lacks but must not delete. Throws PROJECT_FILES_PILED_UP if the result
- * exceeds the limits.
+ * Adds the deployed files that this checkout lacks but must not delete. The managers assemble the result from its two
+ * `parts`. Changes nothing for a single file (`file` is not empty), or for a path that is missing or ignored (`listing`
+ * is a string). Throws PROJECT_FILES_PILED_UP if the result exceeds the limits.
  */
 export async function withKeptFiles(
   { cluster, call }: ClusterAccess<'previewFileset'>,
@@ -43,6 +47,7 @@ export async function withKeptFiles(
   const { fileset } = content;
   if (!fileset || typeof listing !== 'object' || listing.file !== '' || fileset.digest === deployed?.digest)
     return content;
+  /** Empty if no folder of project files is deployed. A volume that `is_data` holds only what tasks have written. */
   const digest = deployed?.file === '' && !deployed.is_data ? deployed.digest : '';
   const request = {
     fileset: { stack, digest },

@@ -1,7 +1,9 @@
 /**
  * Decides which local files a deploy uploads for one bind-mounted path of the project. A read-only path becomes a copy
  * for each task, and a writable path becomes a volume. A data folder (`is_data`) is a volume whose content tasks have
- * written, and which gets no files from the project. Pure, except that a listing reads files.
+ * written, and which gets no files from the project. `listing` describes the local path, or is `missing` or `ignored`;
+ * its `localData` is what local programs such as databases keep there. `file` is the path's name if it is a file, and
+ * "" for a folder. Pure, except that a listing reads files.
  */
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -50,7 +52,8 @@ export const needsVolumeState = ({ listing, deployed }: MountContentInput): bool
 /**
  * Returns the content of a writable mount. A volume that started empty and that tasks have filled is a data folder, and
  * never gets local files: these would be what the same program has written during development. A local folder that
- * holds a database before its first deploy is a data folder too.
+ * holds a database before its first deploy is a data folder too. `volumeState.is_seeded`: the volume has already
+ * received project files.
  */
 export function resolveVolumeContent(
   input: MountContentInput,
@@ -96,10 +99,7 @@ export function resolveVolumeContent(
   };
 }
 
-/**
- * Returns the shell command that copies a path into a volume. `file`: the path's name if it is a file, and "" for a
- * folder.
- */
+/** Returns the shell command that copies a path into a volume. */
 export function buildFillCommand(path: string, file: string, destination: string): string {
   const [folder, entry] = file === '' ? [path, '.'] : [posix.dirname(path), file];
   return `tar -cf - -C ${shellQuote(folder)} ${shellQuote(entry)} | swarm volume cp - ${shellQuote(destination)}`;

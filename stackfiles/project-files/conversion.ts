@@ -1,7 +1,9 @@
 /**
  * Plans `--convert-folders`, which turns bind mounts of host folders into volumes (if writable) or uploaded copies (if
- * read-only). Decides which paths are converted, and which host folder fills each new volume. A root is a path of the
- * project that is a volume of its own. Changes nothing.
+ * read-only). Decides which paths are converted, and which host folder fills each new volume. Changes nothing.
+ * A layout says what each mounted path of the project is: a bind mount on the hosts (`onHosts`), or a root, which is a
+ * volume of its own. A root has a `key` if the stack file declares its volume with `x-folder`. A `listing` describes
+ * the files of a local path. A volume that `is_data` gets no files from the project.
  */
 import { posix } from 'node:path';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
@@ -46,6 +48,10 @@ interface ConversionContext {
   reader: ProjectReader;
   deployed: DeployedStack;
   hosts: HostPathInfo;
+  /**
+   * Asks the nodes for the size of a host folder, and for any `obstacle` to its conversion. `node_id` is empty if no
+   * node has it.
+   */
   measure: (path: string) => Promise<HostFolder>;
 }
 
@@ -106,7 +112,10 @@ export async function planConversion(
   return { layout, origins, warnings: uploaded.length > 0 ? [...warnings, uploadWarning] : warnings };
 }
 
-/** Returns the host path that holds the root's data, if tasks would use that path without a conversion. */
+/**
+ * Returns the host path that holds the root's data, if tasks would use that path without a conversion. `leavingHosts`:
+ * declared roots whose data is still in a host path.
+ */
 function findHostPath(
   { source: rootSource, volume }: VolumeRoot,
   { onHosts, leavingHosts }: MountLayout,
@@ -142,6 +151,7 @@ function findReplicaProblem({ source, key }: VolumeRoot, { project, hosts }: Con
   );
 }
 
+/** Returns an obstacle if the folder has only sockets, pipes or devices (`special`). */
 function findSocketProblem({ source }: VolumeRoot, { project, reader }: ConversionContext): string | undefined {
   try {
     const listing = reader.list(toProjectPath(project, source), { isWritable: true, without: [] });
@@ -176,7 +186,7 @@ function findUploadProblem(
 
 /**
  * Returns the content for a volume that already has its data. The project's files are uploaded only if the path is
- * `--editable` or holds only settings.
+ * `--editable` or holds only settings. Otherwise the path is treated as if it were ignored.
  */
 export function resolveConvertedContent(
   input: MountContentInput,

@@ -1,7 +1,8 @@
 /**
  * Validates volumes with `x-folder`, which declares that a bind-mounted path of the project is that volume. Such a
  * volume must not hide data that is elsewhere, or promise backups that leave that data out. A root is a path of the
- * project that is a volume of its own. Pure.
+ * project that is a volume of its own, and has a `key` (under `volumes`) if `x-folder` declares it. `layout.onHosts`
+ * has the paths that stay bind mounts, and `deployed.records` the volumes that have been written to. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { Project } from '../project.js';

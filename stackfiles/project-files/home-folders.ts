@@ -1,7 +1,7 @@
 /**
  * Sets `create_host_path` on bind mounts such as `~/data`, which Compose creates if they are missing. A deploy does so
  * only if no node has the folder. Otherwise a task could get an empty folder on one node while the data is on another.
- * Pure.
+ * `holders`: the nodes that have each path. `isInDoubt`: some node has not responded, and so may have it. Pure.
  */
 import type { Project } from '../project.js';
 import type { DeployedStack, HostPathInfo } from './layout.js';

@@ -1,6 +1,7 @@
 /**
  * Decides what each bind-mounted path of a project becomes: it stays a bind mount of a host path, or it becomes a
- * volume (a "root"). All other paths are uploaded as read-only copies. Pure.
+ * volume (a "root"). All other paths are uploaded as read-only copies. The project is the directory of the stack files.
+ * A volume can claim one of its paths with the key `x-folder`. Pure.
  */
 import { posix } from 'node:path';
 import { formatProjectVolumeName } from '../../model/project/volume-name.js';
@@ -61,6 +62,7 @@ export interface MountLayout {
   leavingHosts: readonly { root: VolumeRoot; source: string; hostPath: string }[];
 }
 
+/** Returns the project paths that running services have as volumes or copies. A copy has an empty `volume`. */
 export const listDeployedMounts = ({ specs }: Pick<DeployedStack, 'specs'>): ProjectMount[] =>
   specs.flatMap(({ task_template }) => task_template.container_spec.project_mounts);
 

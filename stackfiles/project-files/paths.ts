@@ -1,4 +1,4 @@
-/** Helpers for the paths of a project that its services bind-mount. Pure. */
+/** Helpers for the paths of a project (the directory of the stack files) that its services bind-mount. Pure. */
 import { posix } from 'node:path';
 import { groupBy } from '../../lib/group-by.js';
 import type { Project } from '../project.js';
@@ -46,7 +46,7 @@ export function listMountedPaths(project: Project): MountedPath[] {
     .sort((a, b) => (a.source < b.source ? -1 : 1));
 }
 
-/** Returns the keys of the volumes with `x-folder`, by their absolute paths. */
+/** Returns the keys of the volumes that claim a path of the project with `x-folder`, by that absolute path. */
 export const getDeclaredFolders = ({ volumes }: Project): Map<string, string> =>
   new Map(
     Object.entries(volumes).flatMap(([key, { 'x-folder': source }]) => (source === undefined ? [] : [[source, key]])),

@@ -1,6 +1,10 @@
 /**
  * Resolves the bind mounts of project paths for a deploy, from the state of the cluster and the local files. Each path
  * stays a bind mount on the hosts, becomes a volume (a "root"), or is uploaded as a read-only copy. Changes nothing.
+ * The layout records these decisions. A conversion (`--convert-folders`) copies host folders (`origins`) into new
+ * volumes. A volume that `is_data` holds only what tasks have written, and gets no project files. `records` are the
+ * volumes that have been written to, and `leavingHosts` the volumes declared with `x-folder` whose data is still in a
+ * host path. The feature level says which features all managers support.
  */
 import { posix } from 'node:path';
 import { hasCode, swarmError } from '../../lib/errors.js';
@@ -263,7 +267,7 @@ async function fetchHostPaths(
     const holders = new Map(response.paths.map(({ path, node_ids }) => [path, node_ids]));
     return { nodes: await collectItems(nodes), holders, isInDoubt: response.unanswered_node_ids.length > 0 };
   } catch (error) {
-    if (hasCode(error, 'ACCESS_REFUSED')) return unknown; // the role `deploy` cannot mount host paths
+    if (hasCode(error, 'ACCESS_REFUSED')) return unknown; // the user may not mount host paths
     throw error;
   }
 }
@@ -322,7 +326,8 @@ function createInputFactory(
     try {
       return { path, listing: reader.list(path, { isWritable: root !== undefined, without }), deployed: mount };
     } catch (error) {
-      // Data is not uploaded. So the local path may be a link to another disk, or in a folder that only root can enter.
+      // A volume that holds data gets no upload. So the local path may be a link to another disk, or in a folder that
+      // only root can enter.
       const isData =
         root && (origins.has(root.volume) || (deployed.records.has(root.volume) && (mount?.is_data ?? true)));
       if (!isData || !(hasCode(error, 'PROJECT_LINK_LEAVES') || hasCode(error, 'FILE_UNREADABLE'))) throw error;

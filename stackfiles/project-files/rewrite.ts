@@ -1,6 +1,7 @@
 /**
- * Rewrites the bind mounts of project paths to what the layout has decided: host paths, volumes or read-only copies. A
- * root is a project path that is a volume of its own. Pure.
+ * Rewrites the bind mounts of project paths (files and folders beside the stack file) to what the deploy has decided
+ * for them, its layout: host paths (`onHosts`), volumes or uploaded read-only copies. A root is a project path that is
+ * a volume of its own. Pure.
  */
 import { posix } from 'node:path';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
@@ -63,7 +64,10 @@ export function withRootVolumes(
   };
 }
 
-/** Returns the project as the checks of volume policies must see it: its services mount the `x-folder` volumes. */
+/**
+ * Returns the project as the checks of volume policies must see it: its services mount the volumes that claim a project
+ * path with `x-folder`.
+ */
 export function withDeclaredVolumes(project: Project): Project {
   const roots = [...getDeclaredFolders(project)].map(([source, key]) => ({
     source,

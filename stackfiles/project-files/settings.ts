@@ -1,7 +1,7 @@
 /**
- * Guesses whether a host folder holds only settings or also data, since nothing records who wrote its files. A doubtful
- * folder counts as data: files that count as the project's would be replaced or deleted by a deploy from another
- * checkout. Pure.
+ * Guesses whether a host folder that becomes a volume holds only settings or also data, since nothing records who wrote
+ * its files. If that is unclear, the folder counts as data, because settings belong to the project: a deploy from
+ * another checkout would replace or delete them. Pure.
  */
 import { isPlaceholderFile, parseManifest } from '../../model/project/manifest.js';
 import type { MountListing } from './reader.js';
@@ -15,7 +15,10 @@ const GENERATED_FILE = /(\.(pem|key|crt|log|pid)|\/acme\.json)$/i;
 /** Programs keep their state in these formats, also in a folder that is named like settings. */
 const STATE_FILE = /\.(json|csv|db|dat)$/i;
 
-/** Throws the errors of `listing.read`. */
+/**
+ * `listing` describes the path: `file` is empty for a folder, and `localData` is what programs such as databases keep
+ * there. Throws the errors of `listing.read`.
+ */
 export function holdsOnlySettings(path: string, listing: MountListing): boolean {
   if (!listing.hasFiles || listing.localData.length > 0) return false;
   return [...parseManifest(listing.read().manifest)].every(([relativePath, entry]) => {

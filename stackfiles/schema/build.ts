@@ -1,4 +1,8 @@
-/** The key `build` of a service (Compose Specification, "Build"). */
+/**
+ * The schema of a service's key `build` (Compose Specification, "Build"). A reader turns a YAML node into a value, or
+ * reports a problem and returns undefined. Its `form` and the texts of the fields go into the documentation and the
+ * JSON schema.
+ */
 import { resolve } from 'node:path';
 import { toPlainValue, type StackNode } from '../yaml/parse.js';
 import { extraHosts, platform, sizeText, ulimits } from './container.js';
@@ -52,6 +56,7 @@ function pairsResolvedBy(
   });
 }
 
+/** Build arguments need real values, so variables that the cluster stores for the stack are filled in here. */
 const args = pairsResolvedBy((name, raw, node, context) => {
   const value = raw ?? getInheritedValue(name, node, context);
   return value && context.stored.resolveLiteral(value, node, context.problems);

@@ -1,4 +1,8 @@
-/** `depends_on`: a list of services, or a mapping from services to the conditions that must hold. */
+/**
+ * `depends_on`: a list of services, or a mapping from services to the conditions that must hold. This file defines its
+ * readers, which turn YAML nodes into values. A reader's `form` describes the accepted syntax, and `withZero` keeps a
+ * `false` that would otherwise count as unset.
+ */
 import { either, empty } from './form.js';
 import {
   defineReader,

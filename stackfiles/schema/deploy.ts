@@ -1,4 +1,9 @@
-/** The `deploy` section of a service. The keys are in the order in which `stack config` prints them. */
+/**
+ * The schema of a service's `deploy` section. A reader turns a YAML node into a value, or reports a problem and returns
+ * undefined. Its `form` describes the accepted syntax, and each `field` has its text for the documentation. Zero, false
+ * and empty values count as unset, except within `withZero`. The keys are in the order in which `stack config` prints
+ * them.
+ */
 import { GROUP_NAME_DESCRIPTION, isGroupName } from '../../model/disruption/members.js';
 import { either, numeric, scalar, keywords } from './form.js';
 import {
@@ -207,6 +212,7 @@ const autoscale: ValueReader<{ min: number; max: number; cpu: number }> = define
 );
 
 const quorumForm = either(scalar('name'), scalar(['false'], { booleans: true }));
+/** Reads `x-quorum`: the name of a group of services that form one clustered store, or false. */
 const quorum = defineReader<string | false>(quorumForm, (node, context) => {
   const isFlag = node.kind === 'scalar' && typeof node.value === 'boolean';
   const value = isFlag ? String(node.value) : text(node, context);

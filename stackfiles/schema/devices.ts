@@ -1,4 +1,8 @@
-/** Devices of a service: devices of the node by path, and devices that a driver provides (such as GPUs). */
+/**
+ * Devices of a service: devices of the node by path, and devices that a driver provides (such as GPUs). A reader turns
+ * a YAML node of a stack file into a value, or reports a problem and returns undefined. Its `form` describes the
+ * accepted syntax.
+ */
 import { either, scalar, keywords } from './form.js';
 import {
   defineReader,

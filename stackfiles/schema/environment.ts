@@ -1,6 +1,8 @@
 /**
  * Resolves a service's variables and labels from `env_file`, `label_file` and the environment of the user who deploys.
- * An env file can also be imported into the cluster, whose stored variables then replace or override it.
+ * An env file can also be imported into the cluster, whose stored variables then replace or override it. The services
+ * then get placeholders, which nodes fill in. The readers here turn YAML nodes into values, and their `form` describes
+ * the accepted syntax.
  */
 import { listPlaceholderNames } from '../../model/variables/placeholders.js';
 import { parseDotenv } from '../variables/dotenv.js';
@@ -151,7 +153,11 @@ function toNodeList(node: StackNode | undefined): StackNode[] {
   return node?.kind === 'list' ? node.items : node ? [node] : [];
 }
 
-/** Adds the file's variables to `scope`. Stored variables take precedence, and replace a file that is missing. */
+/**
+ * Adds the file's variables to `scope`. Stored variables take precedence, and replace a file that is missing. In the
+ * result, `gap` is set if the local file was not read: `file` if stored variables replace it, and `optional file` if it
+ * is optional and missing.
+ */
 function readEnvFile(config: EnvFileConfig, node: StackNode, context: ReadContext, scope: EnvFileScope): EnvFileUse {
   const { stored } = context;
   const { path = '', required = true, format } = typeof config === 'string' ? { path: config } : config;

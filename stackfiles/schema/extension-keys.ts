@@ -29,7 +29,7 @@ const CANONICAL_LEVELS: Readonly<Record<string, Level>> = {
 };
 const KEYS = Object.keys(CANONICAL_LEVELS);
 
-/** Returns the schema of a service in which both levels accept all of these keys. */
+/** Returns the schema (the "form") of a service in which both levels accept all of these keys. */
 export function withExtensionKeysAtBothLevels(service: RecordForm): RecordForm {
   const deploy = service.fields['deploy'];
   assert(deploy?.form.kind === 'record', 'deploy is a record');

@@ -5,8 +5,9 @@ import type { ValueReader } from './read.js';
 const legacyForm = record({ name: field(text, 'The older way to write `name`.') });
 
 /**
- * Reads `external`: whether the object is managed outside the stack. The legacy form, `external: {name: …}`, also
- * contains the object's name.
+ * Reads the key `external` of a network, volume, secret or config in a stack file: whether the object is managed
+ * outside the stack. The legacy form, `external: {name: …}`, also contains the object's name. Returns undefined for an
+ * invalid value. A reader's `form` describes the syntax that it accepts.
  */
 export const externalOption: ValueReader<{ external: true; name?: string } | { external: false }> = defineReader(
   either(flag.form, legacyForm.form),

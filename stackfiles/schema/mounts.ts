@@ -1,4 +1,8 @@
-/** Volumes and tmpfs mounts of a service, in short and long form. */
+/**
+ * Volumes and tmpfs mounts of a service, in short and long syntax. A reader turns a YAML node of a stack file into a
+ * value, or reports a problem and returns undefined. Its `form` describes the accepted syntax. False and empty values
+ * count as unset, except within `withZero`.
+ */
 import { isAbsolute, resolve } from 'node:path';
 import { bytes } from './deploy.js';
 import { fileMode } from './objects.js';
@@ -146,8 +150,9 @@ function resolveBind(value: MountConfig, node: StackNode, context: ReadContext):
 }
 
 /**
- * Whether the source is a path of the project, which a deploy may upload. On a machine that is not a node,
- * `${PWD}/conf` can only mean the same as `./conf`. A source with a Go template is a path on each node.
+ * Whether the source is a path of the project (the directory of the stack files), which a deploy may upload. On a
+ * machine that is not a node (`isRemote`), `${PWD}/conf` can only mean the same as `./conf`. A source with a Go
+ * template is a path on each node.
  */
 function isProjectPath(source: string, { origin }: StackNode, { isRemote }: ReadContext): boolean {
   if (source.includes('{{') || source.startsWith('~')) return false;

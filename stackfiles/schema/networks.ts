@@ -1,4 +1,8 @@
-/** Networks: their definitions at the top level of a stack file, and how services join them. */
+/**
+ * Networks: their definitions at the top level of a stack file, and how services join them. A reader turns a YAML node
+ * into a value, or reports a problem and returns undefined. Its `form` describes the accepted syntax, and each `field`
+ * has its text for the documentation.
+ */
 import { isEngineNetwork } from '../engine-networks.js';
 import { externalOption } from './external.js';
 import { either, empty, scalar, keywords } from './form.js';

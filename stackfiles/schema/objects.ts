@@ -1,4 +1,9 @@
-/** Secrets and configs: their definitions at the top level of a stack file, and how services use them. */
+/**
+ * Secrets and configs: their definitions at the top level of a stack file, and how services use them (a "grant"). A
+ * reader turns a YAML node into a value, or reports a problem and returns undefined. Its `form` describes the accepted
+ * syntax. Empty and zero values count as unset, except within `withEmpty` and `withZero`. An `extensible` record also
+ * keeps its "x-" keys.
+ */
 import { isAbsolute } from 'node:path';
 import { suggestWord } from '../../lib/suggestion.js';
 import { createVariableLookup } from '../origin.js';
@@ -99,7 +104,10 @@ const filePath: ValueReader<string> = withEmpty(
   }),
 );
 
-/** Looks the variable up in the scope of the file that names it, because an included file has variables of its own. */
+/**
+ * Looks the variable up in the scope of the file that names it, because an included file has variables of its own.
+ * Non-secret values that the cluster stores for the stack are filled in.
+ */
 const variableName: ValueReader<string> = defineReader(scalar('name'), (node, context) => {
   const name = text(node, context);
   const value = name === undefined ? undefined : createVariableLookup(node.origin, context.warnings)(name);

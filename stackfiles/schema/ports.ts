@@ -1,4 +1,8 @@
-/** Published ports of a service, in short and long form. */
+/**
+ * Published ports of a service, in short and long syntax. A reader turns a YAML node of a stack file into a value, or
+ * reports a problem and returns undefined. Its `form` describes the accepted syntax. A 0 counts as unset, except within
+ * `withZero`.
+ */
 import { formatNumberLikeGo } from '../yaml/plain-scalar.js';
 import type { StackNode } from '../yaml/parse.js';
 import { either, toCaseInsensitivePattern, scalar } from './form.js';

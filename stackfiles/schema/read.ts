@@ -33,6 +33,7 @@ export interface ReadContext {
   itemPositions: WeakMap<object, SourcePosition>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
   variables: Map<string, string | undefined>;
+  /** The variables that the cluster stores for the stack. */
   stored: StoredVariables;
   /** The env files that each service has used, by the service's node. */
   envFiles: WeakMap<StackNode, EnvFileUse[]>;

@@ -1,6 +1,7 @@
 /**
  * The key `x-ready` of a service: its readiness check. Whether the settings fit together is checked later
- * (stackfiles/check).
+ * (stackfiles/check). A reader turns a YAML node into a value, and its `form` describes the accepted syntax. `withZero`
+ * keeps an empty mapping, which would otherwise count as unset.
  */
 import { shellCommand } from './container.js';
 import { duration } from './deploy.js';

@@ -1,6 +1,7 @@
 /**
  * The key `x-route`: the HTTP routes of a service. Whether the routes fit their service and each other is checked later
- * (check/routes.ts).
+ * (check/routes.ts). A reader turns a YAML node into a value, or reports a problem and returns undefined. Its `form`
+ * describes the accepted syntax.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { PROTOCOLS, TLS_MODES } from '../../model/route/check.js';
@@ -68,6 +69,10 @@ const routeKeys = record({
 
 const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');
 
+/**
+ * Reads one route. The keys that restrict access (`GUARD_KEYS`: allow, users, rate) must not be empty, since an unset
+ * variable would then leave the route open.
+ */
 const route = defineLocatedReader<RouteDefinition>(either(shortForm, routeKeys.form), (node, context) => {
   const validate = (read: () => RouteDefinition, displayText?: string): RouteDefinition | undefined => {
     try {
@@ -78,7 +83,7 @@ const route = defineLocatedReader<RouteDefinition>(either(shortForm, routeKeys.f
       return reportInvalid(node, context, getErrorMessage(error));
     }
   };
-  if (node.kind === 'scalar' && node.value === '') return undefined; // an optional host's empty variable
+  if (node.kind === 'scalar' && node.value === '') return undefined; // host from an empty variable
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     const short = node.value;
     return validate(() => parseShortForm(short), short);

@@ -1,7 +1,8 @@
 /**
- * The keys of a service with their readers, which check and normalize a file in a single pass. The keys are in the
- * order in which `stack config` prints them: first Docker's own (Compose file version 3.13), then those that only the
- * Compose Specification has.
+ * The keys of a service with their readers, which check and normalize a file in a single pass. A reader turns a YAML
+ * node into a value, and its `form` describes the accepted syntax. Zero, false and empty values count as unset, except
+ * within `withZero`. A `grant` mounts a secret or config. The keys are in the order in which `stack config` prints
+ * them: first Docker's own (Compose file version 3.13), then those that only the Compose Specification has.
  */
 import { build } from './build.js';
 import {

@@ -1,7 +1,8 @@
 /**
- * The top-level key `x-backup`: the backup policy of the whole stack. Files also use that name for a YAML template of
- * their volumes' policies, or for purposes of their own. Such values stay extension fields, with a warning wherever the
- * user may expect backups from them.
+ * The top-level key `x-backup`: the backup policy of the whole stack. `to` names the backup target (the storage), and a
+ * backup set is one backup of the whole stack. Files also use that name for a YAML template of their volumes' policies,
+ * or for purposes of their own. Such values stay extension fields, with a warning wherever the user may expect backups
+ * from them.
  */
 import { findNearestWords } from '../../lib/suggestion.js';
 import type { StackNode } from '../yaml/parse.js';
@@ -37,6 +38,7 @@ export const stackBackup: ReadFunction<StackBackupConfig> = (node, context) => {
 
 export const isAnchored = (node: StackNode): boolean => node.kind === 'map' && node.isAnchored === true;
 
+/** Whether this value of `x-backup` is meant as the stack's backup policy. */
 export const isStackPolicy = (node: StackNode): boolean =>
   findChild(node, 'to') !== undefined && explainNotStackPolicy(node) === undefined;
 

@@ -1,6 +1,8 @@
 /**
- * The top level of a stack file. Docker reference: Compose file version 3 (3.13 has the most keys); Compose
- * Specification.
+ * The schema of the top level of a stack file. A reader turns a YAML node into a value, or reports a problem and
+ * returns undefined. Its `form` describes the accepted syntax, and an `extensible` record also keeps its "x-" keys.
+ * `context.refused` has the YAML paths with a reported problem. Docker reference: Compose file version 3 (3.13 has the
+ * most keys); Compose Specification.
  */
 import { externalOption } from './external.js';
 import { network } from './networks.js';
@@ -34,6 +36,7 @@ import { isStackPolicy, stackBackup, stackBackupField, type StackBackupConfig } 
 import { checkStrayPolicies } from './stray-policies.js';
 import { backup, onLoss } from './volume-policy.js';
 
+/** Reads `x-folder`. The argument `true` says that a deploy uploads this path, so the nodes need not have it. */
 const projectFolder: ValueReader<string> = defineReader(text.form, (node, context) => {
   const path = text(node, context);
   if (path === undefined) return undefined;
@@ -178,7 +181,7 @@ const topLevelKeys = extensible(fields);
 
 export const stackFileForm = withFields(topLevelKeys.form, { include: includeField, 'x-backup': stackBackupField });
 
-/** Reads a whole stack file. */
+/** Reads a whole stack file. Also reports volume policy keys such as `x-backup` that are misplaced ("stray"). */
 export const stackFile: ReadFunction<NonNullable<ReturnType<typeof topLevelKeys>> & { backup?: StackBackupConfig }> = (
   node,
   context,

@@ -45,8 +45,8 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
 }
 
 /**
- * Returns why a top-level key has no effect. `used`: the policy keys that volumes have, for which the top level may
- * hold a YAML template.
+ * Returns why a top-level key has no effect. `keysUsedByVolumes`: the policy keys that volumes have, for which the top
+ * level may hold a YAML template.
  */
 function explainIgnoredTopLevelKey({ key, value }: MapEntry, used: ReadonlySet<string>): string | undefined {
   if (key === 'x-backup') return isAnchored(value) && used.has(key) ? undefined : explainNotStackPolicy(value);
@@ -60,6 +60,7 @@ function listChildren(node: StackNode | undefined): StackNode[] {
   return node?.kind === 'map' ? [...node.entries.values()].map(({ value }) => value) : [];
 }
 
+/** Returns the entries of a mapping that look like a policy. `meant`: the correctly spelled key. */
 function findPolicyEntries(node: StackNode | undefined): (MapEntry & { meant: string })[] {
   return [...(node?.kind === 'map' ? node.entries.values() : [])].flatMap((mapEntry) => {
     const meant = guessIntendedKey(mapEntry.key, mapEntry.value);

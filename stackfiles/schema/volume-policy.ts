@@ -1,4 +1,9 @@
-/** The keys `x-on-loss` and `x-backup` of a volume. */
+/**
+ * The keys `x-on-loss` (what a task does if the node with its data is lost) and `x-backup` of a volume. A target is a
+ * storage for backups, and a backup set is one backup of the whole stack. A reader turns a YAML node into a value, or
+ * reports a problem and returns undefined. Its `form` describes the accepted syntax. Zero, false and empty values count
+ * as unset, except within `withZero`.
+ */
 import type { BackupMethodName } from '../../model/volume/methods/method.js';
 import {
   listMethodCommands,
@@ -120,6 +125,10 @@ const backupKeys = record({
 });
 export type BackupConfig = NonNullable<ReturnType<typeof backupKeys>>;
 
+/**
+ * Reads `x-backup`. Each backup method needs certain commands, and cannot use the keys of another method (their
+ * `owner`).
+ */
 export const backup: ValueReader<BackupConfig | false> = withZero(
   defineReader(either(backupKeys.form, { ...flagForm, shown: ['false'] }), (node, context) => {
     if (node.kind === 'scalar' && isNo(String(node.value))) return false;

@@ -1,3 +1,4 @@
+/** Parses env files in Docker's simple format, and defines the results that all parsers of env files return. */
 import { describeUndecodableValue } from '../../model/variables/values.js';
 import { getVariable, type Environment } from '../origin.js';
 

@@ -46,7 +46,9 @@ export function interpolate(text: string, lookup: VariableLookup, budget = new E
 
 interface TemplateSource {
   text: string;
+  /** The indexes of the opening braces that have a closing one. */
   closed: ReadonlySet<number>;
+  /** Limits the total size of the expanded text. */
   budget: ExpansionBudget;
 }
 
@@ -177,6 +179,10 @@ export interface InterpolationContext {
   warnings: Set<string>;
   /** Names without a value or a default, each with the position of its first use. */
   unset: Map<string, SourcePosition>;
+  /**
+   * The variables that the cluster stores for the stack. They expand to placeholders, and `inlineAt` fills in the
+   * non-secret values that are needed before a task starts.
+   */
   stored: StoredVariables;
   budget: ExpansionBudget;
 }
@@ -194,7 +200,8 @@ export function interpolateTree(node: StackNode, context: InterpolationContext, 
 
 function interpolateScalar(node: ScalarNode, text: string, context: InterpolationContext, keys: KeyPath): ScalarNode {
   const { budget } = context;
-  // The exceeded limit has been reported already, and is reported only once.
+  // The exceeded limit has been reported already, and is reported only once. `refused` suppresses further problems for
+  // a value.
   if (budget.isExceeded) return { ...node, refused: true };
   const result = interpolate(text, createVariableLookup(node.origin, context.warnings), budget);
   if ('error' in result) {

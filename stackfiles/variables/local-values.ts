@@ -29,7 +29,7 @@ export type LocalValue = { name: string; readings: string[] } & (
 const LOGIN_VARIABLE =
   /^(USER|USERNAME|LOGNAME|NAME|HOST|HOSTNAME|HOME|PWD|OLDPWD|PATH|SHELL|SHLVL|TERM|LANG|LANGUAGE|LC_\w+|TMPDIR|MAIL|EDITOR|PAGER|DISPLAY|CI)$/;
 
-/** The fields of `LoadInput` that this file needs. */
+/** The fields of `LoadInput` that this file needs. `settings`: the values that the deploy sets with `--set-env`. */
 interface LocalValueInput {
   env: Environment;
   settings?: Environment;
@@ -38,6 +38,7 @@ interface LocalValueInput {
   fileExists?: (path: string) => boolean;
 }
 
+/** Returns the paths in `env_file` of all services. A service's recipe records how its environment is computed. */
 const listServiceEnvFiles = ({ source }: Project): string[] => [
   ...new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files)),
 ];
@@ -74,6 +75,7 @@ export function findLocalValues(input: LocalValueInput, project: Project): Local
     const dependents = derived.filter(({ sources }) => sources.includes(name)).map((item) => item.name);
     return local.isUsed || dependents.length > 0 ? [{ ...local, origin: 'shell', dependents }] : [];
   });
+  /** Returns the local values in one env file. `storedAs`: the file under which the cluster stores its variables. */
   const readLocalFile = (path: string, storedAs: string, isRelevant: (key: string) => boolean): LocalValue[] => {
     const file = stored.toProjectFile(path);
     const isImported = stored.isImported(path) && file === storedAs;

@@ -1,7 +1,8 @@
 /**
  * The variables that the cluster stores for a stack, as its files see them. Each value is a placeholder, which nodes
  * fill in when they start a task. A plain variable can also be read here, and is inlined where nodes fill in nothing. A
- * sealed variable is secret, so it is an error in such places.
+ * sealed variable is secret, so it is an error in such places. A variable's `shape` tells, without revealing the value,
+ * whether it is `empty`, one `word` or several `words`.
  */
 import { relative, resolve } from 'node:path';
 import { splitVariableName } from '../../model/variables/names.js';
@@ -63,8 +64,8 @@ export class StoredVariables {
     return relative(this.#folder, resolve(this.#folder, path));
   }
   /**
-   * Whether the env file has been imported. Such a file is not read, since a developer's own copy has settings that
-   * must not reach the cluster.
+   * Whether the env file has been imported into the cluster (`swarm stack env import`). Such a file is not read, since
+   * a developer's own copy has settings that must not reach the cluster.
    */
   isImported(path: string): boolean {
     return this.#importedFiles.includes(this.toProjectFile(path));
@@ -92,6 +93,7 @@ export class StoredVariables {
    */
   inlineAt(keys: KeyPath, text: string): string {
     if (!isFilledByNodes(keys, text)) return this.withPlainValues(text);
+    /** A path of three keys, such as services.web.command, is a command that is written as one string. */
     const isSplitIntoWords = keys.length === 3;
     return this.withPlainValues(text, ({ shape }) => isSplitIntoWords && shape === 'words');
   }

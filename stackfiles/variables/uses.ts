@@ -1,7 +1,7 @@
 /**
- * Records where the merged files of a stack use variables, since the interpolated values no longer show it. Plans need
- * the gaps to detect lost values. Each service's recipe has the templates of its environment, so that a stored variable
- * can change without the files.
+ * Records where the merged files of a stack use variables, since the interpolated values no longer show it. A gap is a
+ * use of a missing variable or env file; deploys check the gaps, so that no running value is lost. A service's recipe
+ * has the templates of its environment, so that a variable that the cluster stores can later change without the files.
  */
 import type { EnvironmentRecipe } from '../../proto/gen/swarm/v1/EnvironmentRecipe.js';
 import { getVariable } from '../origin.js';
@@ -51,6 +51,7 @@ function* walkScalars(node: StackNode, keys: string[]): Generator<[keys: string[
 export function collectVariableUses(tree: StackNode | undefined, context: UsesContext): VariableUses {
   const uses: VariableUses = { gaps: [], recipes: new Map() };
   for (const [keys, { value, template: explicitTemplate, origin }] of tree ? walkScalars(tree, []) : []) {
+    /** `services.NAME.environment.KEY` without a value takes the value of the variable KEY. */
     const isInherited = value === null && keys.length === 4 && keys[2] === 'environment';
     const template = explicitTemplate ?? (isInherited ? `\${${keys[3]}}` : undefined);
     if (template === undefined) continue;
@@ -73,7 +74,10 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
   return uses;
 }
 
-/** Returns undefined if no stored variable could change the environment. */
+/**
+ * Returns undefined if no stored variable could change the environment. `local_variables` and `local_keys`: what this
+ * deploy takes from its own machine.
+ */
 function buildRecipe(
   environment: StackNode | undefined,
   files: readonly EnvFileUse[],

@@ -7,7 +7,10 @@ import type { PlannedTaskEffect } from '../../stackfiles/plan/effects.js';
 import type { AlertReceiverKind } from './alerts.js';
 import type { CallSignature } from './messages.js';
 
-/** Services, stacks, nodes, volumes and channels are given by name. */
+/**
+ * Services, stacks, nodes, volumes and alert channels are given by name. To promote is to accept the canaries of an
+ * update, so that it continues.
+ */
 export type WebUiAction =
   | { kind: 'scale'; service: string; replicas: number }
   | { kind: 'set-image'; service: string; image: string }
@@ -15,7 +18,10 @@ export type WebUiAction =
   /** Without `revision`, rolls back to the last stable version. */
   | { kind: 'roll-back'; service: string; revision?: number }
   | { kind: 'roll-back-stack'; stack: string; revision?: number }
-  /** No response ever contains the value. */
+  /**
+   * Stores a variable for a stack's files. `sealed`: only tasks get the value. `plain`: any key of the stack file can
+   * use it. `generated`: a random sealed password. No response ever contains the value.
+   */
   | { kind: 'set-variable'; stack: string; name: string; value: string; source: 'sealed' | 'plain' | 'generated' }
   | { kind: 'remove-variable'; stack: string; name: string }
   | { kind: 'promote'; service: string }
@@ -25,14 +31,17 @@ export type WebUiAction =
   | { kind: 'move-volume'; volume: string; node: string }
   /** Restores the last good backup of a volume whose data is lost. */
   | { kind: 'restore-volume'; volume: string; node: string }
-  /** `accept`: count the backup set as good, however much the data has shrunk. */
+  /**
+   * Makes a backup set, which is a backup of a whole stack. `accept`: count it as good, however much the data has
+   * shrunk.
+   */
   | { kind: 'back-up-stack'; stack: string; accept: boolean }
   | {
       kind: 'restore-stack';
       stack: string;
       set: { id: string; cluster: string; target: string };
       mode: 'in-place' | 'copy' | 'test';
-      /** Used only in the mode `copy`. */
+      /** The name of the new stack. Used only in the mode `copy`. */
       copyName: string;
       /** Used only in the modes `copy` and `test`. */
       allowEgress: boolean;

@@ -1,4 +1,7 @@
-/** Alert channels and alert rules. Current problems and silences are part of the cluster summary in picture.ts. */
+/**
+ * The web UI's data about alert rules and alert channels (the URLs that alerts are sent to). Current problems and
+ * silences are part of the cluster summary in picture.ts.
+ */
 import type { DescribedRule } from '../../model/health/catalog.js';
 import type { AlertChannelSpec } from '../../proto/gen/swarm/v1/AlertChannelSpec.js';
 import type { CallSignature, EmptyRequest } from './messages.js';

@@ -1,9 +1,16 @@
-/** The data about backup sets. A backup set is a backup of a whole stack at one moment. */
+/**
+ * The web UI's data about backup sets. A backup set is a backup of a whole stack at one moment. It is stored in a
+ * backup target, such as an S3 bucket, and can be restored in place, as a copy under another name, or as a temporary
+ * copy for a test.
+ */
 import type { BackupSet, StackOperation } from '../../proto/types.js';
 import type { CallSignature } from './messages.js';
 import type { DataOperationSummary } from './volumes.js';
 
-/** A stack with a top-level `x-backup`. A time or a schedule is "" if there is none. */
+/**
+ * A stack that is backed up, since its stack file has a top-level `x-backup`. A time or a schedule is "" if there is
+ * none.
+ */
 export interface ProtectedStack {
   name: string;
   policy: { target: string; schedule: string; nextAt: string; keep: string; testSchedule: string; excluded: string[] };
@@ -32,6 +39,10 @@ export interface BackupSetsStatus {
   history: BackupSetOperation[];
 }
 
+/**
+ * `revision` is the number of the stack's version that was backed up, and `release` is the name that a user gave to
+ * that version.
+ */
 export interface StoredBackupSet extends Pick<
   BackupSet,
   'id' | 'stack' | 'target' | 'time' | 'revision' | 'release' | 'bytes' | 'suspect'

@@ -1,6 +1,6 @@
 /**
- * All calls that a browser tab can make to the web UI's server. The compiler requires a handler with a role for each,
- * in web/server/calls.ts.
+ * All calls that a browser tab can make to the web UI's server. A call has one request, after which the server streams
+ * items and the tab may send inputs. The compiler requires a handler with a role for each, in web/server/calls.ts.
  */
 import type { AccessCalls } from './access.js';
 import type { ActionCalls } from './actions.js';

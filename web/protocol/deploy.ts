@@ -54,7 +54,10 @@ export interface UploadDeployRequest {
 
 export interface SubmittedDeploy {
   stack: string;
-  /** The revision to follow with `stack.progress`. 0 if the cluster created none. */
+  /**
+   * The number of the stack's new version, whose rollout the call `stack.progress` reports. 0 if the cluster has
+   * recorded none.
+   */
   revision: number;
 }
 
@@ -64,8 +67,9 @@ export interface DeployCalls {
   'deploy.check': CallSignature<StackUpload, UploadCheckResult>;
   'deploy.plan': CallSignature<UploadDeployRequest, ActionPlan>;
   /**
-   * Ends when the cluster has stored all changes of the plan. Cancelling the call does not stop the deploy. `basis` is
-   * the hash from the plan that the user has seen.
+   * Ends when the cluster has stored all changes of the plan. Cancelling the call does not stop the deploy. `basis`
+   * comes from the plan that the user has seen, and is a hash of the cluster state: the deploy is refused if that state
+   * has changed.
    */
   'deploy.run': CallSignature<UploadDeployRequest & { basis: string }, DeployRunItem>;
 }

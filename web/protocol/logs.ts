@@ -1,4 +1,7 @@
-/** The data of the log view: the log lines of tasks, interleaved with timeline events. */
+/**
+ * The data of the web UI's log view: the log lines of tasks, interleaved with events from the cluster's history (the
+ * timeline).
+ */
 import type { Millis } from '../../lib/clock.js';
 import type { EntryTone } from '../../model/timeline/sentences.js';
 import type { CallSignature, EmptyRequest } from './messages.js';
@@ -12,6 +15,7 @@ export interface LogSource {
 /** Selects log lines. Sources are matched by name, so the lines of removed services and stacks can be selected too. */
 export interface LogQuery {
   source: LogSource;
+  /** `output`: stdout and stderr. `requests`: the reverse proxy's log of HTTP requests. */
   of: 'output' | 'stderr' | 'requests';
   /** An RE2 regular expression. "" matches every line. */
   pattern: string;

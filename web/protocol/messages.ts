@@ -47,7 +47,7 @@ export interface ServerHello {
   version: string;
   /** A hash of the web UI's static files. A tab that has loaded another build must reload. */
   build: string;
-  /** All times are milliseconds since the epoch by the server's clock, unless their type is `string`. */
+  /** All times are milliseconds since the Unix epoch by the server's clock, unless their type is `string`. */
   time: number;
 }
 

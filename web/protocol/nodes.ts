@@ -48,7 +48,10 @@ export interface DrainProgress {
 /** A local volume that has a copy on the node. */
 export interface NodeVolumeCopy {
   id: string;
-  /** `true`: the authoritative copy, which tasks use. The other states are as in `swarm volume ls`. */
+  /**
+   * `true`: the authoritative copy, which tasks use. `stale`: another copy has replaced it. `split`: it may have data
+   * that the authoritative copy lacks. `copied`: a user copied it there, and no task has run since.
+   */
   copy: 'true' | 'stale' | 'split' | 'copied';
   services: string[];
 }

@@ -1,6 +1,6 @@
 /**
- * The cluster summary: a slim copy of the nodes, services, tasks and health, which each tab keeps. The call `picture`
- * streams it. Views fetch details with other calls.
+ * The cluster summary: a slim copy of the nodes, services, tasks and health, which each browser tab of the web UI
+ * keeps. The call that streams it is named `picture`. Views fetch details with other calls.
  */
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { CallSignature, EmptyRequest } from './messages.js';
@@ -27,7 +27,8 @@ export interface ServiceSummary {
   image: string;
   mode: 'replicated' | 'global' | 'replicated_job' | 'global_job';
   /**
-   * The number of serving tasks, and the desired number. For a job: the completed tasks, and the required completions.
+   * The number of tasks that are running and get traffic, and the desired number. For a job: the completed tasks, and
+   * the required completions.
    */
   up: number;
   wanted: number;
@@ -41,7 +42,7 @@ export interface ServiceSummary {
    * share as other tasks.
    */
   canaryPercent: number | null;
-  /** Whether the service's stack file has a top-level `x-backup`. */
+  /** Whether the service's stack file has a top-level `x-backup`, which backs up the whole stack. */
   hasStackBackup: boolean;
 }
 

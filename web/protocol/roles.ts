@@ -1,6 +1,6 @@
 /**
- * Decides which actions the web UI offers to each role. The managers authorize each request again, by
- * model/access/table.ts.
+ * Decides which actions the web UI offers to each role: `view` gets none, `deploy` gets some for the stacks that it was
+ * granted, and `admin` gets all. The managers authorize each request again, by model/access/table.ts.
  */
 import { coversStack } from '../../lib/stack-patterns.js';
 import type { GrantHolder } from '../../proto/rpc/caller.js';

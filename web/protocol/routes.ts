@@ -1,4 +1,7 @@
-/** The data about the HTTP routes of services, and the proxies that serve them. */
+/**
+ * The web UI's data about HTTP routes, and about the reverse proxy on each node that serves them. A route sends the
+ * requests for a host name and a path to a service, or redirects them.
+ */
 import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { CallSignature } from './messages.js';
@@ -23,6 +26,7 @@ export interface RouteSummary {
   closedOn: string[];
 }
 
+/** `serving` is the number of tasks that get requests, and `wanted` is the desired number. */
 export interface RouteTaskTarget {
   port: number;
   serving: number;

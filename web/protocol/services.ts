@@ -1,4 +1,4 @@
-/** The data of a service's view, beyond what the cluster summary (picture.ts) contains. */
+/** The data of a service's view in the web UI, beyond what the cluster summary (picture.ts) contains. */
 import type { SettingDifference } from '../../model/words/differences.js';
 import type { CallSignature } from './messages.js';
 
@@ -122,7 +122,7 @@ export interface ServiceRolloutProgress {
   /** What the update or run is waiting for, or why it has failed. */
   sentences: string[];
   since: number;
-  /** The time at which the waterfall's bars end. Null while they still grow. */
+  /** The time at which the bars of the waterfall chart end. Null while they still grow. */
   until: number | null;
   /** One bar for each task, the oldest first. If there are too many, only the failed and the newest tasks have one. */
   bars: WaterfallBar[];
@@ -152,17 +152,22 @@ export interface WaterfallBar {
   end: EndedTask['end'] | null;
 }
 
+/** A revision is a stored version of the service's spec, to which a rollback can return. */
 export interface ServiceRevisionSummary {
   number: number;
   createdAt: string;
   /** "" if the managers made the change, or the author is unknown. */
   author: string;
+  /** `found`: the spec already existed when the managers began to record revisions. */
   cause: 'found' | 'created' | 'updated' | 'auto_updated' | 'rolled_back';
   /** The revision that this rollback restored. 0 if this is not a rollback. */
   restores: number;
-  /** The stack revision that created this service revision. 0 if there is none. */
+  /** The number of the stack's revision whose deploy created this revision. 0 if there is none. */
   deploy: number;
-  /** `well`: the revision was stable. This outcome stays, even if its tasks fail later. */
+  /**
+   * `untried`: the revision has neither become stable nor failed. `well`: it became stable. This outcome stays, even if
+   * its tasks fail later.
+   */
   outcome: 'untried' | 'well' | 'failed';
   /** Whether the revision was stable at first, but its latest tasks failed repeatedly. */
   hasRelapsed: boolean;

@@ -1,4 +1,7 @@
-/** The data about stacks and their revisions. The status of their services is in the cluster summary (picture.ts). */
+/**
+ * The web UI's data about stacks and their revisions. A revision is a stored version of a stack, which a deploy or a
+ * rollback creates. The status of a stack's services is in the cluster summary (picture.ts).
+ */
 import type { VariableUsage } from '../../model/variables/usage.js';
 import type { SettingDifference } from '../../model/words/differences.js';
 import type { StackRevision } from '../../proto/types.js';
@@ -18,6 +21,7 @@ export interface StackMemberSummary {
   configs: string[];
 }
 
+/** `restores` is the number of the revision that a rollback has returned to. */
 export interface StackRevisionSummary extends Pick<StackRevision, 'number' | 'name' | 'restores' | 'author'> {
   cause: StackRevision['cause'] | 'removed';
   /** `faulty`: the revision succeeded, but went wrong later. */

@@ -1,6 +1,6 @@
 /**
- * The protocol for a shell in a task. Bytes are sent in base64, so a multi-byte character may be split between two
- * messages.
+ * The messages between the web UI's terminal and its server, for a shell in a task's container. Bytes are sent in
+ * base64, so a multi-byte character may be split between two messages.
  */
 import type { CallSignature } from './messages.js';
 

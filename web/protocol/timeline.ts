@@ -10,7 +10,10 @@ import type { SettingDifference } from '../../model/words/differences.js';
 import type { CallSignature } from './messages.js';
 import type { TableChange } from './picture.js';
 
-/** One row of the timeline. Consecutive identical events are merged into one. */
+/**
+ * One row of the timeline. Consecutive identical events are merged into one. The kind `gap` stands for a time whose
+ * events are missing.
+ */
 export interface TimelineEvent {
   /** Ids sort as text, in chronological order. */
   id: string;

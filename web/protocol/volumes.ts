@@ -1,6 +1,6 @@
 /**
- * The data about the local volumes that the managers track. A volume's "true copy" is its authoritative copy, which
- * tasks use.
+ * The web UI's data about the local volumes that the managers track. Several nodes may have a copy of a volume. Its
+ * "true copy" is the authoritative one, which tasks use.
  */
 import type { BackupPolicy, VolumeCopy, VolumeOperation } from '../../proto/types.js';
 import type { CallSignature, EmptyRequest } from './messages.js';
@@ -17,6 +17,10 @@ export interface VolumeSummary {
   isInUse: boolean;
   /** The services that are bound to the true copy, or that have a task using it. */
   services: string[];
+  /**
+   * The other copies. `stale`: another copy has replaced it. `split`: it may have data that the true copy lacks.
+   * `copied`: a user copied it there. `setAsideAs` is the name under which the node keeps the copy, if it was renamed.
+   */
   copies: (VolumeNodeLocation & { state: VolumeCopy['state']; since: string; setAsideAs: string })[];
   /** The operation in progress. */
   operation: DataOperationSummary | null;
@@ -31,6 +35,7 @@ export interface VolumeNodeLocation {
   standing: 'up' | 'down' | 'removed';
 }
 
+/** An operation on stored data, such as a move, a backup or a restore. */
 export interface DataOperationSummary extends Pick<VolumeOperation, 'id' | 'automatic'> {
   kind: VolumeOperation['kind'] | 'switchover' | 'failover';
   /** `suspect`: the operation stored a backup that was empty or had shrunk, and so does not count as good. */
@@ -64,9 +69,15 @@ export interface VolumeDetail extends VolumeSummary {
   hasFailedTest: boolean;
   /** The schedule of restore tests. Null if there is none. */
   tests: { schedule: string; nextAt: string } | null;
-  /** The state of WAL archiving. Null if the backup method has none. `span` is null until there is a base backup. */
+  /**
+   * The state of PostgreSQL's WAL archiving. Null if the backup method has none. `span` is null until there is a base
+   * backup.
+   */
   log: { span: RestorableTimeRange | null; receivedUntil: string } | null;
-  /** Null if the volume has no `x-standby`. */
+  /**
+   * The second PostgreSQL server that replicates the volume's database. Null if the volume has no `x-standby` in its
+   * stack file.
+   */
   standby: StandbySummary | null;
   /** The operations that have ended, the newest first. */
   history: DataOperationSummary[];

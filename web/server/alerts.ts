@@ -1,4 +1,7 @@
-/** Handles the web UI's calls for alert channels and alert rules. */
+/**
+ * Handles the web UI's calls for alert rules and alert channels (the URLs that alerts are sent to). `calm` is how long
+ * a problem must be gone before its alert is resolved.
+ */
 import { formatSpan } from '../../lib/format.js';
 import { compareNaturally } from '../../lib/human.js';
 import { describeRules } from '../../model/health/catalog.js';

@@ -39,14 +39,17 @@ export type WebUiMethod =
   | `${'set' | 'end'}Silence`;
 
 export interface WebUiBackend {
-  /** A manager in this process, or a client of a manager. It must forward the `author` of each call. */
+  /**
+   * A manager in this process, or a client of a manager. It must forward the `author` of each call, which names the
+   * user in the event history.
+   */
   cluster: Pick<ClusterApi, WebUiMethod>;
   /**
    * The Docker API of this host's swarmd, at `dockerSocketOf(controlSocket)`. That API allows everything, so send it
    * only the server's own fixed requests, and never a request that a browser has written.
    */
   docker: Pick<EngineClient, 'addr' | 'get' | 'post' | 'stream' | 'upgrade'>;
-  /** Only `swarm ui` has sign-ins of its own. */
+  /** Only `swarm ui` has sign-ins of its own. Those of `swarmd` are stored by the managers. */
   localSignIns?: Pick<LocalSignInRegistry, 'list' | 'end'>;
   clock: Clock;
   random: Random;

@@ -1,5 +1,8 @@
 /**
  * Handles the web UI's calls for backup sets (backups of whole stacks). They return what `swarm stack backups` shows.
+ * The stack "" selects all stacks. A set is `suspect` if its data has shrunk so much that it does not count as good.
+ * `release` is the name of the stack's version (`revision`) that a set holds. `mirror` is the server's cache of the
+ * cluster state.
  */
 import * as v from 'valibot';
 import { parseTime, type Millis } from '../../lib/clock.js';
@@ -66,6 +69,7 @@ async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallCont
   };
 }
 
+/** Returns the stack's backup policy and status, or undefined if it has no policy. */
 function toProtectedStack(record: StackBackup, services: readonly Service[], now: Millis): ProtectedStack | undefined {
   const policy = findStackBackupPolicy(services);
   if (!policy) return undefined;
@@ -92,6 +96,7 @@ function toProtectedStack(record: StackBackup, services: readonly Service[], now
   };
 }
 
+/** `source` is the stack that was backed up. It differs from `stack` if the set is restored under another name. */
 const getCommonFields = (stack: string, { id, kind, automatic, requested_at, set }: StackOperation) => ({
   ...{ id, kind, automatic, stack },
   source: set.stack || stack,

@@ -24,7 +24,7 @@ export const withoutCancellation = (context: WebUiCallContext): WebUiCallContext
 
 /**
  * Returns call options with the user's own role, for responses that only a manager can redact. For example, the error
- * of a backup may quote the address of its target.
+ * of a backup may quote the address of the storage that it was sent to.
  */
 export const createUserCall = ({ call, user }: WebUiCallContext): ClusterCall => ({
   ...call,

@@ -58,6 +58,7 @@ export class MirrorState {
   readonly services = new Map<string, Service>();
   readonly networks = new Map<string, Network>();
   readonly tasks = new MirrorTaskTable();
+  /** When each task entered each stage of its startup. */
   readonly stages = new StageLog();
 
   /** Throws NOT_FOUND. */

@@ -1,6 +1,6 @@
 /**
  * Handles the web UI's network calls. They return what `swarm network ls` and `swarm network inspect` show, without
- * labels and driver options.
+ * labels and driver options. `mirror` is the server's cache of the cluster state.
  */
 import * as v from 'valibot';
 import { hasCode } from '../../lib/errors.js';
@@ -48,6 +48,10 @@ export const listNetworks = async ({ cluster, call }: WebUiCallContext): Promise
 const findAttachment = ({ spec }: Service, { id }: Network) =>
   spec.task_template.networks.find(({ target }) => target === id);
 
+/**
+ * A service is in the ingress network without naming it, if the routing mesh or the reverse proxies must reach its
+ * tasks.
+ */
 const listAttachedServices = (network: Network, { services }: MirrorState): Service[] =>
   [...services.values()].filter((service) =>
     network.spec.ingress ? usesMesh(service.spec) : findAttachment(service, network),

@@ -1,4 +1,8 @@
-/** Handles the web UI's call for HTTP routes and proxies. It returns what `swarm route ls` shows. */
+/**
+ * Handles the web UI's call for HTTP routes and proxies. It returns what `swarm route ls` shows. A route leads from a
+ * host name and a path to a service, or redirects, and the reverse proxy on each node serves it. The service "" selects
+ * the routes of all services.
+ */
 import * as v from 'valibot';
 import type { RouteState } from '../../model/cluster-api.js';
 import { getRouteKey, formatRouteUrl, getServedRoutes } from '../../model/route/hosts.js';
@@ -45,6 +49,9 @@ async function fetchRoutes(
   };
 }
 
+/**
+ * `closed` says why the route rejects all requests, or is "". `closed_on` names the nodes that are too old to serve it.
+ */
 function toRouteSummary(report: RouteState, inMaintenance: ReadonlySet<string>): RouteSummary {
   const { route, service_name: service, tasks_serving: serving, tasks_wanted: wanted, certificate } = report;
   const { host, port, redirect } = route;
@@ -67,6 +74,7 @@ function toRouteSummary(report: RouteState, inMaintenance: ReadonlySet<string>):
   };
 }
 
+/** `absence` says why the node runs no proxy, or does not answer. */
 function toProxySummary({ node_id: nodeId, addr: address, status, absence }: ProxyReport): ProxySummary {
   if (!status) return { nodeId, address, state: 'absent', why: absence, image: '' };
   const problem = toProxyProblem(status);

@@ -110,8 +110,8 @@ export class TabConnection {
     try {
       const handler = this.#authorizeCall(name);
       const { user } = this.#context;
-      // Read-only handlers call the manager with full rights, and hide values themselves after comparing them. That way
-      // they can show which hidden value has changed.
+      // Read-only handlers call the manager with full rights (`local`), and themselves hide the values that the user
+      // may not see. They compare the values first, so they can still show which hidden value has changed.
       const caller: Caller = handler.role === 'view' ? { kind: 'local' } : { kind: 'user', holder: user };
       const call = { caller, signal, author: user.name };
       await handler.serve(

@@ -1,6 +1,10 @@
 /**
  * Handles the web UI's volume calls. They return what `swarm volume ls`, `inspect` and `backups` show from the
  * managers' records. The address of a backup target is never sent.
+ * A volume's `home` is the node with its authoritative copy, and `copies` are its other copies. Its record's `missing`
+ * is `present` unless that copy has disappeared. A `standby` is a second PostgreSQL server that replicates the volume's
+ * database. A backup is `suspect` if it was empty or had shrunk. A `span` is a time range in which any moment can be
+ * restored.
  */
 import * as v from 'valibot';
 import { formatRfc3339 } from '../../lib/clock.js';

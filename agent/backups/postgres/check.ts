@@ -1,4 +1,8 @@
-/** Tests a recovered database: starts it, reads all its tables, and runs the user's query. */
+/**
+ * Tests a PostgreSQL database that was restored from a backup: starts it, reads all its tables, and runs the user's
+ * query. The shell functions `start` and `stop` in the scripts come from SERVER_FUNCTIONS, and start and stop the
+ * server.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { formatCount } from '../../../lib/format.js';
 import { keepText } from '../../../model/variables/redact.js';
@@ -81,8 +85,8 @@ export async function checkDatabase(job: RestoreJob, database: ScriptLocation, q
 }
 
 /**
- * Parses the output of the CHECK script. No message contains the query's values, since users with the role `view` can
- * read these messages.
+ * Parses the output of CHECK_SCRIPT. No message contains the query's values, since users with the role `view` can read
+ * these messages.
  */
 export function parseCheckOutput(output: string, redact = keepText): string {
   const [counts = '', outcome = '', line = ''] = output.split('\n');

@@ -36,7 +36,10 @@ export interface RecoveryTarget {
   position: string;
 }
 
-/** Parses the output of the FIND_STOP script: "LSN DAY TIME", "immediate", or nothing. */
+/**
+ * Parses the output of the script that finds where the replay must stop: "LSN DAY TIME" of the last commit to replay,
+ * "immediate" to stop at the end of the base backup, or nothing to replay all WAL.
+ */
 export function parseRecoveryTarget(output: string): RecoveryTarget {
   const [position = '', day, time] = output.trim().split(' ');
   if (position === '') return { settings: [], lastCommit: '', position };

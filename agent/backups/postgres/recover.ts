@@ -1,7 +1,8 @@
 /**
- * Turns a PostgreSQL base backup and its WAL into a database that is promoted and shut down, in a staging volume. A
- * sandbox container unpacks the files, since it runs as root. Then the server from the service's image replays the WAL
- * as the owner of the files, in a loader (an isolated copy of the service's container).
+ * Turns a PostgreSQL base backup and its WAL into a database that is promoted and shut down, in a staging volume (a new
+ * volume that can later replace the real one). Unpacking the files needs root, so it happens in a sandbox container
+ * without network or credentials. Then the server from the service's image replays the WAL as the owner of the files,
+ * in a loader (an isolated copy of the service's container).
  */
 import { posix } from 'node:path';
 import { must } from '../../../lib/assert.js';
@@ -82,8 +83,8 @@ async function locateDataFolder(
 }
 
 /**
- * Unpacks the base backup and the WAL. Returns the owner of the files, and as `hole` the first segment that is missing
- * between other segments, or "".
+ * Unpacks the base backup, and the restic snapshots ("parts") that hold its WAL. Returns the owner of the files, and as
+ * `hole` the first segment that is missing between other segments, or "".
  */
 async function unpack(job: RestoreJob, sandbox: Sandbox, path: string): Promise<{ user: string; hole: string }> {
   const { restic, request } = job;
@@ -99,6 +100,10 @@ async function unpack(job: RestoreJob, sandbox: Sandbox, path: string): Promise<
   return { user, hole: findMissingSegment(files, Number(size)) };
 }
 
+/**
+ * Replays the WAL up to the requested time `at`, or to its end. `hole` is the first missing segment, or "". It does not
+ * matter if the available WAL already has a commit after `at` (`isPastMoment`).
+ */
 async function replayWal(job: RestoreJob, database: ScriptLocation, hole: string): Promise<WalReplayResult> {
   const { at = '' } = job.request.replay ?? {};
   const stop = parseRecoveryTarget(

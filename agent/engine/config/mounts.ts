@@ -47,8 +47,9 @@ export const fitsLegacyBind = ({ source, target, bind_options: bind }: Mount): b
   !`${source}${target}`.includes(':') && !bind?.non_recursive;
 
 /**
- * Plans how a task that mounts Docker's socket reaches swarmd's Docker API instead. `socket` is undefined if this host
- * does not serve that API.
+ * Plans how a task that mounts Docker's socket reaches swarmd's Docker API instead. The plan lists the folders with
+ * swarmd's socket to mount, and the symlinks to create in the container. `socket` is the path of that API's socket, or
+ * undefined if this host does not serve it.
  */
 export function planDockerSockets(
   { read_only: isReadOnly, mounts }: ContainerSpec,

@@ -28,7 +28,7 @@ export function resolveQuery(
   if (!client) return reply(rcodes.REFUSED);
   const localRecords = findRecords(query.name, client, table);
   if (localRecords) {
-    // As with Docker, the name of a service without serving tasks does not exist. The name is ours, so the query is not
+    // As with Docker, the name of a service without healthy tasks does not exist. The name is ours, so the query is not
     // forwarded.
     if (localRecords.length === 0) return reply(rcodes.NXDOMAIN);
     return reply(rcodes.NOERROR, shuffle(filterByQueryType(query, localRecords), random));
@@ -36,6 +36,7 @@ export function resolveQuery(
   return { forwardFor: client };
 }
 
+/** Whether the container is in at least one network that is not internal. */
 export const canReachOutside = ({ networks }: DnsClient): boolean => networks.some(({ internal }) => !internal);
 
 export const filterByQueryType = (query: DnsQuery, records: readonly ResourceRecord[]): ResourceRecord[] =>
@@ -43,7 +44,10 @@ export const filterByQueryType = (query: DnsQuery, records: readonly ResourceRec
 
 export const toAddressRecord = (data: string): ResourceRecord => ({ type: isIPv6(data) ? 'AAAA' : 'A', data });
 
-/** Returns all records of a name, or undefined if the name is not ours. */
+/**
+ * Returns all records of a name, or undefined if the name is not ours. In some cases, a task that is not healthy yet
+ * gets its own addresses for its service's name (`findOwnAddresses`).
+ */
 function findRecords(name: string, client: DnsClient, table: NameTable): ResourceRecord[] | undefined {
   const address = parseReverseName(name);
   if (address !== undefined)

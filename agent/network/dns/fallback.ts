@@ -4,8 +4,8 @@
  * refusal. If swarmd stays down, the kernel answers with SERVFAIL, so that clients no longer wait. The kernel's usual
  * refusal by ICMP would not work: it is rate-limited, and the resolver of Engine 20.10 does not pass it on.
  *
- * The rules have a table of their own. `dup` does not exist in the family `inet`, and networks must also work with a
- * kernel that lacks `dup` or `socket`.
+ * The rules have a table of their own. They use nftables' `dup`, which does not exist in the family `inet` of our main
+ * table, and networks must also work with a kernel that lacks `dup` or `socket`.
  */
 import type { Log } from '../../../lib/log.js';
 import { createDegradedFault, type FaultTracker } from '../../faults.js';
@@ -21,6 +21,7 @@ import { OPTIONAL_PARTS } from '../../../host/network/optional-parts.js';
 export class DnsFallback {
   readonly #faults: FaultTracker;
   readonly #commands: CommandRunner;
+  /** Its message, `loss`, says what does not work without these rules. */
   readonly #warning: DedupedWarning;
   /** The table as the kernel listed it after this process had created it. */
   #createdListing: string | undefined;
@@ -36,7 +37,7 @@ export class DnsFallback {
 
   /**
    * Creates or repairs the table, which empties its sets. Removes the table if there are no gateways. Call it when the
-   * name server listens. A failure is only reported.
+   * name server listens. A failure is only reported, to the log and to the managers.
    */
   async reconcile(gateways: readonly string[]): Promise<void> {
     const errors: string[] = [];
@@ -65,8 +66,9 @@ export class DnsFallback {
     return code === 0 ? stdout : undefined;
   }
   /**
-   * If the table is missing, so were the rules that redirect queries: somebody has flushed all rules, or an earlier
-   * version ran here. The kernel would keep sending the flows of that time to port 53, for as long as clients use them.
+   * If the table is missing, so were the rules that redirect queries from port 53 to our name server's port: somebody
+   * has flushed all rules, or an earlier version ran here. The kernel would keep sending the flows of that time to port
+   * 53, for as long as clients use them.
    */
   async #deleteUnredirectedFlows(gateways: readonly string[]): Promise<void> {
     const flowFilter = ['-p', 'udp', '--dport', '53', '--reply-port-src', '53'];

@@ -12,6 +12,7 @@ const TRANSPORTS = { UDP: listenUdp, TCP: listenTcp };
 export class DnsListenerSet {
   readonly #options: DnsListenerOptions;
   readonly #transports = new Map<string, DnsListener>();
+  /** Limits the TCP connections of all addresses together. */
   readonly #connections = new EvictingPool(getConnectionLimit('nameConnections'));
   readonly #changes = new Mutex();
   #desired: ReadonlySet<string> = new Set();

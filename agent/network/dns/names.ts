@@ -1,10 +1,11 @@
 /**
  * The DNS names for the containers of this node. The table finds which container has sent a query, that container's
  * networks, and the addresses of a name in them. A name is looked up in the client's own stack first, and then in all
- * stacks.
+ * stacks; a "scope" has the names of one stack, or of all. An endpoint is a container's attachment to one network. It
+ * is `serving` if it gets new connections: it runs, is healthy, and is not about to stop.
  *
- * The names of a network are computed from the managers' records at the first query, and cached. A change of the
- * records requires a new table.
+ * The names of a network are computed at the first query from the records that the managers have sent, and cached. A
+ * change of the records requires a new table.
  */
 import { BlockList, isIPv6, SocketAddress } from 'node:net';
 import type { NetworkEndpoint } from '../../../proto/gen/swarm/v1/NetworkEndpoint.js';
@@ -40,6 +41,9 @@ export class NameTable {
   readonly #records: NetworkRecords;
   readonly #nodeId: string;
   readonly #subnets = new Map<string, BlockList>();
+  /**
+   * The changes that the kernel does not have yet. New addresses are left out of answers until packets can reach them.
+   */
   readonly #pendingChanges: PendingNameChanges | undefined;
   /** By stack. The key undefined stands for the names of all stacks. */
   readonly #scopes = new Map<string | undefined, NameScope>();
@@ -67,7 +71,8 @@ export class NameTable {
     const hasGateway = ({ ipam }: NodeNetwork): boolean => ipam.some((config) => config.gateway === gateway);
     networks.sort((a, b) => Number(hasGateway(b)) - Number(hasGateway(a)) || (a.name < b.name ? -1 : 1));
     const stacks = this.#getStacksByService();
-    // A task of `swarm run` is its own service.
+    // The service is removed if no record has it. A one-off task (`swarm run`) never has one: its service id is its
+    // task id.
     const isRemoved =
       localEndpoint.stack !== '' &&
       localEndpoint.service_id !== localEndpoint.task_id &&
@@ -82,8 +87,8 @@ export class NameTable {
   }
 
   /**
-   * Finds a standalone container that has just started, and has no record yet. Its address is in this node's range of a
-   * network.
+   * Finds a standalone container that has just started, and has no record yet. Its address is in a network's `range`,
+   * from which this node's engine assigns addresses.
    */
   #findUnrecordedClient(address: string): DnsClient | undefined {
     const network = [...this.#records.networks.values()].find(({ range }) => isInRange(address, range));
@@ -117,8 +122,8 @@ export class NameTable {
   }
 
   /**
-   * Whether the name is a short name in some stack. While a removed preview stack stops, its reconnects to "db" must
-   * not reach the "db" of production.
+   * Whether the name is a short name in some stack. While the tasks of a removed stack stop, their reconnects to "db"
+   * must not reach the "db" of another stack, such as production.
    */
   #isShortName(networkId: string, name: string): boolean {
     const base = name.replace(/^(?:[^.]+\.)?tasks\./, '');
@@ -129,8 +134,9 @@ export class NameTable {
   }
 
   /**
-   * Whether the name is the stable DNS name of another stack's task, such as "es02", which a task of this stack would
-   * have too if it ran. Without this check, a clustered database that starts would join the database of another stack.
+   * Whether the name is the stable DNS name (`lasting_names`) of another stack's task, such as "es02", which a task of
+   * this stack would have too if it ran. Without this check, a clustered database that starts would join the database
+   * of another stack.
    */
   #isReserved(
     stack: string,
@@ -149,10 +155,10 @@ export class NameTable {
   }
 
   /**
-   * Returns the client's own addresses, if the name is that of its service and must lead to the client itself. A task
-   * serves only when it is healthy, so a health check that calls the service by name would find no task, or would pass
-   * because of another task. Without such a check, the name leads to the serving tasks as long as there are any: a new
-   * task may want to join them.
+   * Returns the client's own addresses, if the client does not serve yet and asks for its own service's name. That is
+   * needed if its health check calls the service by name (`checked_by_name`): the check would find no task, or would
+   * pass because of another task. Without such a check, the name leads to the serving tasks as long as there are any: a
+   * new task may want to join them.
    */
   findOwnAddresses({ id, stack, networks }: DnsClient, name: string): readonly string[] | undefined {
     const endpoints = this.#getIndex().byOwner.get(id) ?? [];

@@ -1,6 +1,6 @@
 /**
- * The DNS names that follow from a set of network records: those of one stack, or of all stacks. The names of each
- * network are computed at its first query.
+ * The DNS names that follow from the services and endpoints that the managers have sent: those of one stack, or of all
+ * stacks. The names of each network are computed at its first query.
  */
 import { buildNameTables, type NetworkRecords } from '../../../model/network/facts.js';
 

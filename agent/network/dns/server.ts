@@ -49,7 +49,8 @@ export class NameServer {
 
   /**
    * - `servers` finds the upstream servers of tasks, for names that are not ours. The host's servers are the default.
-   * - `besides` finds additional names for standalone containers, which query us instead of their engine.
+   * - `besides` finds additional names for standalone containers (`docker run`), which query us instead of their
+   *   engine.
    * - `port` is for tests. It replaces our own port and that of the upstream servers.
    */
   constructor(options: {
@@ -84,8 +85,8 @@ export class NameServer {
     return this.#listeners.listen(gateways);
   }
   /**
-   * Replaces the network records from which names are resolved. This is cheap, because names are computed at the first
-   * query.
+   * Replaces the managers' records (networks, services and endpoints) from which names are resolved. `changes`
+   * describes those that the kernel does not have yet. This is cheap, because names are computed at the first query.
    */
   update(records: NetworkRecords, nodeId: string, changes?: PendingNameChanges): void {
     this.#table = new NameTable(records, nodeId, changes);
@@ -119,6 +120,10 @@ export class NameServer {
       void reply.then(resolve, reject).finally(() => this.#pendingForwards.delete(abandon));
     });
   }
+  /**
+   * Resolves a name that is not the cluster's. Of the name servers in a task's specification, we query `byNode`. Only
+   * the container can reach `byEngine`, so the engine's resolver queries those.
+   */
   async #forward(query: DnsQuery, client: DnsClient, { source, overTcp }: QuerySource): Promise<Buffer> {
     const { id, isStandalone } = client;
     const engineAddresses = isStandalone ? await this.#lookUpEngineName(source, query.name) : [];

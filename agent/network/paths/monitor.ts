@@ -1,7 +1,9 @@
 /**
  * Probes the paths from this node to other nodes, in rounds. A path is the connection to one peer over one transport
  * (plain VXLAN or WireGuard). The monitor tells the node which paths to avoid, and the managers which are broken. A
- * path is "suspect" while its health may be about to change.
+ * path is "suspect" while its health may be about to change, and "needed" if the peer runs tasks that get connections.
+ * `carried` is the largest packet that gets through a broken path. Unanswered probes are not "conclusive" if a firewall
+ * may merely drop the ICMP replies.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -22,6 +24,7 @@ const ROUNDS_PER_TURN = 4;
 
 export interface PathMonitorOptions {
   send: SendProbe;
+  /** Returns the paths that this node currently has. */
   plan: () => PeerPath[];
   /** Returns the number of other nodes. */
   countPeers: () => number;
@@ -72,7 +75,7 @@ export class PathMonitor {
     return this.#status;
   }
 
-  /** Call it when the records or the devices may have changed. */
+  /** Call it when the networks, the peers or the devices may have changed. */
   invalidate(): void {
     this.#isStale = true;
     this.#schedule();
@@ -158,8 +161,8 @@ export class PathMonitor {
     return moveToFront(byNeed, (path) => tested.has(path)).slice(0, limits.network_paths_probed_max);
   }
   /**
-   * Peers without a path use up a slot of the rotation too. So a node that all others need gets no more probes than it
-   * sends.
+   * Peers without a path use up a slot of the rotation too. Otherwise a node that is the only needed peer of all others
+   * would get all their probes.
    */
   #selectRoutinePaths(): WatchedPath[] {
     const slots = Math.max(this.#paths.length, this.#options.countPeers());
@@ -182,6 +185,7 @@ export class PathMonitor {
     this.#avoided = avoided;
     this.#options.onAvoid(avoided);
   }
+  /** The more nodes there are, the less often each reports, which limits the cluster's total rate of reports. */
   #reportStatus(): void {
     const { clock, log, countPeers, onStatus } = this.#options;
     const status = computePathStatus(this.#paths);

@@ -1,6 +1,8 @@
 /**
- * Derives from the network records which paths this node has to other nodes, and how to probe each. The "mesh" is the
- * ingress network with its extensions. Pure.
+ * Derives from the managers' network records which paths this node has to other nodes, and how to probe each. A probe
+ * is a UDP datagram that the peer's kernel answers with an ICMP error. The "mesh" is the ingress network, with the
+ * networks that extend it by more addresses. An endpoint (a container in a network) is "serving" if it gets new
+ * connections. Pure.
  */
 import { stripPrefixLength, canonicalizeAddress } from '../../../lib/ip.js';
 import { isEncrypted, computeTunnelAddress, usesTunnel, getWireguardPort } from '../../../model/network/encryption.js';
@@ -42,7 +44,7 @@ export interface PeerPath {
 
 export const isPathNeeded = ({ networkIds }: PeerPath): boolean => networkIds.length > 0;
 
-/** Omits networks that this node has not set up. `local` is this node's VTEP address. */
+/** Omits networks that this node has not set up. `vtepAddress` is the source address of this node's VXLAN packets. */
 export function planPaths(records: NetworkRecordIndex, devices: readonly HostDevice[], local: string): PeerPath[] {
   const mtus = new Map(devices.map(({ name, mtu, isUp }) => [name, isUp ? mtu : 0]));
   const getNetworkMtu = ({ vni }: NodeNetwork): number =>
@@ -115,7 +117,7 @@ function groupServingNetworksByNode({ endpoints, networks }: NetworkRecordIndex)
   return served;
 }
 
-/** RFC 863. The peer's nftables chain `decrypted` (host/network/table.ts) rejects this port. */
+/** RFC 863. Our nftables rules on the peer reject this port in the tunnel. */
 const DISCARD_PORT = 9;
 
 /** Returns the probe that is as large between the hosts as a container's packet of `size` bytes. */
@@ -131,7 +133,8 @@ export function buildProbe(path: PeerPath, size: number): PathProbe {
         port: DISCARD_PORT,
         size: size + VXLAN_BYTES.ipv6,
       };
-    // The last resort, because the reply does not return by VXLAN. See the chain `probed` in host/network/table.ts.
+    // The last resort, because the reply does not return by VXLAN. Our nftables rules on the peer reject a datagram to
+    // the VXLAN port that begins with 0.
     case 'underlay':
       return { from, to: canonicalizeAddress(peer.addr), port, size: size + computeOverheadBytes(path) };
   }

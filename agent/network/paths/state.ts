@@ -1,11 +1,13 @@
 /**
  * The state machine for the health of a path to another node: what its probes have shown, and which sizes to probe
- * next. It counts rounds of probes instead of time, so a process that was stalled has missed one round at most. Pure.
+ * next. A full-size probe has the path's `mtu`. If that is lost, smaller probes find out whether the path is dead or
+ * only drops large packets. It counts rounds of probes instead of time, so a process that was stalled has missed one
+ * round at most. Pure.
  */
 
 /** A path is broken after this many consecutive rounds without an answer to a full-size probe. */
 export const ROUNDS_TO_FAIL = 10;
-/** The limit is higher for a path that has never worked: the peer may still be applying its records. */
+/** The limit is higher for a path that has never worked: the peer may still be setting up its networks. */
 const ROUNDS_TO_FAIL_NEW = 18;
 /** A broken path is healthy again after this many consecutive answers. */
 const ANSWERS_TO_HEAL = 3;

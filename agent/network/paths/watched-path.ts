@@ -1,4 +1,8 @@
-/** Sends the probes of one path to another node, and feeds their results into the path's state (state.ts). */
+/**
+ * Probes one path (the connection to another node, over plain VXLAN or WireGuard) in rounds, and feeds the results into
+ * the path's health state. A probe is a UDP datagram, and its answer an ICMP error from the peer's kernel. It goes
+ * `via` an overlay network, the WireGuard tunnel, or the hosts' own network (the underlay).
+ */
 import type { Cancel } from '../../../lib/clock.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import { buildProbe, type PeerPath } from './plan.js';
@@ -32,16 +36,19 @@ export class WatchedPath {
     return this.path.via === 'underlay' && !this.#hasAnswered;
   }
   /**
-   * Whether unanswered probes are a reason to act. On a fallback path, the failed WireGuard handshake is a second sign.
+   * Whether unanswered probes are a reason to act. A fallback path is unencrypted because the WireGuard handshake has
+   * failed, which is a second sign that it is broken.
    */
   get isConclusive(): boolean {
     return !this.#mayLackIcmp || this.path.isFallback;
   }
+  /** `carried` is the largest packet size that gets through; 0 if none does. */
   toReport(carried = this.#state.carried): NetworkPath {
     const { peer, port, encrypted, mtu } = this.path;
     return { node_id: peer.node_id, port, encrypted, mtu, carried, may_lack_icmp: this.#mayLackIcmp };
   }
 
+  /** Makes the path be probed in every round, until its health is clear. */
   markSuspect(): void {
     this.#state = markSuspect(this.#state, this.path.mtu);
   }
@@ -68,7 +75,8 @@ export class WatchedPath {
 
   #handleResult(size: number, result: PathProbeResult): void {
     if (result === 'unsent') {
-      // In the underlay, probes use the port of VXLAN, so a firewall treats both alike.
+      // This host could not send the probe, so the path's health is unknown. But in the underlay, probes use the port
+      // of VXLAN, so a firewall blocks both alike, and the probe counts as lost.
       if (this.path.via !== 'underlay') this.#finishRound(UNKNOWN_PATH_STATE);
       return;
     }

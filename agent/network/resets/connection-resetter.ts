@@ -2,7 +2,8 @@
  * Resets the TCP connections from and to tasks that are gone without closing them, as after a power loss. The other end
  * would wait for a response, or keep a lock, for hours. The kernel's connection tracking still lists these connections
  * as established. Each remaining socket gets a "tickle", a segment that provokes an ACK, and a rule answers that ACK
- * with a reset (host/network/resets-table.ts).
+ * with a reset. This process sends a SYN to a loopback port for each socket, and temporary nftables rules rewrite it
+ * into the tickle (host/network/resets-table.ts).
  */
 import { pause, type Clock, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
@@ -94,7 +95,10 @@ export class ConnectionResetter {
   }
 }
 
-/** Returns undefined unless exactly one end is gone. */
+/**
+ * Returns the socket of the end that still exists, or undefined unless exactly one end is gone. `responder` is the
+ * server's address after NAT, and `replyTo` the client's.
+ */
 function toHalfOpenSocket(flow: TrackedFlow, gone: ReadonlySet<string>): HalfOpenSocket | undefined {
   const { source, responder } = flow;
   if (gone.has(source) === gone.has(responder)) return undefined;

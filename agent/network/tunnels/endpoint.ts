@@ -1,7 +1,7 @@
 /**
  * Finds the WireGuard endpoint (address and port) at which a peer responds. WireGuard itself follows a peer to wherever
- * its last authentic packet came from, so an endpoint that works is left alone. While the peer is silent, its candidate
- * addresses are tried in turn. Pure.
+ * its last authentic packet came from, so an endpoint that works is left alone. While the peer does not respond, its
+ * candidate addresses are tried in turn. Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { canonicalizeAddress } from '../../../lib/ip.js';
@@ -66,8 +66,8 @@ export function chooseEndpoint(
   const isConnected = hasHandshake && now - (awaitingReplySince ?? now) < REPLY_TIMEOUT;
   const search = { ...last, candidates, awaitingReplySince, isConnected };
   if (isConnected || now - last.attemptAt < ATTEMPT_MS) return { search, endpoint };
-  // An idle peer, which uses no encryption, responds at no address. When it returns, the address that its administrator
-  // chose must be tried first.
+  // A peer whose encryption is `idle` is down or has not set up its tunnel, and so responds at no address. When it
+  // returns, the address that its administrator chose must be tried first.
   const attempt = peer.encryption === 'idle' ? 0 : last.attempt + 1;
   return { search: { ...search, attempt, attemptAt: now }, endpoint: formatCandidate(attempt) };
 }

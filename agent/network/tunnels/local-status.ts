@@ -1,6 +1,9 @@
 /**
  * Derives the state of this node's end of the WireGuard tunnels from its devices: `idle` if encryption is off, `unable`
  * with a problem, or `ready` with the addresses at which peers can try to reach the node. Pure.
+ *
+ * While the swarm encrypts all networks, a network may have two VXLAN devices (`hasBothTransports`): a plain one, and
+ * one that sends through the tunnel.
  */
 import { stripPrefixLength } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';

@@ -19,7 +19,9 @@ export type PairStage = (typeof PAIR_STAGES)[number];
 export const hasHadTunnel = (stage: PairStage): boolean => stage === 'switching' || stage === 'encrypted';
 
 export interface PairStageInput {
+  /** The swarm's encryption setting. `on` lets a pair fall back to plain VXLAN, and `required` does not. */
   mode: Exclude<EncryptionMode, 'off'>;
+  /** Whether each node's end of the tunnel is `ready`, not set up yet (`idle`), or cannot be set up (`unable`). */
   states: readonly [own: EncryptionState, peer: EncryptionState];
   /** Whether the peer responds in the tunnel. */
   isConnected: boolean;

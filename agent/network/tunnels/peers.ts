@@ -11,7 +11,7 @@ const KEEPALIVE_SECONDS = '25';
 
 export interface PeerPlanInput {
   device: TunnelState;
-  /** The state of the search for each peer's endpoint, by the peer's public key. */
+  /** The progress of trying each peer's addresses until one responds, by the peer's public key. */
   searches: ReadonlyMap<string, EndpointSearch>;
   isBehindNat: boolean;
   now: Millis;
@@ -35,7 +35,8 @@ export function planPeers(
     const { search, endpoint } = chooseEndpoint(searches.get(key), { peer, port: device.port, found, now });
     plan.searches.set(key, search);
     const allowedIps = `${computeTunnelAddress(key)}/128`;
-    // A keepalive also triggers the handshake. Two nodes on plain VXLAN have no other traffic that would.
+    // A peer that has set up its tunnel (`ready`) but is not connected gets keepalives too, because they trigger the
+    // handshake. Two nodes that still use unencrypted VXLAN have no other traffic that would.
     const keepalive = keepsAllAlive || (peer.encryption === 'ready' && !search.isConnected) ? KEEPALIVE_SECONDS : 'off';
     const args = [
       ...(found?.endpoint === endpoint ? [] : ['endpoint', endpoint]),
@@ -48,7 +49,10 @@ export function planPeers(
   return plan;
 }
 
-/** A host that has joined again may share its key with its earlier node, which is down and so not ready. */
+/**
+ * Indexes the peers by their public keys. A host that has joined again may share its key with its earlier node. That
+ * node is down, so the peer whose tunnel is `ready` wins.
+ */
 function indexPeersByKey(peers: Iterable<NetworkPeer>, ownKey: string): Map<string, NetworkPeer> {
   const found = new Map<string, NetworkPeer>();
   for (const peer of peers) {

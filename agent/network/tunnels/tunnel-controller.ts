@@ -1,7 +1,8 @@
 /**
- * Manages this node's WireGuard tunnels to its peers. It reads the device, applies the plan for the device's peers
- * (peers.ts), and advances the stage of each pair of nodes, from plain VXLAN to the tunnel (pair.ts). A "detour" is a
- * peer that responds at another address than it announces.
+ * Manages this node's WireGuard tunnels to its peers. It configures the peers of the device, and advances the "stage"
+ * of each pair of nodes: from `new` to `encrypted` after a handshake, or else to `plain` (unencrypted VXLAN), and after
+ * a later handshake through `switching` to `encrypted`. Each node's end of the tunnels is `ready`, `idle` (not set up)
+ * or `unable`. A "detour" is a peer that responds at another address than it announces.
  *
  * WireGuard does not announce handshakes, so the device is polled, and frequently only while a handshake is expected.
  */
@@ -21,6 +22,10 @@ import { IDLE_TUNNEL_STATUS, type LocalTunnelStatus } from './local-status.js';
 import { hasHadTunnel, computeNextStage, type PairStage } from './pair.js';
 import { planPeers } from './peers.js';
 
+/**
+ * `expecting`: a handshake is due. `searching`: it is overdue, and the peer's other addresses are being tried.
+ * `resting`: the peer is connected, or not ready.
+ */
 const POLL = { expecting: 1_000, searching: ATTEMPT_MS, resting: 20_000 } satisfies Record<string, Millis>;
 
 export interface TunnelControllerOptions {
@@ -41,7 +46,7 @@ export class TunnelController {
   #localStatus = IDLE_TUNNEL_STATUS;
   #plainPeers: string[] = [];
   #detours: TunnelDetour[] = [];
-  /** The state of the search for each peer's endpoint, by the peer's public key. */
+  /** The progress of trying each peer's addresses until one responds, by the peer's public key. */
   #searches: ReadonlyMap<string, EndpointSearch> = new Map();
   /** By the peer's node id: the pair's stage and both nodes' encryption states, and since when they are unchanged. */
   readonly #pairStates = new Map<string, { situation: string; since: Millis }>();
@@ -178,6 +183,7 @@ export class TunnelController {
   #isConnected({ wireguard_key }: NetworkPeer): boolean {
     return this.#searches.get(wireguard_key)?.isConnected ?? false;
   }
+  /** Returns for how long the pair's stage and both nodes' states have been unchanged. */
   #getStateAge({ node_id: id, encryption }: NetworkPeer): Millis {
     const { records, clock } = this.#options;
     const situation = [records.getPairStage(id), this.status.state, encryption].join();

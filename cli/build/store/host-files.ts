@@ -21,8 +21,8 @@ export interface EngineHostFiles {
 const MOUNT_ROOT = '/.swarm-layers';
 
 /**
- * `folders` maps a name of the caller's choice to a path on the host. The engine rejects a missing path, and does not
- * create it.
+ * Runs `use` with access to folders of the engine's host. `folders` maps a name of the caller's choice to a path on the
+ * host. The engine rejects a missing path, and does not create it.
  */
 export async function withHostFiles<Result>(
   engine: EngineClient,

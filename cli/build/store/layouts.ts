@@ -19,8 +19,8 @@ export interface StoreInfo {
 }
 
 /**
- * Streams with the same bytes as in an export. A stream whose digest does not match fails at its end with
- * ARCHIVE_UNREADABLE.
+ * An image's configuration and layers, as streams with the same bytes as in `docker save`. A stream whose digest does
+ * not match fails at its end with ARCHIVE_UNREADABLE.
  */
 export interface StoredImageParts {
   config: AsyncIterable<Buffer>;
@@ -28,6 +28,7 @@ export interface StoredImageParts {
 }
 
 export interface ImageStoreLayout {
+  /** The folders to read on the engine's host, each under a name with which the paths given to `files` begin. */
   folders: Record<string, string>;
   open(files: EngineHostFiles): StoredImageParts | Promise<StoredImageParts>;
 }
@@ -48,6 +49,10 @@ export function listCandidateLayouts(
   return Driver === 'overlay2' ? [createOverlay2Layout(root, image, layerIndexes)] : [];
 }
 
+/**
+ * overlay2 keeps layers unpacked. A layer's tar file is rebuilt from its files and `tar-split.json.gz`, which has the
+ * tar headers.
+ */
 function createOverlay2Layout(
   root: string,
   { Id, RootFS, GraphDriver }: ImageInspectResponse,

@@ -25,7 +25,11 @@ export interface LayerReadRequest {
   spool: FileSpool;
 }
 
-/** Returns undefined if the image must be exported instead. Throws FILE_UNWRITABLE. */
+/**
+ * Reads the image's configuration and the wanted layers, which are buffered in `spool`, a temporary file. Tries each
+ * on-disk layout that the engine may have. Returns undefined if none works, and the image must be exported instead.
+ * Throws FILE_UNWRITABLE.
+ */
 export async function readStore(
   engine: EngineClient,
   image: ImageInspectResponse,

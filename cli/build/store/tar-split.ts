@@ -10,7 +10,10 @@ import { FileSpool, type SpooledFile } from '../spool.js';
 
 const [FILE, SEGMENT] = [1, 2] as const;
 
-/** `payload` and `name_raw` are in base64. The latter is for names that are not UTF-8. */
+/**
+ * A FILE entry stands for a file's content, and a SEGMENT has the raw bytes in between, such as tar headers. `payload`
+ * and `name_raw` are in base64. The latter is for names that are not UTF-8.
+ */
 type TarSplitEntry =
   | { type: typeof FILE; name?: string; name_raw?: string; size?: number }
   | { type: typeof SEGMENT; payload: string | null };

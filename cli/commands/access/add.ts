@@ -1,4 +1,7 @@
-/** `swarm access add`: issues a client certificate with a role. */
+/**
+ * `swarm access add`: issues a client certificate with a role (view, deploy or admin). The managers record its name,
+ * role and expiry as a "grant", which can be revoked.
+ */
 import { resolve } from 'node:path';
 import { millisToNanos } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';

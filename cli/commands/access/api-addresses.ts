@@ -46,4 +46,5 @@ const areManagersUpToDate = (nodes: readonly Node[], { io }: App): boolean =>
   nodes.every(({ manager_status, description }) => !manager_status || description?.swarm_version === io.version);
 
 const isReady = ({ status }: Node): boolean => status.state === 'ready';
+/** Makes a node that is down look ready, because `listServedAddresses` skips nodes that are not ready. */
 const withReadyState = (node: Node): Node => ({ ...node, status: { ...node.status, state: 'ready' } });

@@ -1,3 +1,7 @@
+/**
+ * `swarm access revoke`: ends grants, by name or id. A grant is the managers' record of one client certificate, one
+ * sign-in to the web UI or one sign-in link.
+ */
 import { runForEach, type AddCommand } from '../shared.js';
 import { CREDENTIAL_LABELS, ACCESS_CALL_OPTIONS } from './ls.js';
 

@@ -1,4 +1,8 @@
-/** The flags that set what the holder of a certificate or sign-in may do: --role, --stack and --share. */
+/**
+ * The flags that set what the holder of a certificate or sign-in may do: --role, --stack (the stacks that the holder
+ * may change) and --share (objects outside these stacks that they may use). The managers store these rights in a
+ * `Grant`.
+ */
 import type { Command } from 'commander';
 import { ROLES } from '../../../lib/roles.js';
 import { validateGrantScope } from '../../../model/access/grants.js';
@@ -33,6 +37,7 @@ export const addStackFlags = (command: Command): Command =>
 
 /** Throws INVALID_FIELD, USAGE. */
 export function parseRights({ role: roleName, stack = [], share = [] }: RightsOptions): GrantRights {
+  /** "operate" is accepted as an older name of the role `admin`. */
   const role = roleName.toLowerCase() === 'operate' ? 'operate' : parseChoice('--role', roleName, ROLES);
   const rights = { role, stacks: splitNames(stack), shared: splitNames(share) } as const;
   validateGrantScope(rights);

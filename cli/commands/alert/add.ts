@@ -1,3 +1,8 @@
+/**
+ * `swarm alert add`: adds an alert channel, which is a receiver of alerts, such as Slack, email or a webhook. A
+ * "deadman" channel is a dead man's switch: the leader pings it every minute, and the receiver raises the alarm when
+ * the pings stop.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import type { Io } from '../../app.js';

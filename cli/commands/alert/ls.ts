@@ -1,3 +1,7 @@
+/**
+ * `swarm alert ls`: lists the alert channels (the receivers of alerts) and the state of their deliveries. A "deadman"
+ * channel is a dead man's switch, which gets a ping every minute.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatHumanDuration } from '../../../lib/human.js';
 import { getChannelState } from '../../../model/health/channel-state.js';

@@ -1,3 +1,4 @@
+/** `swarm alert silence`: mutes the alerts about a service, a stack, a node or the whole cluster for a given time. */
 import { swarmError } from '../../../lib/errors.js';
 import { describeSilenceScope } from '../../../model/health/muting.js';
 import { parseDuration } from '../../flags/units.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm api cert`: issues a client certificate with full access to the Docker API that the managers serve, and writes
+ * it to a folder.
+ */
 import { resolve } from 'node:path';
 import { DAY, formatRfc3339 } from '../../../lib/clock.js';
 import { createNodeCsr, generateKeys, privateKeyToPem } from '../../../proto/x509.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm volume target check`: has a node test, with restic, that it can read and write a backup target (the S3 bucket,
+ * SFTP server or folder that stores backups).
+ */
 import type { AddCommand } from '../shared.js';
 import { addNodeOption, printWarnings, RESTIC_CALL_OPTIONS } from './options.js';
 

@@ -1,3 +1,8 @@
+/**
+ * `swarm volume target create`: registers a backup target, which is an S3 bucket, SFTP server or folder where restic
+ * stores backups. Its password encrypts the backups. Its optional recovery key is a second password, which encrypts the
+ * secrets in backups of whole stacks.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { parseTargetAddress } from '../../../model/volume/repository.js';
 import type { Io } from '../../app.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm volume target inspect`: prints backup targets, the places that store backups, as JSON or by a template. It has
+ * no --pretty, which the argument `false` turns off.
+ */
 import { renderInspect } from '../../render/inspect.js';
 import { toRawOutput } from '../../render/escape.js';
 import { addInspectOptions, runForEach, type AddCommand } from '../shared.js';

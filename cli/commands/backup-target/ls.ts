@@ -1,3 +1,7 @@
+/**
+ * `swarm volume target ls`: lists the backup targets, which are the places that store backups. `managers_schedule` says
+ * when the managers' own state is backed up to a target.
+ */
 import type { BackupTarget } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { compareNaturally } from '../../../lib/human.js';

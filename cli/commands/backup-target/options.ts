@@ -121,7 +121,8 @@ export async function readRecoveryKey(
   { recoveryKeyFile: file }: BackupTargetFlags,
 ): Promise<string> {
   if (file === undefined) return '';
-  // An older manager would silently ignore the key.
+  // An older manager would silently ignore the key, so require a cluster whose version supports backups of whole stacks
+  // ("backup sets").
   ensureFeatureLevel(await cluster.getCluster({}), { name: '--recovery-key-file', level: BACKUP_SETS_LEVEL });
   return readSecret(io, file);
 }

@@ -1,3 +1,8 @@
+/**
+ * `swarm volume target update`: changes the address, settings or credentials of a backup target, where restic stores
+ * backups. A backup set is the backup of a whole stack, and the recovery key is a second password, which encrypts the
+ * secrets in it.
+ */
 import { parseTargetAddress } from '../../../model/volume/repository.js';
 import type { AddCommand } from '../shared.js';
 import {

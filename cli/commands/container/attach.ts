@@ -1,3 +1,7 @@
+/**
+ * `swarm attach`: attaches this terminal to the main process of a task's container, through the Docker Engine API of
+ * the node that runs it.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { NodeEngineClient } from '../../containers/engine.js';
 import { reportDetached, attachStreams } from '../../containers/attach-streams.js';

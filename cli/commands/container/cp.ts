@@ -1,3 +1,4 @@
+/** `swarm cp`: copies files between this host and a task's container on any node, like `docker cp`. */
 import { setDefaultHighWaterMark } from 'node:stream';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';

@@ -1,3 +1,6 @@
+/**
+ * `swarm exec`: runs a command in a task's container on any node, through the exec API of that node's Docker Engine.
+ */
 import { getExecExitCode, type ExecState, type ContainerLocation } from '../../../engine/container-location.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';

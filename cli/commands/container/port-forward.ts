@@ -1,3 +1,7 @@
+/**
+ * `swarm port-forward`: listens on TCP ports of this host, and forwards each connection to a task's container, like
+ * `kubectl port-forward`.
+ */
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import type { ContainerLocation } from '../../../engine/container-location.js';

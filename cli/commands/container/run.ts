@@ -1,4 +1,8 @@
-/** `swarm run`: runs a command in a one-off task with a service's settings, attached to this terminal. */
+/**
+ * `swarm run`: runs a command in a one-off task with a service's settings, attached to this terminal. The managers
+ * create the task, and its container waits in the state 'ready' until this command has attached to it and requests the
+ * start. `RunFollower` watches the task, and has it stopped when this command ends.
+ */
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -28,8 +32,8 @@ interface Options {
 }
 
 /**
- * The engine always has detach keys. Its default keys begin with Ctrl-P, which interactive consoles need for their
- * history.
+ * The engine's detach keys cannot be turned off, so these replace them. The default keys begin with Ctrl-P, which
+ * interactive consoles need for their history.
  */
 const ESCAPE_KEYS = 'ctrl-],ctrl-]';
 
@@ -163,6 +167,7 @@ async function attachAndRun(app: App, run: RunFollower, terminal: Terminal): Pro
     });
     if (State.Running) throw createConnectionLostError();
   }
+  /** If its status is `unheard`, the task's node is down, and the status is only the last known one. */
   const finalTask = await run.waitUntil((task) => isTerminal(task.status.state) || isAborted(task));
   if (run.isInterrupted) return exitCodes.interrupted;
   if (finalTask.status.reason_code === 'start_failed') throw createRunError('did not start', finalTask);

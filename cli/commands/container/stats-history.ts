@@ -1,4 +1,7 @@
-/** `swarm stats --since`: shows the history of resource usage. */
+/**
+ * `swarm stats --since`: shows the history of resource usage: charts of one service, stack or node, or a summary of all
+ * if none is named (`ref` is "").
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';

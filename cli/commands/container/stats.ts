@@ -1,3 +1,7 @@
+/**
+ * `swarm stats`: shows the live resource usage of tasks on all nodes, like `docker stats`. With --since, shows the
+ * stored history instead.
+ */
 import { setMaxListeners } from 'node:events';
 import { json } from 'node:stream/consumers';
 import type { ContainerLocation } from '../../../engine/container-location.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm context inspect`: prints contexts, which are named connections to a swarm, as in kubectl. It has no --pretty,
+ * which the argument `false` turns off.
+ */
 import { ContextStore } from '../../endpoint/contexts.js';
 import { renderApiObjects } from '../../render/inspect.js';
 import { toRawOutput } from '../../render/escape.js';

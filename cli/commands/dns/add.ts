@@ -1,3 +1,9 @@
+/**
+ * `swarm dns add`: gives the swarm access to a DNS zone at a provider, so that the leader maintains the address records
+ * of names in it. The zone's `keeps` says of which names: 'names' means only those of --name, and 'routes' also the
+ * hosts of the reverse proxy's routes. `deploy_names` are the names that users with the restricted role "deploy" may
+ * claim.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { findDnsZone } from '../../../model/dns/names.js';
 import { makeDnsZone } from '../../../proto/dns-objects.js';
@@ -52,6 +58,9 @@ Examples:
 
         const { routes } = await app.cluster.listRoutes({});
         const hosts = [...spec.names, ...(spec.keeps === 'routes' ? routes.map(({ route }) => route.host) : [])];
+        /**
+         * Whether this is the new zone, and it has names to manage on which the leader has not yet reported a result.
+         */
         const isPending = ({ status, ...zone }: DnsZone, allZones: DnsZone[]): boolean =>
           zone.id === id &&
           !status.failure &&

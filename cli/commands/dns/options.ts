@@ -1,4 +1,7 @@
-/** The flags that `dns add` and `dns update` share. */
+/**
+ * The flags that `dns add` and `dns update` share. They configure a DNS zone, in which the leader maintains address
+ * records through the API of the zone's provider.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { normalizeHost } from '../../../model/route/syntax.js';
 import type { DnsZoneSpec } from '../../../proto/types.js';
@@ -45,6 +48,10 @@ export const ZONE_FLAGS: readonly FlagDefinition<DnsZoneDraft>[] = [
   }),
 ];
 
+/**
+ * `names`: names that the leader maintains, whether or not a route has them. `deploy_names`: names that users with the
+ * restricted role "deploy" may claim.
+ */
 type NameListField = 'names' | 'deploy_names';
 
 export const defineAddFlag = (

@@ -35,6 +35,9 @@ stay. This also allows a name that only the role deploy asks for.`,
 
 async function takeOverName(app: App, name: string, { dryRun, yes }: Options): Promise<void> {
   const { io } = app;
+  /**
+   * An empty `plan` only requests a preview. Sending the preview's `plan` (a digest) back confirms exactly that change.
+   */
   const preview = await app.cluster.takeDnsName({ name, plan: '' });
   if (preview.remove.length + preview.add.length === 0) return io.err(`The swarm already manages ${name}.\n`);
   io.out(renderTakeoverPlan(preview));
@@ -43,6 +46,9 @@ async function takeOverName(app: App, name: string, { dryRun, yes }: Options): P
     throw swarmError('DNS_NOT_TAKEN', { name, why: 'it was not confirmed. Answer "y", or give --yes' });
   await app.cluster.takeDnsName({ name, plan: preview.plan });
 
+  /**
+   * A takeover is pending while the zone still lists it. The state 'kept' means that the leader now maintains the name.
+   */
   const getTakeoverStatus = ({ zones }: DnsZoneList) => {
     const zone = findDnsZone(name, zones);
     const { state, detail = '' } = zone?.status.names.find((one) => one.name === name) ?? {};

@@ -1,3 +1,7 @@
+/**
+ * `swarm dns update`: changes the settings of a DNS zone whose records the leader maintains. `deploy_names` are the
+ * names that users with the restricted role "deploy" may claim.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { addFlags, applyFlags, isAnyFlagGiven } from '../../flags/define.js';
 import type { AddCommand } from '../shared.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm image prune`: removes unused images from every node. It spares images that a rollback to a stored revision (an
+ * earlier version of a stack or service) would need, and images that no node can pull again.
+ */
 import { Option } from 'commander';
 import type { ContainerAddress } from '../../../engine/container-location.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -60,6 +64,7 @@ Example: remove images without a container that were created more than a week ag
       const userFilters = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
       const passes = planPrunePasses(all, Object.fromEntries(userFilters), await listNeverPulledImages(app));
       const { images } = revisions ? { images: [] } : await fetchRevisionNeeds(createClusterContext(app));
+      /** An image that was copied between nodes has lost its registry digest, and has a special tag instead. */
       const copies = images.filter((image) => getImageDigest(image) !== '').map(toImageCopyName);
       let reclaimed = 0;
       const code = await forEachNode(app, await findReadyNodes(app, names), async (node) => {
@@ -82,8 +87,8 @@ Example: remove images without a container that were created more than a week ag
 type Filters = Readonly<Record<string, string[]>>;
 
 /**
- * Returns the prune requests to send to each node. Built images need a second pass: their earlier versions keep their
- * tags, so engines do not count them as dangling.
+ * Returns the prune requests to send to each node. Images that `stack deploy --build` has built need a second pass:
+ * their earlier versions keep their tags, so engines do not count them as dangling.
  */
 function planPrunePasses(
   all: boolean,
@@ -98,7 +103,10 @@ function planPrunePasses(
   ];
 }
 
-/** Returns the short ids of the `images` that the node has. A few hundred full names would not fit into a request. */
+/**
+ * Returns the short ids of the `images` that the node has. A few hundred complete image references would not fit into a
+ * request.
+ */
 async function listImageIds(
   engine: NodeEngineClient,
   node: ContainerAddress,

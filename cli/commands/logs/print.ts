@@ -1,5 +1,7 @@
 /**
  * Prints logs from two sources: first the lines that the nodes store (a search), then the live logs of the containers.
+ * `source.live` is undefined if the service or stack has been removed, so that only stored lines exist.
+ * `filter.requests` selects the reverse proxy's access logs instead of the output of tasks.
  */
 import { MINUTE, parseTime, formatRfc3339, sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -71,7 +73,7 @@ async function printStoredLogs(job: PrintJob): Promise<void> {
   app.io.err(filter.requests ? 'No requests found. A route logs them only with "log=true".\n' : 'No lines found.\n');
 }
 
-/** Returns the query for the lines that were written since a search started. */
+/** Returns the query for the lines that were written since a search started. A `tail` of -1 means all of them. */
 function createFollowUpQuery(query: ParsedLogQuery, startedAt: Millis): ParsedLogQuery {
   const since = formatRfc3339(Math.max(startedAt - CLOCK_SKEW_MARGIN, parseTime(query.filter.since) || 0));
   return { ...query, tail: -1, filter: { ...query.filter, since } };
@@ -126,6 +128,10 @@ async function printContainerLogs(job: PrintJob, isNew: (line: LogLine) => boole
     { ...source.live?.selector, options },
     AbortSignal.any([job.signal, untilReached.signal]),
   );
+  /**
+   * Sorts the lines that already existed by time. Undefined after the marker 'end of past', when lines are printed as
+   * they arrive.
+   */
   let backlog: LogLineSorter | undefined = new LogLineSorter();
   try {
     for await (const response of follow ? markEndOfBacklog(responses, clock) : responses) {

@@ -20,8 +20,9 @@ import type { LogFlags } from './flags.js';
 
 /** The stack, service or task whose logs a command shows. */
 export interface LogTarget {
+  /** Selects the target's lines in the logs that the nodes store. */
   scope: LogScope;
-  /** Undefined if the target has been removed. */
+  /** How to reach the logs of the running containers. Undefined if the target has been removed. */
   live:
     | undefined
     | {

@@ -1,4 +1,7 @@
-/** `logs --purge`: deletes the log lines that the nodes store for services, and explains which copies remain. */
+/**
+ * `logs --purge`: deletes the log lines that the nodes store for services, and explains which copies remain: in the
+ * containers' own logs, and in the timeline (the cluster's event history).
+ */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';

@@ -18,6 +18,7 @@ export interface ServiceRemoval {
   time: string;
 }
 
+/** Returns a selector of stored log lines. A field that is left empty or 0 does not restrict the selection. */
 export const createLogScope = (fields: Partial<LogScope>): LogScope => ({
   ...{ stack: '', service_names: [], task_ids: [], slot: 0 },
   ...fields,
@@ -33,7 +34,7 @@ export async function listServiceRemovals({ cluster }: App): Promise<ServiceRemo
   try {
     for await (const { entries } of cluster.stream('Timeline', { types: ['service.removed'], limit: REMOVED_MAX }))
       for (const { subject, service, stack, time } of entries)
-        if (subject) removals.push({ id: subject.id, name: service, stack, time }); // gap entries have no subject
+        if (subject) removals.push({ id: subject.id, name: service, stack, time }); // an entry that marks missing history has none
   } catch (error) {
     if (!TIMELINE_UNAVAILABLE_CODES.some((code) => hasCode(error, code))) throw error;
   }

@@ -40,6 +40,7 @@ export class StoredLogSearch {
   }
 
   async print({ filter, tail }: Pick<ParsedLogQuery, 'filter' | 'tail'>, signal: AbortSignal): Promise<void> {
+    /** A `tail` of -1 means all lines. */
     const isTail = tail >= 0;
     const request = { scope: this.#scope, filter, newest_first: isTail, task_limit: isTail ? Math.max(1, tail) : 0 };
     const isNew = this.createNewLineFilter();
@@ -61,7 +62,8 @@ export class StoredLogSearch {
     const { io } = this.#app;
     const markIfNew = (text: string): boolean => !this.#printedNotes.has(text) && Boolean(this.#printedNotes.add(text));
     for (const { message } of missing) if (markIfNew(message)) this.#printer.reportMissing(message);
-    // A retry would not fill a gap, so a gap does not fail the command.
+    // A gap is a period whose lines a node no longer has. A retry would not fill it, so a gap does not fail the
+    // command.
     const gapNotes = gaps.map((gap) => describeGap(gap, this.#printer.getNodeName(gap.node_id), getTimeZone(io)));
     for (const note of [...gapNotes, ...notes].filter(markIfNew)) io.err(joinLines([`Note: ${note}`]));
   }

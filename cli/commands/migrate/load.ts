@@ -156,6 +156,7 @@ async function readClusterState(app: App): Promise<ExistingObjects> {
   const toNameSet = (objects: readonly { spec: { name: string } | null }[]): Set<string> =>
     new Set(objects.map(({ spec }) => spec?.name ?? ''));
   const existingServices = services.map(({ service }) => service);
+  /** The main ingress network. An `extension` is a further network that only adds addresses to it. */
   const ingress = networks.find(({ spec }) => spec.ingress && !spec.extension);
   const isInUse = existingServices.some(({ spec }) =>
     spec.endpoint_spec?.ports.some((port) => port.publish_mode === 'ingress'),

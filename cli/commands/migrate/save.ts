@@ -1,3 +1,8 @@
+/**
+ * `swarm migrate save`: exports the services, networks, secrets, configs and node labels of a Docker Swarm to a file,
+ * from which `swarm migrate load` recreates them in a swarm-ts cluster. Docker shows secrets only to tasks, so a
+ * temporary "secret reader" service reads them.
+ */
 import { resolve } from 'node:path';
 import { DEFAULT_ENGINE, findEngineInEnv } from '../../../engine/address.js';
 import { EngineClient, EngineFailure } from '../../../engine/client.js';
@@ -73,7 +78,10 @@ Example:
     );
 };
 
-/** Loads the saved data into a temporary in-memory swarm, and prints the result. Returns whether the trial passed. */
+/**
+ * Rehearses `swarm migrate load` on a temporary in-memory swarm, and prints the result. `setup` gives that swarm the
+ * settings and hosts of the real one. Returns whether the rehearsal passed.
+ */
 async function runTrialLoad(io: Io, { swarm, setup }: DockerSwarmSnapshot): Promise<boolean> {
   try {
     const { passed, report } = await tryLoad(io, swarm, setup);
@@ -89,6 +97,10 @@ async function runTrialLoad(io: Io, { swarm, setup }: DockerSwarmSnapshot): Prom
   }
 }
 
+/**
+ * Reads everything to save, including the data of secrets. First removes any secret reader service that an earlier run
+ * has left behind.
+ */
 async function readDockerSwarm(app: App, addr: string, image: string): Promise<DockerSwarmSnapshot> {
   const { clock, random } = app.io;
   const interrupt = new AbortController();

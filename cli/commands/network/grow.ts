@@ -1,3 +1,7 @@
+/**
+ * `swarm network grow`: adds addresses to the ingress network, by creating an "extension": a further ingress network
+ * with its own subnet.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { collectValues } from '../../flags/define.js';
 import { buildIpamConfigs } from '../../flags/ipam.js';

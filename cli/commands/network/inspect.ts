@@ -1,3 +1,7 @@
+/**
+ * `swarm network inspect`: prints networks in Docker's JSON format, or by a template. It has no --pretty, which the
+ * argument `false` turns off.
+ */
 import { Option } from 'commander';
 import type { GetNetworkResponse } from '../../../proto/gen/swarm/v1/GetNetworkResponse.js';
 import type { Node } from '../../../proto/types.js';

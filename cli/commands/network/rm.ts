@@ -1,3 +1,7 @@
+/**
+ * `swarm network rm`: removes networks, and asks first before removing the ingress network. An "extension" is a further
+ * network that only adds addresses to the ingress network, and is removed without asking.
+ */
 import { Option } from 'commander';
 import { hasCode } from '../../../lib/errors.js';
 import { confirm, runForEach, getNetwork, type AddCommand } from '../shared.js';

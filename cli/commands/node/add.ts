@@ -75,6 +75,10 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
+/**
+ * Installs the managers' version on each host that is not yet a member, opens the ports that are needed there and on
+ * the existing nodes, and joins the hosts. `hosts` opens the SSH connections.
+ */
 async function addHosts(
   app: App,
   hosts: HostPool,

@@ -105,6 +105,9 @@ export async function waitForDrain(
       ...watch.serviceIds,
       ...remainingTasks.map(({ service_id }) => service_id),
     ]);
+    /**
+     * Whether a task may be waiting for an image that its node cannot pull. Only then does the monitor need the nodes.
+     */
     const needsImages = tasks.some(({ spec, status }) => spec.container_spec.never_pull && status.state === 'pending');
     const nodes = needsImages ? (await app.cluster.listNodes({})).nodes : [];
     const verdict = watch.evaluate(node, tasks, nodes, clock.monotonic());
@@ -122,6 +125,7 @@ export async function waitForDrain(
     ];
     return { done: false, lines };
   };
+  /** 'late' means that `deadline` has passed. */
   const outcome = await poll(app, chooseDisplay(app, {}), check, { deadline });
   if (outcome === 'done') return exitCodes.done;
   if (outcome === 'late')

@@ -1,3 +1,7 @@
+/**
+ * `swarm node inspect`: prints nodes as JSON, by a template, or with --pretty (which the argument `true` offers) as
+ * text.
+ */
 import type { Node } from '../../../proto/types.js';
 import { renderInspect } from '../../render/inspect.js';
 import { renderNodePretty } from '../../render/node.js';

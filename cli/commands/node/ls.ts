@@ -1,3 +1,7 @@
+/**
+ * `swarm node ls`: lists the nodes, and then warns on stderr about problems of nodes, of their reverse proxies and of
+ * TLS certificates.
+ */
 import { getNodeReason } from '../../../model/reasons.js';
 import { describeProxyProblem, findProxyProblem } from '../../../model/route/proxy-problem.js';
 import type { Node } from '../../../proto/types.js';
@@ -23,6 +27,10 @@ export const addCommand: AddCommand = (command, app) => {
       if (outputFormat.quiet || !['', 'table'].includes(outputFormat.format)) return;
       for (const node of rows) {
         const notice = node.description?.notice ?? '';
+        /**
+         * Why the node is in its state. 'refused': it has reported something impossible. 'copied': another machine also
+         * runs as this node.
+         */
         const reason = getNodeReason(node.status);
         if (reason === 'refused' || reason === 'copied' || reason === 'in_another_swarm')
           app.io.err(joinLines([`Warning: ${getNodeName(node)} is ${node.status.message}`]));

@@ -67,6 +67,10 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
   );
   if (nodes.length === 0) throw swarmError('USAGE', { why: '--skip leaves no node to reboot' });
   const force = options.force ? { force: true } : {};
+  /**
+   * 'preview' returns warnings about what a node's reboot would interrupt, 'begin' has the managers prepare the node
+   * for it, and 'cancel' undoes that.
+   */
   const callPlanReboot = (request: Partial<PlanRebootRequest>) =>
     app.cluster.planReboot(request, { isIdempotent: true });
 
@@ -135,6 +139,7 @@ async function runInterruptibly(
   } finally {
     removeListener();
   }
+  /** Leaves out the host on which this command itself runs (`endsCommand`), whose reboot the command cannot await. */
   const rebooted = steps.filter(({ endsCommand }) => !endsCommand).map(({ node }) => getNodeName(node));
   if (rebooted.length > 0) io.out(`Rebooted and healthy: ${formatShortList(rebooted)}.\n`);
   if (rebooted.length < steps.length) io.out('This host reboots now.\n');

@@ -1,4 +1,8 @@
-/** `node promote` and `node demote`, and the code for changing a node that they share with `node update`. */
+/**
+ * `node promote` and `node demote`, and the code for changing a node that they share with `node update`. A node is a
+ * `former_manager` if the cluster was rebuilt without it as a manager. Placement constraints treat it as a manager
+ * until its role is set again, which clears the flag.
+ */
 import { Option, type Command } from 'commander';
 import type { Nanos } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -60,8 +64,8 @@ export async function updateNode(
 }
 
 /**
- * Waits until the node has its new role. The exit code is 1 after a timeout, and 130 after Ctrl-C. The role change
- * continues in both cases.
+ * Waits until the node has its new role. The exit code is 1 after a timeout (the outcome 'late'), and 130 after Ctrl-C.
+ * The role change continues in both cases.
  */
 export async function waitForRoleChange(
   app: App,

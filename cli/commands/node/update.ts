@@ -1,3 +1,8 @@
+/**
+ * `swarm node update`: changes a node's availability, labels or role. For a drain, it can also move the node's local
+ * volumes to other nodes, and wait until all tasks have left. Setting the role clears `former_manager`, the flag of a
+ * node that was a manager until the cluster was rebuilt without it.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { makeVolumesLeftError, drainWithMoves } from '../../../model/volume/drain-moves.js';
 import type { NodeSpec } from '../../../proto/types.js';
@@ -55,6 +60,7 @@ export const addCommand: AddCommand = (command, app) => {
       const initialTasks = options.wait ? await fetchRemainingTasks(app, node.id) : [];
       const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
       if (options.moveVolumes) await warnAboutMoves(app, node);
+      /** Both branches run `update`. Undefined without --move-volumes. */
       const plan = options.moveVolumes
         ? await drainWithMoves(createClusterContext(app), node, update)
         : void (await update());

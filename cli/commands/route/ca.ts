@@ -1,3 +1,7 @@
+/**
+ * `swarm route ca`: prints the root certificate of the cluster's internal CA, which signs the reverse proxy's TLS
+ * certificates for private host names.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import type { AddCommand } from '../shared.js';
 

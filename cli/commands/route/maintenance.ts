@@ -1,3 +1,7 @@
+/**
+ * `swarm route maintenance on|off`: has the cluster's reverse proxy answer all requests for some host names with a
+ * maintenance page. That needs a minimum feature level, the number that says which options all managers know.
+ */
 import { Argument, Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -58,6 +62,7 @@ function parseHost(text: string): string {
   throw swarmError('INVALID_FIELD', { field: 'host', value: text, expected: 'a whole host, without a port or a path' });
 }
 
+/** Returns the HTML of the page, or "" for the default page. */
 async function loadMaintenancePage({ io }: App, { message, page: path }: Flags): Promise<string> {
   if (path === undefined) return message?.trim() ? renderMaintenancePage(message) : '';
   const page = path === '-' ? await io.readStdin() : io.readFile(path);

@@ -4,8 +4,8 @@ import type { App } from '../../app.js';
 import { listDeployRouteNotes } from '../../render/route.js';
 
 /**
- * After a change: prints the addresses at which the routes of these services are served, and what the routes still
- * lack.
+ * After a change: prints the addresses at which the cluster's reverse proxy serves the routes (host names and paths) of
+ * these services, and what the routes still lack.
  */
 export async function printRouteStatus(app: App, specs: readonly ServiceSpec[]): Promise<void> {
   const names = new Set(specs.filter(({ routes }) => routes.length > 0).map(({ name }) => name));

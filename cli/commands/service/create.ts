@@ -1,3 +1,7 @@
+/**
+ * `swarm service create`: builds a service specification from the flags, submits it, and waits until the service has
+ * converged.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { deriveServiceName, withTag } from '../../../model/image/reference.js';
 import { validateAutoscaledReplicas } from '../../../model/service/scaling.js';
@@ -78,6 +82,10 @@ Examples:
       const context = createClusterContext(app);
       const isNamed = options.name !== undefined;
       if (!isNamed) spec.name = await pickDefaultName(context, image); // warnings need the name before the service exists
+      /**
+       * `consent` says whether the user accepts that the service gets older data than it has last written
+       * (--accept-older-data).
+       */
       const send = (_: ServiceSpec, consent: DataConsent): Promise<Service> =>
         isNamed
           ? app.cluster.createService({ spec, ...encodeConsent(consent) })

@@ -1,3 +1,4 @@
+/** `swarm service history`: lists a service's revisions, the stored versions to which a rollback can return. */
 import type { ServiceRevision } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { createShowPasswordsOption } from '../../flags/scripting.js';

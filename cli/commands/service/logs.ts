@@ -1,3 +1,8 @@
+/**
+ * `swarm logs` and `swarm service logs`: shows the logs of a service or task. The nodes store log lines, so a search
+ * also finds those of removed services and tasks. A target's `scope` selects its stored lines, and `live` its existing
+ * containers.
+ */
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { hasSuggestion, suggestName } from '../../../lib/suggestion.js';
 import { getJobSize } from '../../../model/service/mode.js';
@@ -55,6 +60,7 @@ Examples:
 
 interface ServiceLogTarget extends Omit<LogTarget, 'createMarker'> {
   tty: boolean;
+  /** The highest slot number, which decides how wide the prefix of each line is. */
   slotMax: number;
 }
 

@@ -51,8 +51,8 @@ export async function listServiceRows(app: App, request: ReturnType<typeof build
 }
 
 /**
- * For services whose update is deferred or paused: adds the image that their tasks actually run, if no task runs the
- * specified image.
+ * For services whose update is paused, or is deferred because it waits for other services: adds the image that their
+ * tasks actually run, if no task runs the specified image.
  */
 async function addRunningImages(app: App, rows: ServiceRow[]): Promise<ServiceRow[]> {
   const blocked = rows.filter(({ service }) => isUpdateDeferred(service) || isUpdatePaused(service));

@@ -14,8 +14,9 @@ import { ensureRolloutConfig, type ServiceDraft } from '../../flags/draft.js';
 const FLAG_PREFIXES = { update_config: 'update', rollback_config: 'rollback' } as const;
 
 /**
- * `previous` is the specification before this command. Its orders count as explicitly chosen, unless `order_unset` is
- * true.
+ * Sets the order in `update_config` and `rollback_config` wherever the user has not chosen one. `previous` is the
+ * specification before this command. Its orders count as chosen, unless `order_unset` says that they are only a
+ * default.
  */
 export async function applyDefaultOrder(
   app: App,
@@ -38,8 +39,8 @@ export async function applyDefaultOrder(
       });
   }
 
-  // The start-first default no longer applies once the user chooses stop-first for updates, or once the service has
-  // data.
+  // The start-first default no longer applies once the user chooses stop-first for updates, or once two of its tasks
+  // can no longer run at the same time, for example because it has data.
   if (!previous || !shouldDefaultToStartFirst(previous, { cluster })) return;
   const mustStopFirst = isGiven('update_config')
     ? spec.update_config?.order === 'stop_first'

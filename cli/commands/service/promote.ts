@@ -1,3 +1,7 @@
+/**
+ * `swarm service promote`: lets an update continue that waits after starting its canaries. Canaries are tasks of the
+ * new version that run beside the old tasks.
+ */
 import type { Promotion } from '../../../proto/gen/swarm/v1/Promotion.js';
 import type { Service } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -8,8 +12,8 @@ import type { AddCommand } from '../shared.js';
 type ExpectedRevision = Pick<Promotion, 'revision' | 'stack_revision'>;
 
 /**
- * Atomically promotes the canaries (trial tasks of a new version) of all `services`, so that their updates continue.
- * Without `expected`, the promotion applies only to the given versions of the services.
+ * Atomically promotes the canaries of all `services`. The managers refuse if the canaries do not run the `expected`
+ * revision, or, without `expected`, if a service has changed since it was read.
  */
 export async function promoteCanaries(
   app: App,

@@ -1,3 +1,4 @@
+/** `swarm service rebalance`: moves tasks so that the replicas of services are spread evenly over the nodes again. */
 import { Option } from 'commander';
 import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import { isUpdating } from '../../../model/service/update-state.js';

@@ -1,3 +1,8 @@
+/**
+ * `swarm service rollback`: returns a service to an earlier revision (a stored version of its specification). It first
+ * warns about downtime and about changes of the service's data, and asks for consent if the service would get older
+ * data than it has last written. Afterwards it warns about rules that the service's proxy routes have lost.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { listDataDirectoryWarnings } from '../../../model/warnings/data-directories.js';

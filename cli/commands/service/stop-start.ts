@@ -1,3 +1,7 @@
+/**
+ * `swarm service stop` and `swarm service start`: stops all tasks of services, and starts them again, without changing
+ * their specifications.
+ */
 import { addWaitOptions, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 import { startServices, stopServices, type StopStartAction } from '../stop-start.js';

@@ -24,15 +24,18 @@ interface Submission {
   draft: ServiceDraft;
   /** The service to update. Undefined if the command creates a service. */
   current?: Service;
-  /** Sends the specification, and returns the stored service. */
+  /**
+   * Sends the specification, and returns the stored service. `consent` says whether the user accepts that the service
+   * gets older data than it has last written.
+   */
   send: (spec: ServiceSpec, consent: DataConsent) => Promise<Service>;
   /** The name to print instead of the service's id. */
   ref?: string;
 }
 
 /**
- * Resolves the references in the draft, prints warnings, sends the specification, and waits until the service has
- * converged.
+ * Normalizes the draft's reverse proxy routes, resolves the names of its secrets, configs, networks and image, prints
+ * warnings, sends the specification, and waits until the service has converged.
  */
 export async function submitService(
   app: App,

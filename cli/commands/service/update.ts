@@ -1,3 +1,8 @@
+/**
+ * `swarm service update`: applies the flags to a service's current specification, submits it, and waits for the rolling
+ * update. While a deploy moves proxy routes between services, `former_routes` are those that may still be served
+ * instead of the specification's.
+ */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { withTag } from '../../../model/image/reference.js';
@@ -126,6 +131,10 @@ async function updateService(app: App, command: Command, ref: string, options: O
   );
 }
 
+/**
+ * For --ignore-quorum. The members of a clustered store, such as etcd, normally stop only while all others are up. This
+ * lets the update in progress continue regardless.
+ */
 async function continueIgnoringQuorum(app: App, ref: string, options: Options): Promise<ExitCode> {
   const { id, version } = await app.cluster.getService({ ref });
   const service = await app.cluster.updateService({ ref: id, version: version.index, ignore_quorum: true });

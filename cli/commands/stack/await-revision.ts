@@ -1,6 +1,8 @@
 /**
  * Waits for a revision of a stack (one deploy or rollback, which the leader carries out) to finish, and then for the
- * automatic rollback if one follows.
+ * automatic rollback if one follows. A rollback is itself a new revision, whose `restores` is the number of the
+ * revision that it returns to (0: a stack without services). A "fault" is a problem after all tasks have started, such
+ * as crashes or HTTP errors. "Release" in messages means the deployed revision.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -93,15 +95,14 @@ export async function waitForRevision(
   return exitCodes.done;
 }
 
+/** `settled_at` is set once all tasks run, and the leader only watches how the stack's HTTP routes respond. */
 function getProgressNotes(revision: StackRevision): string[] {
   if (!isRevisionInProgress(revision)) return [];
   if (revision.settled_at !== '') return [WATCHING_ROUTES_NOTE];
   return revision.cause === 'deployed' && revision.message !== '' ? [`The deploy is ${revision.message}`] : [];
 }
 
-/**
- * Warns if the revision has a fault, such as crashes or error responses after its start, and so does not count as good.
- */
+/** Warns if the revision has a fault. Such a revision does not count as good, so rollbacks skip it. */
 export async function warnAboutFault(app: App, { stack, fault }: StackRevision): Promise<void> {
   if (!fault) return;
   const rollbackSuggestion = findStackRollback((await fetchStackHistory(createClusterContext(app), stack)).revisions);
@@ -111,8 +112,8 @@ export async function warnAboutFault(app: App, { stack, fault }: StackRevision):
 }
 
 /**
- * Warns about the policies of the failed deploy that stay in effect. An automatic rollback prints no plan that would
- * show them.
+ * Warns about the volume policies (such as backup settings) of the failed deploy, which a rollback leaves in effect. An
+ * automatic rollback prints no plan that would show them.
  */
 async function warnAboutRetainedPolicies(app: App, { stack, restores }: StackRevision): Promise<void> {
   const context = createClusterContext(app);

@@ -1,3 +1,8 @@
+/**
+ * `swarm stack backup`: has the leader store a backup set (the backup of a whole stack as of one moment), and follows
+ * its progress. A set whose data has shrunk a lot is "suspect": it is stored, but does not count as good without
+ * --accept.
+ */
 import { must } from '../../../lib/assert.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { validateStackName } from '../../../model/stack/name.js';

@@ -1,5 +1,6 @@
 /**
- * `swarm stack backups`: lists or deletes backup sets. A backup set is the backup of a whole stack as of one moment.
+ * `swarm stack backups`: lists or deletes backup sets. A backup set is the backup of a whole stack as of one moment,
+ * and a target is the place that stores it: S3, SFTP or a folder.
  */
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
@@ -91,6 +92,10 @@ function checkOptions(stack: string, options: Options): void {
   for (const flag of ['cluster', 'target'] as const) if (options[flag] === '') throw usageError(`--${flag} is empty`);
 }
 
+/**
+ * Returns lines about the running operation, the last restore and the problems of a stack's backups, or of all stacks
+ * if `stack` is "". A record's `id` is the name of its stack.
+ */
 async function describeBackupStatus({ cluster, io }: App, stack: string): Promise<string[]> {
   const [{ stacks }, { services }] = await Promise.all([cluster.listStackBackups({}), cluster.listServices({})]);
   return stacks
@@ -114,7 +119,12 @@ async function describeBackupStatus({ cluster, io }: App, stack: string): Promis
     });
 }
 
-/** `stack backups --delete`: lists what would be deleted, asks for confirmation, and then deletes exactly that. */
+/**
+ * `stack backups --delete`: lists what would be deleted, asks for confirmation, and then deletes exactly that. A
+ * request without `confirmed` only lists. Each restic repository holds the backups of one volume, or, if `volume` is
+ * "", the stack's backup sets (backups of the whole stack). `kept` are notes about backups that stay, and an empty
+ * `cluster_id` means this cluster.
+ */
 async function deleteBackups(
   app: App,
   request: Omit<DeleteStackBackupsRequest, 'confirmed'>,

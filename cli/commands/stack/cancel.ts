@@ -1,3 +1,4 @@
+/** `swarm stack cancel`: cancels the backup or restore that is running for each stack. */
 import { validateStackName } from '../../../model/stack/name.js';
 import { runForEach, type AddCommand } from '../shared.js';
 

@@ -1,3 +1,7 @@
+/**
+ * `swarm stack diff`: compares two revisions (stored deploys) of a stack, or one revision with the services as they are
+ * now (`to` is null).
+ */
 import { fetchRequiredRevisions, getRevisionByNumber } from '../../../client/history.js';
 import { compareStacks } from '../../../stackfiles/plan/compare.js';
 import { toDiffJson, renderDiff } from '../../../stackfiles/plan/format.js';

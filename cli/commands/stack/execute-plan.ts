@@ -1,4 +1,9 @@
-/** Executes the plan of a stack deploy or rollback, and shows its progress. */
+/**
+ * Executes the plan of a stack deploy or rollback, and shows its progress. A plan lists the objects to create, update
+ * and remove. For a rollback, `restores` is the number of the revision to return to. The managers usually store the
+ * change as a new revision of the stack, which the leader carries out. If there is none, this command only waits for
+ * the services.
+ */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -31,6 +36,7 @@ export function executePlan(app: App, planned: PlannedDeploy, flags: DeployFlags
     operations: operations.map(({ action, kind, name }) => ({ action, kind, name })),
   });
   const isBrief = !flags.verbose && app.io.isOnTerminal;
+  /** In brief output, only these services always get a progress line. */
   const focus = new Set(
     operations.flatMap(({ kind, action, name }) => (kind === 'service' && action !== 'unchanged' ? name : [])),
   );
@@ -79,6 +85,7 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
       await printFailedTaskLogs(app, specs, { since: startedAt });
     } else if (code === exitCodes.done && flags.focus?.size === 0 && !flags.quiet)
       io.err(`No service of stack ${stack} has changed\n`);
+    /** Its `fault` is a problem that appeared after its tasks had started, such as crashes. */
     const lastRevision = planned.history.revisions.at(-1);
     if (lastRevision?.fault) await warnAboutFault(app, lastRevision);
     return code;

@@ -1,4 +1,8 @@
-/** Follows a backup or restore of a stack, which the leader runs. */
+/**
+ * Follows a backup or restore of a stack, which the leader runs. A backup produces a "set", which has the id of its
+ * operation. A set is `suspect` if its data has shrunk so much that it is stored, but does not count as good. A 'test'
+ * restores a set under another stack name, and removes it again.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import {

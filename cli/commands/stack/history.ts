@@ -1,3 +1,7 @@
+/**
+ * `swarm stack history`: lists the revisions of a stack, one for each deploy, rollback or removal that has changed
+ * something.
+ */
 import { fetchRequiredRevisions } from '../../../client/history.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { renderList } from '../../render/list.js';

@@ -85,7 +85,10 @@ async function readFromTask(app: App, spec: ServiceSpec, failure: DeployFailureI
   return lines.length > 0 ? { name: formatTaskName(task), lines } : undefined;
 }
 
-/** Fallback for tasks that are already gone: the rollback of a new service removes its tasks at once. */
+/**
+ * Reads the lines from the timeline (the cluster's event history), which records the last lines of failed tasks. This
+ * is the fallback for tasks that are already gone: the rollback of a new service removes its tasks at once.
+ */
 async function readFromTimeline(
   app: App,
   { name }: ServiceSpec,

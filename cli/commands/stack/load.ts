@@ -98,6 +98,10 @@ export async function createLoadInput(
   return { input, workingDir, found: { ...found, envFile } };
 }
 
+/**
+ * With `storedOf`, the files are loaded with the variables that the cluster stores for the stack, which that function
+ * returns.
+ */
 type ReadOptions = StackFileFlags & { storedOf?: Parameters<typeof loadStackWithStoredVariables>[1] };
 
 /** Loads the stack files that the command line selects, and prints their warnings on stderr. */
@@ -149,7 +153,10 @@ export function fileExists(io: Io, path: string): boolean {
   }
 }
 
-/** Loads the stack files for a plan or a deploy. `operand` is the name of the stack, if the user gave one. */
+/**
+ * Loads the stack files for a plan or a deploy. `operand` is the name of the stack, if the user gave one. `settings`
+ * are the values of --set-env, and `isRemote` says that the daemon runs on another host.
+ */
 export async function loadToDeploy(
   io: Io,
   operand: string | undefined,

@@ -1,3 +1,7 @@
+/**
+ * `swarm stack logs`: shows the logs of a stack's services. The nodes store log lines, so a search also finds those of
+ * removed services. The `scope` selects stored lines, and `live` the existing containers.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { suggestWord } from '../../../lib/suggestion.js';
 import { stripStackPrefix } from '../../../model/labels.js';

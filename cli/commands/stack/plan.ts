@@ -1,3 +1,4 @@
+/** `swarm stack plan`: prints what a deploy of the stack files would create, update and remove, and changes nothing. */
 import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
 import { predictPlanImpact } from '../../../client/stack/impact.js';
 import { toPlanJson, renderPlan } from '../../../stackfiles/plan/format.js';

@@ -27,7 +27,9 @@ export async function buildDeployRequest(
   const { io } = app;
   const isRemote = !app.endpoint.isLocal;
   const context = createClusterContext(app);
+  /** The variables of --set-env, which the cluster stores together with this deploy. */
   let settings = parseSetEnv(options.setEnv ?? [], io.env);
+  /** Returns the variables that the cluster stores for the stack, as they will be once `settings` are applied. */
   const previewStored = async (name: string, input: LoadInput) => {
     settings = await resolveSetEnvVisibility(app, name, input, settings);
     return previewSettings(context, name, settings);
@@ -46,6 +48,10 @@ export async function buildDeployRequest(
   checkSettingsUsed(settings, project);
   const { convertFolders, editable } = options;
   const reader = createProjectReader(io, workingDir);
+  /**
+   * The project's files and folders that services mount. Its `convert` turns the Compose project into the desired
+   * specifications.
+   */
   const files = await resolveProjectFiles(context, { stack, project, isRemote, reader, convertFolders, editable });
   const credentials = createCredentialsLookup(io, options);
   const createRequest = (images: readonly NamedBuild[]): DeployRequest & { workingDir: string } => ({
@@ -58,8 +64,8 @@ export async function buildDeployRequest(
     sources,
     warnings,
     prune: options.prune === true,
-    // A rollback cannot undo the conversion of folders to volumes, so a conversion must not pick up a new image as a
-    // side effect.
+    // A rollback cannot undo the conversion of host folders to volumes (--convert-folders), so a conversion must not
+    // pick up a new image as a side effect.
     resolveImage: options.resolveImage ?? (convertFolders ? 'changed' : 'always'),
     isDryRun: options.dryRun === true,
     credentials,
@@ -67,7 +73,7 @@ export async function buildDeployRequest(
   if (builds.length === 0) return createRequest([]);
   const { buildStack, listCurrentImages } = await import('../../build/build-stack.js');
   // A build may take minutes, so fail early: the managers first validate a plan with the images that are known without
-  // building. Consent to older data is asked later, for the real plan.
+  // building. If a service would get older data than it has last written, the user is asked later, for the real plan.
   const unbuilt = { ...createRequest(await listCurrentImages(app, stack, builds)), resolveImage: 'never' } as const;
   await checkPlan(context, await planDeploy(context, unbuilt, () => undefined), { ...options, acceptOlderData: true });
   return createRequest(await buildStack(app, stack, builds, options));

@@ -1,4 +1,7 @@
-/** `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one moment). */
+/**
+ * `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one moment), which is
+ * read from a target (the place that stores backups).
+ */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';
 import { formatRfc3339 } from '../../../lib/clock.js';
@@ -89,6 +92,10 @@ function buildRestoreRequest({ io }: App, stack: string, options: Options): Rest
 async function restore(app: App, request: RestoreStackRequest, flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
   const callOptions = { ...RESTIC_CALL_OPTIONS, checkCommand: 'swarm stack backups' };
+  /**
+   * The managers return a plan, and start the restore at once unless this is a dry run, or the user must first confirm
+   * that data is replaced. In these cases `operation_id` is "".
+   */
   const plan = await app.cluster.restoreStack(request, callOptions);
   const set = must(plan.set, 'the set of a plan');
   if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, set, io.clock.now()));

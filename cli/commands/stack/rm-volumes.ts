@@ -1,4 +1,7 @@
-/** Finds and deletes the volumes for `stack rm --volumes`. */
+/**
+ * Finds and deletes the volumes for `stack rm --volumes`. A local volume of one name may exist on several nodes, and
+ * each of these is a "copy".
+ */
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { sleep } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
@@ -23,7 +26,8 @@ const RETRY_DELAY_MS = 500;
 
 /**
  * `specs` are the stack's current and past service specifications. On a node that is down, only the volumes that the
- * managers have recorded are found.
+ * managers have recorded are found. `held_volumes` must stay, because another removed stack needs them for its
+ * rollback.
  */
 export async function findStackVolumes(
   app: App,

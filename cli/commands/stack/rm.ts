@@ -1,3 +1,8 @@
+/**
+ * `swarm stack rm`: removes a stack's services, secrets, configs and networks. For some hours a rollback can undo that,
+ * because the managers keep the stack's history of revisions (its earlier deploys). --purge deletes that history too,
+ * and --volumes also the volumes and the variables that the cluster stores for the stack.
+ */
 import { Option } from 'commander';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';
@@ -103,6 +108,10 @@ async function removeStack(app: App, stack: string, removedServices: Service[]):
   return code;
 }
 
+/**
+ * Removes the stack for good. Begins with a dry run, so that a refusal by the managers comes before anything is
+ * removed.
+ */
 async function purgeStack(
   app: App,
   stack: string,

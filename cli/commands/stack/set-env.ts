@@ -1,4 +1,8 @@
-/** The flag --set-env of `stack plan` and `stack deploy`, which sets a stored variable as part of a deploy. */
+/**
+ * The flag --set-env of `stack plan` and `stack deploy`, which sets one of the variables that the cluster stores for a
+ * stack, as part of a deploy. Such a variable is sealed (only tasks get its value) or plain (any key of a stack file
+ * can use it). The visibility 'as_before' keeps a variable as it is, and seals a new one.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { suggestName } from '../../../lib/suggestion.js';
 import { SET_ENV_FEATURE } from '../../../model/features/table.js';
@@ -52,6 +56,7 @@ export async function resolveSetEnvVisibility(
  */
 export function checkSettingsUsed(settings: readonly VariableSetting[], project: Project): void {
   const { source } = project;
+  /** The env files that the services list. A variable that belongs to one of them counts as used. */
   const envFiles = new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files));
   const sources = new Set(listDerivedVariables(project).flatMap(({ sources }) => sources));
   for (const { name } of settings)

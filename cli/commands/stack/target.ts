@@ -98,7 +98,10 @@ function listOverrideWarnings({ files: [file = ''], override }: StackFilePaths):
 
 const SHELL_SOURCE = 'shell';
 
-/** Lists the stack files and the sources of variables that a deploy has read. */
+/**
+ * Lists the stack files and the sources of variables (env files, the shell, and the variables stored in the cluster)
+ * that a deploy has read. The deploy prints and records this list.
+ */
 function listDeploySources(io: Io, { services, source }: Project, { files, envFile }: StackFilePaths): DeploySources {
   const exists = (path: string): boolean => fileExists(io, path);
   // Names are relative to the git repository, so that prod/compose.yaml differs from staging/compose.yaml.

@@ -1,3 +1,7 @@
+/**
+ * `swarm backup`: writes the managers' state to a file, from which `swarm restore` can rebuild the swarm. The file is
+ * `sealed` if it is encrypted with the swarm's unlock key.
+ */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';
 import { decodeBackup } from '../../../proto/backup-file.js';

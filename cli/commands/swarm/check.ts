@@ -1,4 +1,8 @@
-/** `swarm check`: diagnoses this host, its daemon, its connections to other nodes and, on a manager, the backups. */
+/**
+ * `swarm check`: diagnoses this host, its daemon, its connections to other nodes and, on a manager, the backups. Each
+ * result is a `Finding`, whose `found` says what was observed, and whose `level` is 'good', 'poor' (a warning), 'bad'
+ * (a failure) or 'unknown'.
+ */
 import { DEFAULT_ENGINE, findEngineInEnv } from '../../../engine/address.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
@@ -100,7 +104,10 @@ function checkMembership({ error, manager }: LocalStatus): HostCheckFinding[] {
   return [{ subject, level: 'poor', found: 'the managers have no leader: "swarm node ls" says what to do' }];
 }
 
-/** Returns no findings for a swarm that has no backups, and no doubts about the data of its volumes. */
+/**
+ * Reports failed or overdue backups, and "doubts": warnings that a volume's data is uncertain, for example missing.
+ * Returns no findings for a swarm that has neither backups nor doubts.
+ */
 async function checkBackups(app: App): Promise<HostCheckFinding[]> {
   const subject = 'backups';
   try {
@@ -123,7 +130,10 @@ async function checkBackups(app: App): Promise<HostCheckFinding[]> {
   }
 }
 
-/** Returns all other nodes if this host's manager has a quorum, and the other managers otherwise. */
+/**
+ * Returns all other nodes if this host's manager has a quorum, and the other managers otherwise. Each comes with the
+ * addresses to probe: `manager` (raft), `data` (VXLAN) and `encrypted` (WireGuard).
+ */
 async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
   if (!status.manager?.quorum) {
     const others = status.managers.filter((addr) => addr !== status.advertise_addr);
@@ -176,8 +186,8 @@ async function findNodesByEncryption({
 }
 
 /**
- * Returns a lazy lookup of each node's network state: the managers are asked once for all nodes, and only if a check
- * needs the result.
+ * Returns a lazy lookup of each node's network state (how many expected kernel settings, or `facts`, were checked, and
+ * which are missing): the managers are asked once for all nodes, and only if a check needs the result.
  */
 function createNetworkStateLookup({ cluster }: App): (nodeId: string) => Promise<PeerNetworkState> {
   let cached: Promise<(nodeId: string) => PeerNetworkState> | undefined;

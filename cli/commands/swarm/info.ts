@@ -1,3 +1,4 @@
+/** `swarm info`: prints the status of this node and, on a manager, the cluster's settings. */
 import { getDefaultsVersion } from '../../../model/defaults.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { SwarmError } from '../../../lib/errors.js';
@@ -39,10 +40,16 @@ interface ClusterSettings {
   default_addr_pool: string[];
   subnet_size: number;
   data_path_port: number;
+  /** Says which options all managers know. It rises with upgrades. */
   feature_level: number;
+  /**
+   * What a task does if the node with its volume is lost: wait, or start elsewhere with an empty volume. 'inherit':
+   * nobody has chosen.
+   */
   on_loss: OnLoss;
   keep_logs: string;
   encryption: EncryptionMode;
+  /** The version of swarm-ts whose default settings services get. */
   defaults: string;
 }
 

@@ -1,3 +1,7 @@
+/**
+ * `swarm init`: starts swarmd if needed, and creates a swarm with this host as its first manager. With
+ * --force-new-cluster, rebuilds an existing swarm that has lost its quorum.
+ */
 import { Option, type Command } from 'commander';
 import type { Millis } from '../../../lib/clock.js';
 import { getDockerSocketPath } from '../../../engine/address.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm restore`: rebuilds a swarm from a file of `swarm backup`, with this host as its only manager. A "sealed" file
+ * is encrypted with the unlock key of its swarm.
+ */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';
 import { decodeBackup, readBackupObjects, type ClusterBackupFile } from '../../../proto/backup-file.js';

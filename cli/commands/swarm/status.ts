@@ -1,3 +1,7 @@
+/**
+ * `swarm status`: prints the problems (`troubles`) of the whole cluster, as the managers report them. On a worker,
+ * prints only those of this node.
+ */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { buildStandaloneProblem } from '../../../model/health/standalone-problem.js';
@@ -40,6 +44,7 @@ export async function fetchHealth(app: App): Promise<Health> {
   if (localStatus.state === 'inactive') throw swarmError('NO_MANAGER', {});
   const localProblem = findLocalProblem(localStatus);
   const troubles = localProblem ? [localProblem] : [];
+  /** Returns a report with only this node's problems, for when no manager can supply the other fields. */
   const createLocalHealth = (note: string): Health => ({
     time: formatRfc3339(app.io.clock.now()),
     troubles,
@@ -60,7 +65,8 @@ export async function fetchHealth(app: App): Promise<Health> {
   }
   try {
     const health = await app.cluster.getHealth({});
-    // Without a quorum (`is_own_copy`), this node's own problem is only a symptom, so it is left out.
+    // `is_own_copy`: the manager has no quorum, and answers from its own copy of the state. This node's problem is then
+    // only a symptom, so it is left out.
     return health.is_own_copy ? health : { ...health, troubles: [...health.troubles, ...troubles] };
   } catch (error) {
     if (!hasCode(error, 'UNIMPLEMENTED')) throw error;

@@ -70,6 +70,7 @@ async function printTimeline(app: App, subjects: string[], options: Options): Pr
   const interrupted = new AbortController();
   const removeListener = io.onInterrupt(() => interrupted.abort());
   const seenNames = new Set<string>();
+  /** True until the response with `synced`, which marks the end of the entries that already existed. */
   let isBacklog = true;
   try {
     for await (const { entries, synced, no_majority } of streamTimeline(app, request, interrupted.signal)) {
@@ -132,7 +133,7 @@ function createFormatPrinter(io: Io, format: string): EntryPrinter {
   return { add: (entry) => io.out(toRawOutput(`${formatRow(toTimelineRow(entry))}\n`)), flush: () => undefined };
 }
 
-/** Returns the names that an entry refers to. An entry that marks a gap has no names. */
+/** Returns the names that an entry refers to. An entry that marks a gap (a period of missing history) has no names. */
 const listEntryNames = ({ stack, service, node, subject, affected }: TimelineEntry): string[] =>
   [stack, service, node, subject?.name ?? '', subject?.id ?? '', ...affected].filter((name) => name !== '');
 
@@ -147,7 +148,10 @@ interface TimelineQuerySummary {
   hasMajority: boolean;
 }
 
-/** Prints why entries may be missing, or why there are none. Throws NOT_FOUND for an unknown name. */
+/**
+ * Prints why entries may be missing, or why there are none. The feature level says which features all managers support.
+ * Throws NOT_FOUND for an unknown name.
+ */
 async function explainMissingEntries(app: App, summary: TimelineQuerySummary): Promise<void> {
   const { subjects, types, problems, since, until, seenNames, hasMajority } = summary;
   const printNote = (line: string): void => app.io.err(joinLines([line]));

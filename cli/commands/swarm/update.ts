@@ -1,3 +1,7 @@
+/**
+ * `swarm update`: changes the cluster's settings, including those of the reverse proxy's routes and their ACME
+ * certificates.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { knownFeatures } from '../../../model/features/features.js';
@@ -87,7 +91,8 @@ export const addCommand: AddCommand = (command, app) => {
       const wasExecOff = cluster.spec.exec_off;
       applyFlags(command, flags, cluster.spec);
       applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
-      // An older manager would silently drop a setting that it does not know.
+      // An older manager would silently drop a setting that it does not know. So reject settings above the cluster's
+      // feature level, which says what all managers support.
       for (const feature of knownFeatures.findUsedAbove(cluster.feature_level, 'ClusterSpec', cluster.spec))
         ensureFeatureLevel(cluster, feature);
       warnAboutMaxSnapshots(app, cluster.spec);

@@ -66,6 +66,10 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
   return HostPool.use(app, async (pool) => {
     const skipped = await resolveNodeIds(app, options.skip);
     const nodes = initialView.nodes.filter(({ id }) => !skipped.includes(id));
+    /**
+     * Whether all nodes already run the target version. Otherwise each host is checked for whether it must be sent a
+     * Node.js runtime.
+     */
     const isUpToDate = nodes.every(({ description }) => description?.swarm_version === target.build);
     const {
       hosts,

@@ -1,3 +1,7 @@
+/**
+ * `swarm task inspect`: prints tasks with their network attachments, as JSON or by a template. It has no --pretty,
+ * which the argument `false` turns off.
+ */
 import type { Task } from '../../../proto/types.js';
 import { renderInspect } from '../../render/inspect.js';
 import { withAttachments } from '../../../model/json/task.js';

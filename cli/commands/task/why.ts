@@ -1,3 +1,4 @@
+/** `swarm task why`: explains the scheduling of a task, such as why no node can run it. */
 import { makeTask } from '../../../proto/objects.js';
 import { toFormatOutput } from '../../render/escape.js';
 import { renderPlacementExplanation } from '../../render/why.js';

@@ -72,7 +72,7 @@ export async function serveLocally(
 
 /**
  * Throws if the daemon runs no manager, or PAGE_DAEMON_TOO_OLD. Uses `getHealth` because, unlike most calls, it needs
- * no quorum.
+ * no quorum: the manager then answers from its own copy of the state (`is_own_copy`).
  */
 async function checkManager({ cluster, io }: App): Promise<void> {
   const { is_own_copy } = await cluster.getHealth({}).catch((error: unknown) => {

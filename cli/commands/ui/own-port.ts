@@ -1,6 +1,7 @@
 /**
  * Makes sure that `swarm ui` really receives the connections to its port. Listening is not enough: the kernel redirects
  * a published port to its service, no matter who listens there. So the command tests the port by connecting to itself.
+ * ("Page" in error codes and limits means the web UI.)
  */
 import { once } from 'node:events';
 import { connect, type AddressInfo, type Server, type Socket } from 'node:net';

@@ -1,3 +1,7 @@
+/**
+ * `swarm ui revoke`: ends sign-ins to the web UI and unused sign-in links, by name or id. The managers record each of
+ * them as a "grant".
+ */
 import { runForEach, type AddCommand } from '../shared.js';
 import { UI_CALL_OPTIONS } from './ls.js';
 

@@ -1,3 +1,7 @@
+/**
+ * `swarm ui`: serves the web UI on this machine's loopback address. The role "operate" is accepted as an older name of
+ * "admin".
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { LOCAL_WEB_UI_PORT } from '../../../model/node/listeners.js';
 import { parseCount, parseChoice } from '../../flags/units.js';

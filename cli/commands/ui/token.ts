@@ -1,3 +1,7 @@
+/**
+ * `swarm ui token`: prints a one-time link that signs a browser in to the web UI that the managers serve. The managers
+ * record its name, role and expiry as a "grant".
+ */
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { buildSignInLink, listWebUiOrigins } from '../../../model/access/web-ui-address.js';

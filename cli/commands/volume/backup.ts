@@ -1,3 +1,7 @@
+/**
+ * `swarm volume backup`: has the leader back up a volume now, and follows its progress. A backup that is empty or has
+ * shrunk a lot is "suspect": it is stored, but does not count as good without --accept.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { renderBackupPreview } from '../../render/previews.js';

@@ -1,4 +1,7 @@
-/** `swarm volume backups`: shows the backup status of all volumes, or lists the backups that a target stores. */
+/**
+ * `swarm volume backups`: shows the backup status of all volumes, or lists the backups that a target (an S3 bucket,
+ * SFTP server or folder) stores.
+ */
 import { getNodeName } from '../../../model/node/name.js';
 import { formatDoubt, type VolumeDoubt } from '../../../model/volume/doubts.js';
 import type { App } from '../../app.js';
@@ -41,11 +44,12 @@ export const addCommand: AddCommand = (command, app) => {
 
 /**
  * Also returns `doubts` for all volumes, including those without backups: warnings that a volume's data is uncertain,
- * for example missing or split between copies.
+ * for example because it is missing, or because copies on two nodes have diverged.
  */
 export async function readBackupStates(app: App): Promise<{ states: BackupStateRow[]; doubts: VolumeDoubt[] }> {
   const [{ volumes: volumes }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
-  // Node names are needed only in the advice for a suspect backup.
+  // Node names are needed only in the advice for a suspect backup: one that does not count as good, because its data
+  // has shrunk a lot.
   const needsNames = volumes.some(({ backup_status }) => backup_status.suspect);
   const nodes = needsNames ? (await app.cluster.listNodes({})).nodes : [];
   const names = new Map(nodes.map((node) => [node.id, getNodeName(node)]));

@@ -1,3 +1,4 @@
+/** `swarm volume cancel`: cancels the move, backup or restore that is running for each volume. */
 import { runForEach, type AddCommand } from '../shared.js';
 
 export const addVolumeCancel: AddCommand = (command, app) => {

@@ -22,8 +22,8 @@ export async function listSourceWarnings(app: App, { node, name }: VolumeOnNode)
 }
 
 /**
- * Throws if an operation on the destination volume conflicts with a copy. The phase of a stack's restore makes no
- * difference to that decision, so it is not fetched.
+ * Throws if a running move, backup or restore of the destination volume forbids copying into it. The state of stacks'
+ * backups makes no difference to that decision, so an empty map is passed for it.
  */
 export async function checkDestination(app: App, { node, name }: VolumeOnNode): Promise<void> {
   for (const volume of await listVolumes(app))

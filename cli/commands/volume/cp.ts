@@ -1,3 +1,7 @@
+/**
+ * `swarm volume cp`: copies a local volume from one node to another, or between a node and a tar archive on this
+ * machine.
+ */
 import { setDefaultHighWaterMark } from 'node:stream';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -52,6 +56,7 @@ Save a volume, and restore it while the service is stopped:
       try {
         const warnings = await copy.run();
         const [from, to] = endpoints;
+        /** If the destination is only "NODE:", the volume keeps its name, which the message then appends. */
         const name = 'node' in to && to.name === '' && 'node' in from ? from.name : '';
         if (!quiet) app.io.err(`Copied ${copy.size} to ${destination}${name}\n`);
         for (const warning of warnings) app.io.err(`Warning: ${warning}\n`);

@@ -1,4 +1,7 @@
-/** Follows the operations that the leader runs on volumes: moves, backups and restores. */
+/**
+ * Follows the operations that the leader runs on volumes: moves, backups and restores. A backup is `suspect` if it is
+ * stored, but does not count as good, because it is empty or has shrunk a lot.
+ */
 import type { Command } from 'commander';
 import { must } from '../../../lib/assert.js';
 import { nanosToMillis } from '../../../lib/clock.js';
@@ -41,7 +44,10 @@ export function showPreview({ io, result }: App, text: string, fields: object): 
   return exitCodes.done;
 }
 
-/** Returns the fields of the JSON result that all operations on volumes and stacks have. */
+/**
+ * Returns the fields of the JSON result that all operations on volumes and stacks have. `paused` is for how long the
+ * operation has stopped the tasks.
+ */
 export const toOperationFields = ({ id, state, message, paused }: VolumeOperation | StackOperation) =>
   state === 'running'
     ? { status: state, operation: id }

@@ -1,4 +1,9 @@
-/** `swarm volume ls`: combines the managers' records of volumes with the volumes that each node's engine reports. */
+/**
+ * `swarm volume ls`: combines the managers' records of volumes with the volumes that each node's engine reports. A
+ * local volume may have copies on several nodes, and tasks use only its "true copy". Below the table come "doubts"
+ * (warnings that a volume's data is uncertain), problems of backups, and a warning if nobody has chosen what happens
+ * when a volume's node is lost (--on-loss).
+ */
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';

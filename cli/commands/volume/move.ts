@@ -1,3 +1,4 @@
+/** `swarm volume move`: has the leader move a local volume and its tasks to another node, and follows the progress. */
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { fetchMoveWarnings } from '../../../model/warnings/volume-move.js';
@@ -38,6 +39,7 @@ Example:
         throw swarmError('USAGE', { why: '--max-pause must be longer than 0, since the last pass stops the tasks' });
       if (node === '') throw swarmError('USAGE', { why: 'the name of the node is empty' });
       const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
+      /** An empty `node` lets the managers choose the destination, and a `max_pause` of 0 means the default limit. */
       const request = { ref, node: nodeId, max_pause, ...(flags.force && { force: true }) };
       app.result.add({ volume: ref, ...(flags.dryRun && { status: 'planned' }) });
       try {

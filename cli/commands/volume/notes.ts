@@ -15,8 +15,8 @@ import { buildListRequest, listTasks, type ListOptions } from '../shared.js';
 import { fetchVolumeDoubts, listVolumes } from './records.js';
 
 /**
- * Reports tasks that wait for their volume, doubts about the data in volumes, and failed backups. Prints nothing for
- * scripts, which pass --format or --quiet.
+ * Reports tasks that wait for their volume, "doubts" (warnings that a volume's data is uncertain, for example missing),
+ * and failed backups. Prints nothing for scripts, which pass --format or --quiet.
  */
 export async function printVolumeNotes(
   app: App,
@@ -27,6 +27,7 @@ export async function printVolumeNotes(
   const names = new Set(rows.map(({ service }) => service.spec.name));
   const volumes = await listVolumes(app);
   if (volumes.length === 0) return;
+  /** `spread_services` were bound to the volume's node while they had one task, and now run several tasks at a time. */
   const usedVolumes = volumes.filter((volume) =>
     [...volume.services, ...volume.spread_services].some((name) => names.has(name)),
   );
@@ -39,7 +40,10 @@ export async function printVolumeNotes(
   );
 }
 
-/** Returns the status error of each waiting task, which names the commands that end the wait. */
+/**
+ * Returns the status error of each task that waits for its volume, or is held back ('volume_held') for a move, backup
+ * or restore. The error names the commands that end the wait.
+ */
 async function describeTasksAwaitingData(app: App, rows: readonly ServiceRow[]): Promise<string[]> {
   const incomplete = rows.filter(({ service, running, desired }) => running < desired || isJob(service.spec));
   if (incomplete.length === 0) return [];
@@ -51,8 +55,8 @@ async function describeTasksAwaitingData(app: App, rows: readonly ServiceRow[]):
 }
 
 /**
- * If nobody has set the swarm's --on-loss policy, warns about the services that would start without their data after
- * the loss of a node.
+ * If nobody has set the swarm's --on-loss policy (it is 'inherit'), warns about the services that would start without
+ * their data after the loss of a node.
  */
 export async function warnAboutUnsetOnLoss(app: App): Promise<void> {
   const volumeContext = await fetchVolumeContext(createClusterContext(app));

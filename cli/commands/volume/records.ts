@@ -1,4 +1,7 @@
-/** Reads the managers' records of volumes. */
+/**
+ * Reads the managers' records of local volumes, which say on which nodes a volume has copies, and which of these tasks
+ * use.
+ */
 import { hasCode } from '../../../lib/errors.js';
 import { listDoubtKinds, listVolumeDoubts, createDoubtView, type VolumeDoubt } from '../../../model/volume/doubts.js';
 import type { Service, Volume } from '../../../proto/types.js';
@@ -7,8 +10,8 @@ import type { App } from '../../app.js';
 export const VOLUME_OPERAND_HELP = 'its name, or NODE:VOLUME if several nodes have separate data under the name';
 
 /**
- * Returns the "doubts" about these volumes: warnings that their data is uncertain, for example missing or split between
- * copies. Pass `allVolumes` if the cluster's records are already fetched.
+ * Returns the "doubts" about these volumes: warnings that their data is uncertain, for example because it is missing,
+ * or because copies on two nodes have diverged. Pass `allVolumes` if the cluster's records are already fetched.
  */
 export async function fetchVolumeDoubts(
   app: App,

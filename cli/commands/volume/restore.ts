@@ -1,3 +1,8 @@
+/**
+ * `swarm volume restore`: has the leader restore a volume from a backup in a target (the place that stores backups),
+ * and follows the progress. PostgreSQL volumes can be restored to a point in time. Some options need a minimum feature
+ * level, the number that says which options all managers know.
+ */
 import { Option } from 'commander';
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -105,7 +110,10 @@ Examples:
     );
 };
 
-/** Returns the request's fields for a point-in-time recovery, and prints how the time of --at was interpreted. */
+/**
+ * Returns the request's fields for a point-in-time recovery, and prints how the time of --at was interpreted.
+ * `before_revision` is the number of a deploy of the stack. "" and 0 mean that no point was given.
+ */
 async function resolveRestorePoint(app: App, options: Options): Promise<{ at: string; before_revision: number }> {
   const { io } = app;
   const before_revision = options.beforeRevision === undefined ? 0 : parseRevision(options.beforeRevision);

@@ -1,6 +1,7 @@
 /**
- * `swarm volume use`: chooses the true copy of a volume (the authoritative copy, which tasks use). The other copies
- * become stale.
+ * `swarm volume use`: when a local volume has copies on several nodes, chooses its "true copy": the authoritative one,
+ * which tasks use. The other copies become stale, or "split" if they may have data that the true copy lacks. With
+ * --standby, promotes the PostgreSQL standby of a database instead.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -49,6 +50,10 @@ Examples:
     .action(app.action<Options>(([ref = '', node], options) => useVolume(app, ref, node, options)));
 };
 
+/**
+ * For "spread" services: they were bound to the volume's node while they had one task, and now run several tasks at a
+ * time.
+ */
 const formatSpreadServicesNote = (services: readonly string[]): string =>
   `Replicas of ${formatShortList(services)} on other nodes go on with their own copies, until the volume has "x-shared: true".`;
 

@@ -79,6 +79,10 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
     );
   }
 
+  /**
+   * Describes the host's installation, and changes nothing. `hasIdentity` says whether the host is a node of some
+   * swarm, `obstacle` why the daemon cannot be replaced, and `room` how much disk space is free.
+   */
   async survey(): Promise<InstallationSurvey> {
     const stateDir = this.#setup?.stateDir ?? DEFAULT_STATE_DIR;
     const obstacle = findUpgradeBlocker(this.#setup);
@@ -91,10 +95,12 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
     };
   }
 
+  /** Returns the package of an installed build, in base64. */
   async pack(build: string): Promise<string> {
     return (await packPackage(readPackageFolder(await this.#getBuildFolder(build)))).toString('base64');
   }
 
+  /** Adds a package, given in base64, next to the existing builds. Returns its build. */
   async unpack(archive: string): Promise<string> {
     // A release that was unpacked by hand is copied in first: after a restart, nothing shows where it was.
     const unpackedFolder = findUnpackedFolder(this.#setup?.program ?? '');
@@ -103,6 +109,10 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
     return this.#versions.add(await unpackPackage(Buffer.from(archive, 'base64'), 'this'), this.#environment.runtime);
   }
 
+  /**
+   * Restarts the daemon with the build `to`. If that fails and `mayGoBack` is set, returns to `from`. Resolves to the
+   * error message, or "" on success.
+   */
   async switchTo({ from, to, mayGoBack, unlockKey }: SwitchBuildRequest): Promise<string> {
     const setup = this.#setup;
     if (!setup) throw new Error(findUpgradeBlocker(setup));
@@ -118,16 +128,19 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
     }
   }
 
+  /** Undoes `switchTo`. */
   async goBack({ unlockKey }: RestartRequest): Promise<void> {
     if (this.#upgradeRecord) await this.#rollBackTo(this.#upgradeRecord.from, unlockKey);
   }
 
+  /** Makes a build the host's `swarm` and `swarmd` commands. Returns their folder. */
   async adopt(build: string): Promise<string> {
     await this.#getBuildFolder(build);
     await this.#versions.install(build);
     return this.#versions.bin;
   }
 
+  /** Ends the upgrade. */
   finish(): Promise<void> {
     return rm(this.#environment.recordFile, { force: true });
   }
@@ -137,6 +150,7 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
     await this.finish();
   }
 
+  /** `unlockKey` unlocks a manager with autolock after its start, and is "" otherwise. */
   async #restart(folder: string, unlockKey: string): Promise<void> {
     const { io, socket } = this.#environment;
     const swarmd = [resolveNodejs(folder), ...DAEMON_FLAGS, join(folder, PROGRAMS.swarmd)] as const;

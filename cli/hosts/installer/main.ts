@@ -28,6 +28,10 @@ const io: InstallerEnvironment['io'] = {
   ...(existsSync('/run/systemd/system') && { unitFolder: '/etc/systemd/system' }),
 };
 
+/**
+ * Three methods only call the host's daemon: `status`, `view` (lists the swarm's nodes) and `unlock`. All others work
+ * on the installation. `runtime` is the path of the Node.js for a new version.
+ */
 async function handleRequest({ socket, runtime, method, argument }: InstallerRequest): Promise<unknown> {
   if (method === 'status') return fetchStatus(socket);
   if (method === 'view') return fetchView(socket);

@@ -1,11 +1,13 @@
 /**
  * The protocol between a command and the installer that it uploads to a host. All messages are JSON, with archives in
- * base64. A "build" is an exact version of swarm-ts.
+ * base64. A "build" is an exact version of swarm-ts, and a `Release` is a build with its feature level (a number that
+ * says which options it supports).
  */
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Release } from '../release.js';
 import type { SwarmView } from '../view.js';
 
+/** What the installer has found out about swarm-ts on its host. */
 export interface InstallationSurvey {
   /** The builds whose files are on the host. */
   builds: string[];
@@ -21,8 +23,8 @@ export interface InstallationSurvey {
 
 export interface RestartRequest {
   /**
-   * With autolock, the installer unlocks a manager right after its start, even if the command has lost its connection
-   * by then. Otherwise "".
+   * The unlock key of a swarm with autolock, or else "". The installer unlocks a manager right after its start, even if
+   * the command has lost its connection by then.
    */
   unlockKey: string;
 }

@@ -1,5 +1,6 @@
 /**
- * The versions of swarm-ts on a host, below npm's prefix:
+ * Manages the versions of swarm-ts on a host. A "build" is the exact name of a version, such as "0.7.0+1a2b3c4d". The
+ * layout below npm's prefix:
  *
  *     lib/swarm-ts/BUILD/           a version, with its own Node.js if the host has none (runtime/layout.ts)
  *     lib/node_modules/swarm-ts     a link to the installed version, or the folder that npm has installed

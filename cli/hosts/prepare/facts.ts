@@ -12,6 +12,7 @@ import {
 } from '../../../host/distributions.js';
 import { FIREWALLS, type FirewallDriver } from './firewalls.js';
 
+/** The host's Docker Engine. 'snap' means that it is installed as a snap package. */
 export type EngineState =
   | { kind: 'missing' }
   | { kind: 'snap' }
@@ -25,7 +26,11 @@ export interface HostPreparationFacts {
   family: DistributionFamily;
   hasSystemd: boolean;
   engine: EngineState;
+  /**
+   * The programs that a node needs and the host lacks. `wireguard-go` is only needed if the kernel has no WireGuard.
+   */
   missingTools: Tool[];
+  /** Node.js needs libatomic from version 25 on. */
   lacksLibatomic: boolean;
   /** The running kernel's release, if that kernel lacks a module that networks or the engine need. */
   incompleteKernel: string | undefined;

@@ -19,7 +19,11 @@ export interface JoinAddressFlags {
 
 const DATA_PATH_PORT = 4789;
 
-/** Workers get the managers' ports too, because they may be promoted. WireGuard uses the port after VXLAN's. */
+/**
+ * Returns the ports that nodes must open to each other: the managers' TCP ports, and two UDP ports, for VXLAN
+ * (`dataPathPort`, or the default if that is 0) and, right after it, for WireGuard. Workers get the managers' ports
+ * too, because they may be promoted.
+ */
 export function listNodePorts(
   nodes: readonly Node[],
   dataPathPort: number,
@@ -34,7 +38,10 @@ export function listNodePorts(
   ];
 }
 
-/** Returns the ports of `listNodePorts` that are safe to open to everybody: mutual TLS and WireGuard, but not VXLAN. */
+/**
+ * Returns the ports of `listNodePorts` that are safe to open to everybody: mutual TLS and WireGuard, but not VXLAN.
+ * That is the last port of each range.
+ */
 export const selectAuthenticatedPorts = (ports: readonly FirewallPorts[]): FirewallPorts[] =>
   ports.map((entry) => ({ ...entry, first: entry.last }));
 

@@ -1,4 +1,8 @@
-/** Plans the steps that prepare a host to be a node, from the host's facts. No I/O. */
+/**
+ * Plans the steps that prepare a host to be a node, from the facts collected on it: install packages, start Docker
+ * Engine, open firewall ports, and install a Node.js (the "runtime"). `family` describes the host's Linux distribution,
+ * and its `manager` is the package manager, if swarm-ts can drive it. No I/O.
+ */
 import { formatShortList } from '../../../lib/short-list.js';
 import { isOlderVersion } from '../release.js';
 import type { NeededRuntime } from '../runtime/on-host.js';
@@ -66,6 +70,7 @@ export function planPreparation(
   return plan;
 }
 
+/** `incompleteKernel` is the running kernel's release, if that kernel lacks needed modules. */
 function planStart({ incompleteKernel, family }: HostPreparationFacts): PreparationStep {
   if (!incompleteKernel) return { kind: 'start' };
   const fix = adviseModules(family.manager ?? family.packaging);

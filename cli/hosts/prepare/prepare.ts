@@ -1,4 +1,7 @@
-/** Shows the preparation plans of hosts, asks for confirmation, and runs them in parallel. */
+/**
+ * Prepares hosts to become nodes. Each host has a plan: steps such as installing Docker Engine or opening ports, and
+ * obstacles that only the user can fix. Shows the plans, asks for confirmation, and runs them in parallel.
+ */
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';

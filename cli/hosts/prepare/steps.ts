@@ -1,4 +1,7 @@
-/** Runs the steps of a preparation plan on a host. Each step is idempotent. */
+/**
+ * Runs the steps that prepare a host to be a node: installs packages, starts Docker Engine, and opens firewall ports.
+ * Each step is idempotent.
+ */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { formatSpan } from '../../../lib/format.js';
@@ -65,6 +68,11 @@ export async function runStep(context: PreparationContext, step: PreparationStep
   }
 }
 
+/**
+ * Installs the engine, tools and kernel modules. The package manager's `refresh`, `offered` and `install` are shell
+ * scripts; `offered` prints the available version of each package. Optional packages that are not available are left
+ * out.
+ */
 async function install(
   context: PreparationContext,
   { manager, engine, tools, modules }: PreparationStep & { kind: 'install' },

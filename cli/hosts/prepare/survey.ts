@@ -1,4 +1,8 @@
-/** Collects facts from hosts, and computes their preparation plans. Changes nothing. */
+/**
+ * Collects facts from hosts that are to become nodes, and plans how to prepare each: which packages and which Node.js
+ * (the "runtime") to install, and which firewall ports to open. `hasOwnEngine` means that the user has named a
+ * container engine, so none is installed. Changes nothing.
+ */
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';

@@ -1,4 +1,9 @@
-/** Plans a rolling reboot: which nodes reboot, in which order, and what prevents that. No I/O. */
+/**
+ * Plans a rolling reboot: which nodes reboot, in which order, and what prevents that. No I/O. `node.reboot` is the
+ * managers' record of a reboot in progress, which goes from 'preparing' to 'prepared' (the host may reboot) to
+ * 'booted'. A step `isBegun` if an earlier run has left such a record, and `endsCommand` if it reboots the host on
+ * which this command runs.
+ */
 import { REBOOT_LEVEL } from '../../../model/features/table.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { describeReboot } from '../../../model/node/reboot.js';
@@ -57,6 +62,10 @@ export function planReboots(input: RebootPlanInput): RebootPlan {
   };
 }
 
+/**
+ * Returns the node's step, an obstacle as text, or undefined if the node is not to be rebooted. Both the swarm and the
+ * node need at least the feature level `REBOOT_LEVEL`; that number says which features a version supports.
+ */
 function planNodeStep(
   node: Node,
   { view, inspections, localNodeId }: RebootPlanInput,

@@ -1,6 +1,9 @@
 /**
- * Reboots hosts one at a time. The managers prepare each reboot, and complete it when the node is back (see
- * manager/services/reboots).
+ * Reboots hosts one at a time, for `swarm node reboot`. For each node, the command asks the managers to prepare the
+ * reboot, waits until they are ready, reboots the host, and waits until the node is healthy. The managers track this in
+ * `Node.reboot`, whose `waits_for` says what they still wait for, and clear it when the node is back (see
+ * manager/services/reboots). A step `isBegun` if an interrupted run has started it, and `endsCommand` if this command
+ * runs on that host.
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -111,8 +114,8 @@ class NodeReboot implements RollingStepRunner {
   }
 
   /**
-   * Starts or renews the reboot at the managers. Retries, since the manager that the command talks to may just have
-   * restarted.
+   * Asks the managers to prepare the reboot, or renews its timeout. Returns why that has failed, or undefined. Retries,
+   * since the manager that the command talks to may just have restarted.
    */
   #begin(): Promise<string | undefined> {
     const { begin, timeout } = this.#context;

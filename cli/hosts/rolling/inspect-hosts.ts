@@ -1,4 +1,7 @@
-/** Inspects the swarm and its hosts before a rolling upgrade or reboot. */
+/**
+ * Inspects the swarm and its hosts before a rolling upgrade or reboot. A "view" is a snapshot of the swarm's nodes, as
+ * the managers see them.
+ */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import type { Node } from '../../../proto/types.js';
@@ -40,7 +43,10 @@ export interface InspectedHosts<Survey> {
   fetchView: () => Promise<SwarmView>;
 }
 
-/** Inspects one host at a time, because ssh may prompt the user. */
+/**
+ * Calls `survey` on each node's host, to collect what the caller needs to know about it, and fetches the status of its
+ * daemon. Inspects one host at a time, because ssh may prompt the user.
+ */
 export async function inspectHosts<Survey>(
   app: App,
   pool: HostPool,

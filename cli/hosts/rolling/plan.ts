@@ -10,7 +10,10 @@ import { SSH_LABEL } from '../address.js';
 import { listManagers, type SwarmView } from '../view.js';
 import { findQuorumObstacle } from './majority.js';
 
-/** What was found on a node's host. `status` is undefined if the host's daemon does not respond. */
+/**
+ * What was found on a node's host, or why it could not be inspected. `survey` has the facts that the upgrade or the
+ * reboot needs. `status` is undefined if the host's daemon does not respond.
+ */
 export type HostInspection<Survey> = { failure: string } | { survey: Survey; status: LocalStatus | undefined };
 
 export interface RollingStep {

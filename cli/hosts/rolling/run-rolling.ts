@@ -14,7 +14,7 @@ export const ELECTION_WAIT_MS: Millis = 60_000;
 export interface RollingContext {
   /** Fetches the swarm's state from any manager that responds. */
   fetchView: () => Promise<SwarmView>;
-  /** "" without autolock. */
+  /** The key that unlocks restarted managers, or "" if the swarm has no autolock. */
   unlockKey: string;
   /** How long a node may take to become healthy. */
   timeout: Millis;
@@ -30,7 +30,11 @@ export interface RollingStepRunner {
   createRefusalError(why: string): SwarmError;
 }
 
-/** Stops at the first error. Never begins a step that would cost the managers their quorum. */
+/**
+ * Runs the steps, one per node, and stops at the first error. The remaining steps are sorted again each time, since the
+ * leader may have changed. Never begins a step that would cost the managers their quorum; a step that an interrupted
+ * run has begun (`isBegun`) is not checked again.
+ */
 export async function runRollingSteps<T extends RollingStep>(
   context: RollingContext,
   steps: readonly T[],

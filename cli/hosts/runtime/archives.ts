@@ -56,8 +56,8 @@ export function findNewestArchive(
 }
 
 /**
- * Returns the archive at a path, or all archives in a folder. An archive that is listed in `pinned` must match its
- * checksum. Throws FILE_UNREADABLE, NODEJS_UNUSABLE.
+ * Returns the archive at a path, or all archives in a folder. `pinned` has the checksums that ship with swarm-ts: an
+ * archive that is listed there must match. Throws FILE_UNREADABLE, NODEJS_UNUSABLE.
  */
 export function findArchives(path: string, pinned: Checksums): NodejsArchive[] {
   const archives = listFiles(path).flatMap((origin): NodejsArchive[] => {

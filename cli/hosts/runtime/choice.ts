@@ -4,7 +4,11 @@ import { isOlderVersion } from '../release.js';
 import type { NodejsPlatform } from './archives.js';
 import { FIND_RUNTIME_SCRIPT } from './layout.js';
 
-/** Prints one fact on each line, and needs only sh. `$1` is the path to which commands upload a Node.js. */
+/**
+ * Prints one fact on each line, and needs only sh. Reports three installations of Node.js: the host's (`own`), the one
+ * bundled with swarm-ts (`ours`, which `FIND_RUNTIME_SCRIPT` locates), and the last uploaded one (`sent`), whose path
+ * is `$1`.
+ */
 export const RUNTIME_FACTS_SCRIPT = `echo "machine=$(uname -sm)"
 echo "libc=$(getconf GNU_LIBC_VERSION 2>/dev/null || ldd --version 2>&1 | head -n 1)"
 tell() { version=$("$2" --version 2>/dev/null </dev/null) && printf '%s=%s %s\\n' "$1" "$version" "$2"; }
@@ -48,7 +52,7 @@ export function parseRuntimeFacts(output: string): RuntimeFacts {
   };
 }
 
-/** What the builds of nodejs.org need. */
+/** The oldest glibc on which the binaries from nodejs.org run. */
 const OLDEST_GLIBC = '2.28';
 const PLATFORM_BY_MACHINE = new Map<string, NodejsPlatform>([
   ['Linux x86_64', 'linux-x64'],

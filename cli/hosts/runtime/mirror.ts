@@ -39,7 +39,7 @@ export class NodejsMirror {
   readonly #url: string;
   readonly #io: MirrorIo;
 
-  /** Throws NODEJS_UNUSABLE. */
+  /** Throws NODEJS_UNUSABLE if the URL is invalid, or is "off", which disables downloads. */
   constructor(url: string, io: MirrorIo) {
     if (isOriginOff(url)) throw nodejsUnusableError('a mirror', '$SWARM_NODEJS_MIRROR is "off"');
     if (!/^https?:\/\//i.test(url))

@@ -1,6 +1,6 @@
 /**
- * Finds a Node.js on a host, or uploads one. This uses only sh, since it must run before the installer, which needs
- * Node.js.
+ * Finds a Node.js (the "runtime") for swarm-ts on a host, or uploads one. This uses only sh, since it must run before
+ * the installer, the Node.js program that installs swarm-ts there.
  */
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import {
@@ -37,6 +37,10 @@ export interface NeededRuntime extends Pick<NodejsBinary, 'needsLibatomic'> {
   description: string;
 }
 
+/**
+ * Which Node.js a new version of swarm-ts uses: the host's own, the one bundled with the installed version ('keep'), or
+ * one that must be uploaded ('send').
+ */
 type RuntimeDecision =
   | { kind: 'own' }
   | { kind: 'keep'; bundled: NodejsInstallation }

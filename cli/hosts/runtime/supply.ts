@@ -1,5 +1,7 @@
 /**
- * Provides the Node.js binaries that this command uploads to hosts. Each is fetched and compressed once, for all hosts.
+ * Provides the Node.js binaries that this command uploads to hosts. They come from the file, folder or URL in
+ * $SWARM_NODEJS, or else from nodejs.org or a mirror, with this machine's own Node.js as the fallback. Each is fetched
+ * and compressed once, for all hosts.
  */
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -42,6 +44,10 @@ interface Candidate extends Pick<NodejsBinary, 'version' | 'origin'> {
 }
 
 export interface NodejsSources {
+  /**
+   * The checksums of the Node.js archives that this version of swarm-ts was released with. If empty, the newest release
+   * is used.
+   */
   pinned: Checksums;
   /** The URL of nodejs.org/dist or of a mirror, or "off". */
   origin: string;

@@ -1,4 +1,8 @@
-/** Plans a rolling upgrade: which nodes are upgraded, in which order, and what prevents that. No I/O. */
+/**
+ * Plans a rolling upgrade: which nodes are upgraded, in which order, and what prevents that. No I/O. A release is an
+ * exact version of swarm-ts (`build`) with its feature level (`level`), a number that says which options it supports.
+ * The swarm's level is the lowest of its managers' levels, and never falls.
+ */
 import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -16,7 +20,10 @@ import {
 import { listManagers, type SwarmView } from '../view.js';
 import { findProblemSeenByManagers, findProblemReportedByNode } from '../node-health.js';
 
-/** `runtime` describes the Node.js that the host would get. */
+/**
+ * What the installer has found on a host: its builds, its free disk space (`room`), and the release before an
+ * unfinished upgrade (`upgradingFrom`). `runtime` describes the Node.js that the host would get.
+ */
 type UpgradeSurvey = InstallationSurvey & { runtime?: string | undefined };
 export type UpgradeInspection = HostInspection<UpgradeSurvey>;
 

@@ -3,7 +3,11 @@ import { renderTable } from '../../render/table.js';
 import { formatStepRole } from '../rolling/plan.js';
 import type { UpgradePlan } from './plan.js';
 
-/** `getAddress` returns the address of a node's host. `backupFile` is written before the upgrade begins. */
+/**
+ * Renders the plan that `swarm upgrade` shows before it asks for confirmation. A `build` is an exact version of
+ * swarm-ts, and a step is "begun" if an interrupted run has started it. `getAddress` returns the address of a node's
+ * host. `backupFile` is written before the upgrade begins.
+ */
 export function renderUpgradePlan(
   { target, steps, warnings }: UpgradePlan,
   getAddress: (id: string) => string,

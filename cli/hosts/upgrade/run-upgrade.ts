@@ -1,7 +1,10 @@
 /**
- * Runs the plan of an upgrade node by node, and rolls back a node that is unhealthy with the new build. The swarm's
- * feature level is the lowest level that its managers support. It never falls, so it can make the rollback of a manager
- * impossible.
+ * Runs the plan of an upgrade node by node, and rolls back a node that is unhealthy with the new build (an exact
+ * version of swarm-ts). The installer on each host unpacks the build, restarts the daemon with it (`switchTo`, undone
+ * by `goBack`), makes it the host's `swarm` command (`adopt`), and ends the upgrade (`finish`).
+ *
+ * Each build has a feature level, a number that says which options it supports. The swarm's level is the lowest level
+ * of its managers. It never falls, so it can make the rollback of a manager impossible.
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -77,7 +80,10 @@ class NodeUpgrade implements RollingStepRunner {
     }
   }
 
-  /** Puts the old and the new build on the host. Returns whether the host's daemon must restart. */
+  /**
+   * Puts the old and the new build on the host. `rollbackSourceId` is the node that has the old build's files, if any.
+   * Returns whether the host's daemon must restart.
+   */
   async #prepare(): Promise<boolean> {
     const { node, from, rollbackSourceId } = this.#step;
     const status = await this.#host.status();
@@ -92,8 +98,8 @@ class NodeUpgrade implements RollingStepRunner {
   }
 
   /**
-   * The installer may roll back at once: a daemon that exits before it opens its socket is unlikely to have reported
-   * its feature level. `#verifyRollback` checks that.
+   * Restarts the daemon with the new build. If it does not start, the installer may roll back at once: a daemon that
+   * exits before it opens its socket is unlikely to have reported its feature level. `#verifyRollback` checks that.
    */
   async #restart(view: SwarmView): Promise<void> {
     const { from, rollbackSourceId } = this.#step;

@@ -19,6 +19,10 @@ const LIMIT_FACTOR_MAX = 5;
 /** Returns how many points fit into a chart of this width. */
 export const countChartPoints = (width: number): number => Math.max(20, width - LABEL_WIDTH - 2);
 
+/**
+ * `line` has one measure's mean, peak and limit for each point, with NaN where there is none. `zone` returns the time
+ * zone's offset from UTC at an instant.
+ */
 export function renderChart(
   usage: GetUsageResponse,
   line: UsageLine,

@@ -55,7 +55,7 @@ export const MEASURE_STYLES: Readonly<Record<StoredMeasure, MeasureStyle>> = {
 export const getPointTime = ({ start, step_seconds }: GetUsageResponse, point: number): Millis =>
   parseTime(start) + point * step_seconds * 1000;
 
-/** Returns a time such as "2026-01-31 22:00" in a time zone. */
+/** Returns a time such as "2026-01-31 22:00" in a time zone. `zone` returns its offset from UTC at an instant. */
 export const formatLocalMinute = (at: Millis, zone: TimeZone): string =>
   formatRfc3339(at + zone(at))
     .slice(0, 16)

@@ -1,4 +1,8 @@
-/** Renders a table of nodes and services, each with a sparkline, the mean and the peak of its CPU and memory usage. */
+/**
+ * Renders a table of nodes and services, each with a sparkline, the mean and the peak of its CPU and memory usage. A
+ * series is the history of one node or service, and has one `line` of values for each measure. NaN means that nothing
+ * was measured.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import type { UsageSeries } from '../../../model/usage/history.js';
 import { compareNaturally } from '../../../lib/human.js';

@@ -1,4 +1,7 @@
-/** The output of `swarm stats --since`. */
+/**
+ * Renders the resource usage history for `swarm stats --since`. A series is the history of one node, stack or service,
+ * and has one `line` of values for each measure, such as CPU.
+ */
 import type { TimeZone } from '../../../lib/time-zone.js';
 import { STORED_MEASURES, type UsageSeries } from '../../../model/usage/history.js';
 import type { GetUsageResponse } from '../../../proto/gen/swarm/v1/GetUsageResponse.js';

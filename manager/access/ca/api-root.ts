@@ -20,8 +20,8 @@ interface Options {
 }
 
 /**
- * Returns the API's root CA, and creates it if there is none. With `shouldReplace`, a new root replaces the stored one,
- * which revokes all certificates.
+ * Returns the API's root CA, and creates it if there is none. If `shouldReplace` is true, a new root replaces the
+ * stored one, which revokes all certificates.
  */
 export async function ensureApiRoot({ store, clock, random }: Options, shouldReplace = false): Promise<ApiCa> {
   const stored = requireCluster(store.view);
@@ -38,9 +38,9 @@ export async function ensureApiRoot({ store, clock, random }: Options, shouldRep
 
 /**
  * Issues a client certificate that is valid only through its grant (the stored record of its hash and role), not
- * through its signature. Versions before 0.7.0 give root access to any certificate that the API's root has signed, so
- * this one is signed by a throwaway key. The issuer still has the root's name, because Docker's clients only present
- * certificates of an issuer that the server has named.
+ * through its signature. Managers before version 0.7.0 give full access to any certificate that the API's root CA has
+ * signed, so this one is signed by a throwaway key. The throwaway issuer still has the root CA's name, because Docker's
+ * clients only present a certificate whose issuer the server has named in the TLS handshake.
  */
 export async function issueGrantCertificate(
   view: StoreView,

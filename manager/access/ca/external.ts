@@ -1,7 +1,7 @@
 /**
  * Requests certificates from external certificate authorities, by the sign API of cfssl (POST, JSON, HTTPS), as
  * swarmkit does. A manager presents its own certificate. The server must have a certificate of a root that the cluster
- * trusts. Has no state. Callers must check every answer (sign.ts).
+ * trusts. Callers must verify the certificate that they get (sign.ts).
  */
 import { request as httpsRequest } from 'node:https';
 import { must } from '../../../lib/assert.js';
@@ -29,7 +29,7 @@ export interface CfsslSignRequest {
 export interface ExternalCaOptions {
   /** Roots, in PEM, that may have signed the server's certificate. */
   roots: string;
-  /** Undefined if this host has no certificate yet. */
+  /** This manager's client certificate and key. Undefined if it has none yet. */
   identity: Identity | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The NodeCa service, which admits nodes to the cluster. Any manager serves it. Owns the creation of node objects and
- * their `certificate`. Reads the cluster's root and tokens. Never sends out the root's key, and never changes a node's
+ * The gRPC service NodeCa, which issues certificates to nodes that join the cluster or renew. Any manager serves it. It
+ * creates node objects and writes their `certificate`. It never sends out the root CA's key, and never changes a node's
  * role: it issues certificates for the role that the store has (objects/role.ts).
  */
 import { X509Certificate } from 'node:crypto';
@@ -42,6 +42,10 @@ interface Dependencies {
   barrier: () => Promise<void>;
 }
 
+/**
+ * `IssueNodeCertificate` is a join if the request has a join token. With an empty token, it renews the certificate that
+ * the caller has presented. `clocks` receives the wall-clock times that nodes report.
+ */
 export function createNodeCaHandlers(dependencies: Dependencies, clocks?: NodeClockTracker): NodeCaHandlers {
   const { store, clock, barrier } = dependencies;
   const sharedBarrier = new SingleFlight(barrier);
@@ -113,7 +117,7 @@ async function join(
 
 /**
  * Renews a manager's own certificate. Without a quorum, it uses the state in this manager's store, and stores nothing.
- * Otherwise managers whose certificates have all expired, after a long time without power, could never communicate
+ * Otherwise, if all managers' certificates expired during a long power outage, the managers could never communicate
  * again. That gives a manager no new rights, since it has the root's key anyway. Throws NODE_REMOVED, CSR_INVALID.
  */
 export async function renewOwnCertificate(
@@ -158,9 +162,9 @@ interface NotYetValidCertificate {
 }
 
 /**
- * Returns the caller's certificate if it is not valid yet. To a manager whose clock is behind, an expired certificate
- * can look the same. So the certificate must also expire after the last update of the cluster, of each node and of each
- * service.
+ * Returns the caller's certificate if its only fault is that it is not valid yet. Such a caller counts as anonymous,
+ * and `caller.early` describes its certificate. To a manager whose clock is behind, an expired certificate can look the
+ * same. So the certificate must also expire after the last update of the cluster, of each node and of each service.
  */
 function findNotYetValidCertificate(caller: Caller, view: StoreView): NotYetValidCertificate | undefined {
   const notYetValid = caller.kind === 'anonymous' ? caller.early : undefined;
@@ -171,8 +175,8 @@ function findNotYetValidCertificate(caller: Caller, view: StoreView): NotYetVali
 
 /**
  * Replaces a certificate that is not valid yet. The clock may have been ahead when it was issued, or be behind now. So
- * the new certificate keeps the old one's expiry, and is not stored: demoted.ts relies on the order of the dates.
- * Throws NODE_REMOVED.
+ * the new certificate keeps the old one's expiry, and is not stored: the detection of demoted managers (demoted.ts)
+ * assumes that a later stored certificate has a later start date. Throws NODE_REMOVED.
  */
 async function backdate(
   dependencies: Dependencies,
@@ -188,6 +192,10 @@ function requireCallerNodeId(caller: Caller): string {
   throw (caller.kind === 'anonymous' ? caller.refused : undefined) ?? swarmError('TOKEN_INVALID', {});
 }
 
+/**
+ * `takes_chain`: the node supports a certificate chain and several roots, as used during a root rotation. Other nodes
+ * get a certificate of the current root.
+ */
 type SigningRequest = Pick<IssueNodeCertificateRequest, 'csr' | 'takes_chain'>;
 
 /** Signs a certificate. Returns the record to store in the node object, and the response for the node. */

@@ -54,7 +54,7 @@ export async function beginRotation(
 
 /**
  * Throws ROTATION_TOO_EARLY if a manager's version supports only one root, since that manager would lose the other
- * root.
+ * root. Such a manager is recognized by the lack of `tls_info` in its description.
  */
 export function checkManagersSupportRotation(nodes: Iterable<Node>): void {
   const outdated = [...nodes].filter((node) => getEffectiveRole(node) === 'manager' && !node.description?.tls_info);
@@ -63,8 +63,8 @@ export function checkManagersSupportRotation(nodes: Iterable<Node>): void {
 }
 
 /**
- * Returns the cluster after its rotation. Undefined if there is no rotation, or if some nodes still need the current
- * root.
+ * Returns the cluster after its rotation. Undefined if there is no rotation, or if some nodes have no certificate of
+ * the new root yet (`uncertified`).
  */
 export function completeRotation(cluster: Cluster, nodes: Iterable<Node>, random: Random): Cluster | undefined {
   const { rotation } = cluster.root_ca;

@@ -70,7 +70,8 @@ export async function signNodeCertificate(
 
 /**
  * Returns a certificate with the name and key of the root `next`, signed by the current root, in PEM. With it, nodes
- * that know only the current root trust what `next` has signed. Throws ROOT_INVALID, EXTERNAL_CA.
+ * that know only the current root trust what `next` has signed. A root whose `keyPem` is empty has its key at an
+ * external CA. Throws ROOT_INVALID, EXTERNAL_CA.
  */
 export async function signNextRoot(
   cluster: Cluster,

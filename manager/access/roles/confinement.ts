@@ -1,6 +1,8 @@
 /**
- * Attaches a confinement to the services and tasks that a user with the role `deploy` writes. A confinement records the
- * rights of that user (the grant's holder), so that nodes can check the tasks against them (agent/task/confine.ts).
+ * A user with the role `deploy` (the "holder" of a credential) may only change certain stacks, and may use the further
+ * resources that an administrator has listed in `holder.shared`, such as "volume:data" or "host:example.com". This file
+ * copies these rights into each service and task that the user writes, as its `confinement`. Nodes check a task against
+ * it (agent/task/confine.ts).
  */
 import { coversStack } from '../../../lib/stack-patterns.js';
 import { listInheritedVolumes } from '../../../model/access/volume-owners.js';
@@ -18,7 +20,11 @@ const VOLUME_PREFIX = 'volume:';
 
 /**
  * Returns a copy of the holder's rights, so that tasks still start after the holder's certificate has expired or is
- * revoked. `stored` is the service before the holder's change.
+ * revoked. `stored` is the service before the holder's change. Parts that older managers do not support (by the
+ * cluster's feature level) are left out.
+ *
+ * `inherited_volumes` are the volumes that the service keeps, whichever stack has created them. `routes` are the HTTP
+ * routes (host and path) that the holder may use although they are reserved for a rollback of another stack.
  */
 export function createConfinement(
   view: StoreView,
@@ -37,7 +43,7 @@ export function createConfinement(
   return { ...base, stacks: [...holder.stacks], inherited_volumes: listInheritedVolumes(stored), routes };
 }
 
-/** Whether one of the holder's stacks has this host and path. */
+/** Whether one of the holder's stacks serves this HTTP route's host and path. */
 export const isServedByHolder = (view: StoreView, { stacks }: GrantHolder, route: Route): boolean =>
   [...view.services.byRouteHost(route.host)].some(
     ({ spec: { labels, routes } }) =>

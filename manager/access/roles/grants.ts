@@ -55,6 +55,11 @@ export class GrantApi {
       .map(redactGrant);
   }
 
+  /**
+   * Creates a one-time link for signing in to the web UI. The grant's `until` is the expiry of the link, and its
+   * `lifetime` that of the later sign-in. Its `epoch` identifies the last restore of the cluster: the grant ends at the
+   * next one, since a restored state may lack revocations.
+   */
   async addLink(request: AddGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
     const { store, clock, random } = this.#options;
     const validated = validateGrantRequest(request, limits.sign_in_ms, limits.sign_in_ms_max);
@@ -72,6 +77,10 @@ export class GrantApi {
     return { grant, token };
   }
 
+  /**
+   * Issues a client certificate. Its grant's `epoch` is the hash of the API's root CA: the grant ends when that root is
+   * replaced. Fails if some manager's version does not support certificate grants.
+   */
   async addCertificate(
     request: AddGrantRequest | null,
     csr: Uint8Array,
@@ -95,6 +104,7 @@ export class GrantApi {
     return { grant, certificate: Buffer.from(certificate), root };
   }
 
+  /** Removes the grant with the id `ref`, or all grants of the user with that name. */
   async revoke(request: GrantSelection & { ref: string }): Promise<Grant[]> {
     const revoked = resolveGrants(this.list(request), request.ref, request.with_certificates ? 'holder' : 'sign-in');
     // One transaction for each grant, since a name may have more grants than fit into one.

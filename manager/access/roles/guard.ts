@@ -18,6 +18,7 @@ import { StackAuthorizer } from './stack-authorizer.js';
 
 interface GuardedCall {
   name: ClusterMethod;
+  /** The authenticated user: name, role, and the stacks that the user may change. */
   holder: GrantHolder;
   request: object;
   /** Receives the messages of a streaming call. Undefined for a unary call. */
@@ -70,8 +71,9 @@ const redactors = RESPONSE_REDACTORS as ByMethod<
 const listFilters = LIST_FILTERS as ByMethod<(list: unknown, fits: LabelPredicate) => unknown>;
 
 /**
- * Runs a call with the rights of the grant's holder. `serve` must use the store that it is passed, which rejects
- * forbidden writes. Throws ACCESS_REFUSED, STACK_REFUSED, UNCONFINED.
+ * Runs a call with the user's rights. `serve` must use the store that it is passed, which rejects forbidden writes. The
+ * label filters of a list request are applied only after the redaction, so that they cannot reveal hidden values.
+ * Throws ACCESS_REFUSED, STACK_REFUSED, UNCONFINED.
  */
 export async function runGuardedCall(
   { store, barrier }: Options,
@@ -87,6 +89,7 @@ export async function runGuardedCall(
     check(request, createAuthorizer(), store.view);
   }
   const restrictedStore = createRestrictedStore(holder, store);
+  /** Removes the addresses of backup storage (S3, SFTP) from an error message, and rethrows the error. */
   const hideAddresses = (error: unknown): never => {
     if ((name === 'listBackups' || name === 'listBackupSets') && error instanceof Error)
       error.message = hideTargetAddresses(error.message, store.view.backupTargets.values());

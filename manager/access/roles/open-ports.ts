@@ -1,4 +1,4 @@
-/** Which ports the role `deploy` may publish unless an administrator shares more. */
+/** Decides which ports a user with the role `deploy` may publish without an administrator's permission. */
 import { getWireguardPort } from '../../../model/network/encryption.js';
 import { LOCAL_WEB_UI_PORT } from '../../../model/node/listeners.js';
 import { parseListenAddr } from '../../../proto/rpc/address.js';
@@ -6,12 +6,15 @@ import type { Node } from '../../../proto/types.js';
 import { getDataPathPort, listReservedPorts } from '../../rules/networks/reserved-ports.js';
 import type { StoreView } from '../../store/types.js';
 
-/** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
+/**
+ * Whether the port is one of the host's own services. A published port takes the connections of any program that
+ * listens there on a node, such as its SSH server.
+ */
 export const isSystemPort = (port: number): boolean => port < 1024 && port !== 80 && port !== 443;
 
 /**
- * Whether the role `deploy` may publish the port. The swarm's own ports are forbidden in every publish mode and at
- * every address, since a task could take such a port while the program that uses it is not running.
+ * Whether a user with the role `deploy` may publish the port. The swarm's own ports are forbidden in every publish mode
+ * and at every address, since a task could take such a port while the program that uses it is not running.
  */
 export function isOpenPort(view: StoreView, port: number): boolean {
   if (isSystemPort(port)) return false;
@@ -25,7 +28,10 @@ export function isOpenPort(view: StoreView, port: number): boolean {
   return !swarmPorts.includes(port) && !listReservedPorts(view).has(`tcp/${port}`);
 }
 
-/** A manager of an older version reports no listeners, only the addresses at which clients reach it. */
+/**
+ * A manager of an older version reports no listeners, only the addresses at which clients reach its Docker API and its
+ * web UI (`page`).
+ */
 function listLegacyManagerPorts({ manager_status: manager, description }: Node): number[] {
   if (!manager || !description || description.listeners.length > 0) return [];
   return [description.docker_api, description.page].flatMap((address) =>

@@ -1,6 +1,7 @@
 /**
  * Redacts API responses for the roles below `admin`: hides sensitive values of objects outside the caller's own stacks.
- * The compiler requires a row for each call that these roles may make.
+ * `authorizer.owns(object)` and `authorizer.has(stack)` say whether something is the caller's own. The compiler
+ * requires a row for each call that these roles may make.
  */
 import { mapLazyList } from '../../../lib/listing.js';
 import { createHistoryHider } from '../../../model/access/hidden-history.js';
@@ -34,9 +35,11 @@ const redactPayload = <Payload extends Secret | Config>(item: Payload, authorize
 const redactTask: ObjectRedactor<Task> = (item, authorizer) =>
   authorizer.owns({ name: item.service_name, labels: item.service_labels }) ? item : hideTaskValues(item);
 
+/** Hides the addresses of backup storage (S3, SFTP) anywhere in the value. */
 const redactBackupAddresses = <Value>(value: Value, _own: StackAuthorizer, view: StoreView): Value =>
   hideTargetAddresses(value, view.backupTargets.values());
 
+/** Returns a function that hides the sensitive values in an earlier specification of a service. */
 const createHistoryRedactor = (view: StoreView) => createHistoryHider((name) => view.services.byName(name)?.spec);
 const redactStackRevision = (
   item: StackRevision,
@@ -172,6 +175,7 @@ export const RESPONSE_REDACTORS: {
   }),
   serviceLogs: unchanged,
   searchLogs: unchanged,
+  /** The cluster's event history and audit log. */
   timeline: (message, authorizer, view) => ({
     ...message,
     entries: redactBackupAddresses(message.entries, authorizer, view).map((entry) =>

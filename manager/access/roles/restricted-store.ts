@@ -1,7 +1,8 @@
 /**
- * Restricts a user with the role `deploy` (a grant's holder) to the stacks that the grant names. The check is on what a
- * call writes, within its transaction, so it does not depend on the form of the request, and nothing can change between
- * the check and the write.
+ * Restricts a user with the role `deploy` (the "holder" of a credential) to the stacks that the user may change. The
+ * check is on what a call writes, within its transaction, so it does not depend on the form of the request, and nothing
+ * can change between the check and the write. A revision is a stored version of a stack or service, to which a rollback
+ * can return.
  */
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
@@ -25,8 +26,8 @@ import { withConfinement } from './confinement.js';
 import { StackAuthorizer, type LabeledName } from './stack-authorizer.js';
 
 /**
- * Wraps the store so that it rejects changes outside the holder's stacks, and attaches the holder's confinement to
- * services and tasks.
+ * Wraps the store so that it rejects changes outside the holder's stacks, and records the holder's rights (the
+ * "confinement") in services and tasks, for nodes to check.
  */
 export function createRestrictedStore(holder: GrantHolder, store: Store): Store {
   return {
@@ -49,6 +50,11 @@ export function createRestrictedStore(holder: GrantHolder, store: Store): Store 
   };
 }
 
+/**
+ * Throws unless the holder may make this change. Besides the objects of their stacks, holders may write the stacks'
+ * variables (`variable_set`, and the secrets with their values), the records that let a rollback recover a removed
+ * object, one-off tasks (`run`), and the maintenance mode of their HTTP hosts.
+ */
 function checkChange(authorizer: StackAuthorizer, view: StoreView, change: StoreChange): void {
   const { action, kind, object } = change;
   if (kind === 'service_revision') return; // only written together with its service
@@ -79,6 +85,10 @@ function checkChange(authorizer: StackAuthorizer, view: StoreView, change: Store
 const changesOnlyMaintenance = (before: Cluster | undefined, after: Cluster): boolean =>
   isSameMessage(before, { ...after, maintenance: before?.maintenance });
 
+/**
+ * Throws unless the stack is the holder's and has no privileged service. The check takes an object of the stack, so it
+ * gets a nameless one with the stack's label.
+ */
 function checkStackWritable(authorizer: StackAuthorizer, stack: string): void {
   authorizer.checkStack(stack);
   authorizer.checkStackUnprivileged({ name: '', labels: { [STACK_LABEL]: stack } });
@@ -109,6 +119,7 @@ type RequestCheck<Name extends keyof ClusterApi> = ClusterApi[Name] extends (
 /** For calls that only write: the restricted store checks their writes, so the request needs no check. */
 const checkedOnWrite = (): void => undefined;
 
+/** Throws unless the one-off task with this id belongs to one of the holder's services. */
 function checkRunOwnership({ id }: { id: string }, authorizer: StackAuthorizer, view: StoreView): void {
   const task = view.tasks.get(id);
   if (task) authorizer.checkOwnership('service', { name: task.service_name, labels: task.service_labels });
@@ -119,8 +130,8 @@ const toStoredSpec = (view: StoreView, input: Parameters<typeof toValidatedSpec>
 
 /**
  * The checks that run before a call. Even a call that writes nothing may leak information, such as whether a secret has
- * the data that the caller has guessed. So may an error: that of a rejected route says what is wrong with its
- * certificate.
+ * the data that the caller has guessed. An error may leak too: the error for a rejected HTTP route says what is wrong
+ * with its certificate. A "fileset" is a file or folder of the user's project that a deploy uploads.
  */
 export const REQUEST_CHECKS: {
   readonly [Name in MethodsWithMinRole<'deploy'> | 'listBackups' | 'listBackupSets']: RequestCheck<Name>;

@@ -1,8 +1,9 @@
 /**
- * Authorization for the role `deploy`. A grant names the stacks that its holder may change, and further resources that
- * an administrator has shared. This file decides which objects belong to those stacks, and whether a service stays
- * confined to them. A "finding" is something in a specification that needs a check: a privileged option (a string), or
- * the use of a resource.
+ * Authorization for users with the role `deploy`. The grant (stored rights) of such a user, its "holder", names the
+ * stacks that the user may change, and further resources that an administrator has shared. This file decides which
+ * objects belong to those stacks, and whether a service stays confined to them. A "finding" is something in a
+ * specification that needs a check: a privileged option (a string), or the use of a resource. A route is an HTTP host
+ * and path.
  */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { coversStack, isStackPattern } from '../../../lib/stack-patterns.js';
@@ -53,8 +54,9 @@ const describeRollbackTarget = ({ name }: ServiceSpec): string =>
   `the version of ${name} that a failed update would return to`;
 
 /**
- * Among ports, only system ports count: nodes protect the swarm's own ports anyway. A port may become one of those
- * after a holder has published it, and the holder must then still be able to unpublish it.
+ * Whether the finding makes a whole stack privileged, and so read-only for the holder. Among ports, only system ports
+ * do: nodes protect the swarm's own ports anyway. The swarm may begin to use a port after a holder has published it,
+ * and the holder must then still be able to unpublish it.
  */
 const isPrivileged = (finding: ConfinementFinding): boolean =>
   typeof finding === 'string' || finding.kind !== 'port' || isSystemPort(Number(finding.name));
@@ -130,8 +132,8 @@ export class StackAuthorizer {
   }
 
   /**
-   * Deploys, also those of other stacks, read BASE_LABEL as the name of which this object is the newest version. So the
-   * holder must own that name too.
+   * Every deploy, also of another stack, treats an object with BASE_LABEL as the newest version of the secret or config
+   * that the label names. So the holder must own that name too.
    */
   checkSecretOrConfig(kind: string, spec: LabeledName, before: LabeledName | undefined): void {
     if (before) this.checkOwnership(kind, spec);
@@ -202,8 +204,8 @@ export class StackAuthorizer {
   }
 
   /**
-   * Routes are reserved while their removal can be undone. The store only rejects the same path, but a longer path
-   * would also take requests after the undo.
+   * A removed route stays reserved for its stack while a rollback can bring it back. The store only rejects the same
+   * path, but a longer path would also take requests after the rollback.
    */
   #checkUnreserved(route: Route): void {
     const reservations = (this.#reservations ??= listReservations(this.#view.stackRevisions));
@@ -232,8 +234,8 @@ export class StackAuthorizer {
 
   /**
    * An administrator may have given a service in one of the holder's stacks more rights. The holder controls that
-   * service's images, volumes and neighbouring services, so the whole stack is then closed to the holder. The versions
-   * that an update may roll back to count too.
+   * service's images, volumes and neighbouring services, so the whole stack is then read-only for the holder. The
+   * versions that an update may roll back to count too.
    */
   checkStackUnprivileged(object: LabeledName): void {
     const stack = object.labels[STACK_LABEL] ?? this.#inferStackFromName(object.name) ?? '';
@@ -310,8 +312,8 @@ export class StackAuthorizer {
   }
 
   /**
-   * Returns the stack that created the volume, unless the holder has that stack. Such a volume does not close the stack
-   * that uses it: nodes reject the task, and the holder must be able to fix the stack file.
+   * Returns the stack that created the volume, unless the holder has that stack. Such a volume does not make the stack
+   * that uses it read-only: nodes reject the task, and the holder must be able to fix the stack file.
    */
   #findForeignCreator(volume: string): string | undefined {
     // A copy that a restore or a move has set aside has its own name.
@@ -362,6 +364,10 @@ export class StackAuthorizer {
     };
   }
 
+  /**
+   * `isPrefix`: the name is only the start of volume names. `isChanged`: the service may modify the resource, so
+   * sharing is not enough. A `target` is a backup storage.
+   */
   #mayUse(use: ResourceUse): boolean {
     const { kind, name } = use;
     if (kind === 'port' && isOpenPort(this.#view, Number(name))) return true;

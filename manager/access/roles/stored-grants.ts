@@ -43,8 +43,8 @@ export class GrantAuthenticator implements AccessChecker {
   }
 
   /**
-   * Returns the holder of the credential's grant. Catches up with the leader before it denies a credential. Without a
-   * quorum, an unknown credential therefore gets the error that says so.
+   * Returns the user who holds the credential's grant. Catches up with the leader before it denies a credential.
+   * Without a quorum, an unknown credential therefore gets the "no quorum" error instead of a denial.
    */
   async find(credential: Grant['credential'], value: string | Uint8Array): Promise<GrantHolder | undefined> {
     if (!this.get(credential, value)) await this.catchUp();
@@ -56,6 +56,7 @@ export class GrantAuthenticator implements AccessChecker {
     return this.find('certificate', certificate);
   }
 
+  /** Calls `listener` when the grant with this id expires or is revoked. */
   onEnd(id: string, listener: () => void): Cancel {
     const { store, clock } = this.#options;
     let cancelTimer: Cancel | undefined;

@@ -1,6 +1,7 @@
 /**
- * Sign-ins to the web UI that are valid on every manager, since they are grants in the store. Redeeming a one-time link
- * turns the link's grant into a sign-in with a new token.
+ * Sign-ins to the web UI that are valid on every manager, since each is a grant: a record in the store with a token's
+ * hash, a user's name and role, and an expiry. Redeeming a one-time link turns the link's grant into a sign-in with a
+ * new token.
  */
 import { nanosToMillis, formatRfc3339, type Cancel } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';

@@ -31,7 +31,10 @@ export interface NodeCallOptions {
   download?: (chunk: Buffer) => Promise<void>;
 }
 
-/** Rejects with the node's error, NODE_AWAY, NODE_TOO_OLD, NODE_CALL_BROKEN, or the reason of `signal`. */
+/**
+ * Rejects with the node's error, NODE_AWAY (the node cannot be reached), NODE_TOO_OLD, NODE_CALL_BROKEN, or the reason
+ * of `signal`.
+ */
 export type CallNode = <Name extends NodeCallName>(
   nodeId: string,
   name: Name,
@@ -39,6 +42,7 @@ export type CallNode = <Name extends NodeCallName>(
   options: NodeCallOptions,
 ) => Promise<NodeCallResult<Name>>;
 
+/** `dial` opens a tunnel. `pacer` slows uploads down so that they do not delay raft messages and heartbeats. */
 export function createNodeCaller({
   dial,
   view,

@@ -24,6 +24,7 @@ function computeNextWindow(bytes: number, windowDuration: Millis, idleRoundTrip:
 /** All transfers of a manager share one pacer. */
 export class TransferPacer {
   readonly #clock: Clock;
+  /** Pending while one transfer measures the idle round trip, during which the others wait. */
   #measurementPause: Promise<unknown> | undefined;
 
   constructor(clock: Clock) {

@@ -1,4 +1,8 @@
-/** Lets calls to nodes survive the time in which the nodes of a lost manager have no session. */
+/**
+ * Retries calls to nodes whose manager has failed, until those nodes have connected to another manager. A call goes
+ * through a tunnel, a connection that the node opens on request, so it fails with NODE_AWAY while the node has no
+ * manager.
+ */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import type { StoreView } from '../../store/types.js';

@@ -32,7 +32,7 @@ interface Options {
   advertiseAddr: string;
   /** Returns host:port of the leader. Undefined if it is this manager, or if there is none. */
   leaderAddr: () => string | undefined;
-  /** Rejects with the reason if there is no leader. */
+  /** A raft read barrier, used here to wait for a leader. Rejects with the reason if there is none. */
   barrier: () => Promise<void>;
   /** Reaches the agents that have a session with this manager. On the leader, it reaches all agents. */
   agents: { sendTo(nodeId: string, message: ManagerMessageInput): boolean };

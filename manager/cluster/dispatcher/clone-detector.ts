@@ -1,6 +1,7 @@
 /**
  * Detects two machines that run as one node because a state directory was copied, for example by cloning a virtual
- * machine. The session of each ends the other's, and both run every task.
+ * machine. Each machine's session with the managers replaces that of the other, and both machines run all of the node's
+ * tasks.
  *
  * A daemon picks a new incarnation id (`start`) each time it starts. A node that restarts, moves or loses its
  * connection never returns with an earlier id, and a node that was restored from a snapshot does so once. Two machines
@@ -38,7 +39,9 @@ interface NodeHistory {
   current: string;
   /** When the session of `current` ended. Undefined while it lasts. */
   sessionEndedAt: Millis | undefined;
+  /** When an earlier incarnation connected again, within RETURNS_WINDOW. */
   returnTimes: Millis[];
+  /** The incarnation ids that were found to be clones. */
   refused: Set<string>;
 }
 
@@ -58,8 +61,8 @@ export class CloneDetector {
     this.#termStartedAt = this.#now;
   }
   /**
-   * Called when a node requests a session. Throws NODE_COPIED if it is a clone. `lastAddr`: last known address of the
-   * node.
+   * Called when a node requests a session. Throws NODE_COPIED if it is a clone. `isCopy`: the machine says that an
+   * earlier leader has refused it as a clone. `lastAddr`: last known address of the node.
    */
   checkAdmission({ id, addr, start, isCopy = false }: ConnectingNode, lastAddr: string): void {
     if (start === undefined) return;

@@ -2,8 +2,8 @@
  * The dispatcher: the leader's loop that decides and stores the state of all agents, whichever manager has their
  * sessions. Each manager relays its sessions to the dispatcher over one stream, its link.
  *
- * Owns: state, message, addr and description of nodes; the status of tasks from `assigned` on, except for the
- * orchestrator's flag on tasks that remain on a node that is down.
+ * Owns: state, message, addr and description of nodes; the status of tasks from `assigned` on, except for the flag
+ * (`unheard`) that the orchestrator sets on the tasks of a node that is down.
  * Watches: the links of the managers; removed nodes and managers in every commit.
  * Writes: node status and description when they change; task status as agents report it, never to an earlier state.
  * Never: decides what should run or where; changes specs or desired states; creates or removes objects; admits a
@@ -28,6 +28,7 @@ export interface DispatcherOptions extends DispatcherTermOptions {
 export class Dispatcher implements LeaderLoop {
   readonly name = 'dispatcher';
   readonly #options: DispatcherOptions;
+  /** The dispatcher's state for the current raft term. Undefined while this manager does not lead. */
   #term: DispatcherTerm | undefined;
   #sessionsOpened = 0;
 

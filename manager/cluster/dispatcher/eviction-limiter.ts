@@ -1,7 +1,7 @@
 /**
  * Limits the rate at which nodes are evicted (marked down, so that their tasks are replaced). The more nodes are silent
- * at once, the more likely the fault is with the managers or their network. Replacing their tasks would then start them
- * twice, and add to the load.
+ * (send no heartbeats) at once, the more likely the fault is with the managers or their network. Replacing their tasks
+ * would then start them twice, and add to the load.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { isMajoritySilent } from '../../../model/node/suspicion.js';
@@ -13,6 +13,7 @@ export interface SilenceCounts {
 }
 
 export interface EvictionRequest extends SilenceCounts {
+  /** The node's host answers network probes, although its daemon sends no heartbeats. */
   isHostUp: boolean;
   /** How long ago the failure detector declared the node failed. */
   overdue: Millis;
@@ -25,7 +26,10 @@ export interface EvictionRequest extends SilenceCounts {
 const MANY_SILENT_THRESHOLD = { share: 0.15, nodes: 5 };
 /** If many are silent, each gets this much more time to return. */
 const MANY_SILENT_EXTRA_WAIT: Millis = 10_000;
-/** The share of the nodes that is evicted in a second, if their hosts do not answer. */
+/**
+ * The share of the nodes that is evicted in a second, if their hosts do not answer: while many nodes are silent, and
+ * while most are.
+ */
 const EVICTION_RATES = { many: 0.02, most: 0.002 };
 /** The longest time between two evictions, and the time between those of hosts that answer. */
 const INTERVAL_MAX: Millis = 10_000;
@@ -33,7 +37,10 @@ const INTERVAL_MAX: Millis = 10_000;
 const areManySilent = ({ nodes, silent }: SilenceCounts): boolean =>
   silent >= MANY_SILENT_THRESHOLD.nodes && silent > MANY_SILENT_THRESHOLD.share * nodes;
 
-/** Returns the time that must have passed since the last eviction of this kind. Infinity: the node is not evicted. */
+/**
+ * Returns the time that must have passed since the last eviction of a node with the same `isHostUp`. Infinity: the node
+ * is not evicted.
+ */
 export function computeEvictionInterval(counts: SilenceCounts, isHostUp: boolean): Millis {
   const isMost = isMajoritySilent(counts);
   if (isHostUp) return isMost ? Infinity : INTERVAL_MAX;

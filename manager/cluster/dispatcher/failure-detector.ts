@@ -1,8 +1,9 @@
 /**
- * Tracks each silent node from its last heartbeat until the next. Silence makes a node suspect: it keeps its tasks, but
- * gets no new ones. It has failed when its host does not answer, or when its daemon stays silent although the managers
- * keep up (silence.ts). A failed node is evicted (marked down) as soon as its `down_after` and the rate limit allow
- * (eviction-limiter.ts).
+ * The leader's failure detector. It tracks each silent node (one whose heartbeats have stopped) until the next
+ * heartbeat, and probes the node's host over TCP. A silent node first becomes suspect: it keeps its tasks, but gets no
+ * new ones. It has failed when its host does not answer, or when its daemon stays silent although the managers are not
+ * overloaded (silence.ts). A failed node is evicted (marked down) once it has been silent for its `down_after` setting,
+ * and the rate limit allows it (eviction-limiter.ts).
  */
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import type { Node } from '../../../proto/types.js';
@@ -53,6 +54,10 @@ export interface FailureDetectorOptions extends HostProbeOptions {
 }
 
 export interface SilenceReport {
+  /**
+   * `reconnecting`: the node has lost its manager. `restarting`, `stopped`: the node has announced that its daemon
+   * restarts, or that it can run no tasks. Otherwise `unexplained`.
+   */
   cause: SilenceCause;
   /** Default: unknown. */
   host?: HostState;
@@ -62,6 +67,10 @@ export interface SilenceReport {
   isConnected?: boolean;
 }
 
+/**
+ * Has two durations of the silence: `duration`, and `weightedDuration`, which grows more slowly while the managers are
+ * overloaded.
+ */
 interface SilentNode extends Omit<NodeSilence, 'host'> {
   evidence: HostEvidence;
   isConnected: boolean;
@@ -193,11 +202,14 @@ export class FailureDetector {
       this.#options.onEvict(node.id, { isHostUp: isUp });
     }
   }
-  /** A drain is the user's decision that the node's tasks run elsewhere. */
+  /**
+   * Whether the rate limit allows the eviction. A drained node is exempt: a drain is the user's decision that the
+   * node's tasks run elsewhere.
+   */
   #isWithinLimit({ spec, manager_status }: Node, silent: SilentNode, counts: SilenceCounts): boolean {
     if (spec.availability === 'drain') return true;
     const isUp = isHostUp(silent.evidence.state);
-    // Nodes that are only reconnecting do not count as silent when the evidence against this host is certain.
+    // Nodes that are only reconnecting do not count as silent when it is certain that this node's host is down.
     const isCertain = !isUp && (silent.cause !== 'reconnecting' || manager_status !== null);
     const others = isCertain ? this.#reconnecting.size : 0;
     const overdue = this.#now - (silent.failedAt ?? this.#now);

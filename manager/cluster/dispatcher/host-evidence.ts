@@ -1,4 +1,8 @@
-/** What the leader knows about the host of a silent node: from the node's last connection, and from probes. */
+/**
+ * What the leader knows about the host of a node whose heartbeats have stopped: from the node's last connection, and
+ * from probes. A probe is a TCP connection attempt. Its result is `closed` if the host refuses it, and `silent` if
+ * nothing answers.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { isBehindNat } from '../../../model/network/encryption.js';
 import { formatAddr } from '../../../proto/rpc/address.js';
@@ -47,7 +51,10 @@ export class HostEvidence {
     this.state = state;
   }
 
-  /** Sends a probe if one is due. `interval`: the time between two probes, while the state is not in doubt. */
+  /**
+   * Sends a probe if one is due. `interval`: the time between two probes, unless a probe is unanswered and is being
+   * retried.
+   */
   probe(node: Node, now: Millis, interval: Millis): void {
     const isInDoubt = this.#probesSent > 0 && this.#probesSent < MISSES_MIN;
     if (now - this.#lastSentAt < (isInDoubt ? RETRY_INTERVAL : interval)) return;
@@ -75,7 +82,7 @@ export class HostEvidence {
       this.state = isManager && result === 'closed' ? 'no_daemon' : 'up';
     } else if (++this.#probesMissed >= MISSES_MIN) {
       if (isManager || this.#hasAnswered) this.state = 'gone';
-      // The evidence that the host was up when its connection ended expires after SILENCE_MAX.
+      // The evidence that the host was up when its connection ended expires after PEER_SILENCE_MAX.
       else if (this.state === 'unknown' || this.#lastSentAt - this.#firstSentAt > PEER_SILENCE_MAX)
         this.state = 'no_answer';
     }

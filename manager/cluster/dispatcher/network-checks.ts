@@ -48,7 +48,10 @@ const LISTENERS_TIMEOUT: Millis = 2_000;
 /** While services change, the expected state has often changed when the answer arrives. */
 const ATTEMPTS_MAX = 5;
 
-/** Each answer may have some hundred kilobytes, and passes through the link of a manager. */
+/**
+ * Each answer may have some hundred kilobytes, and passes through the stream on which a manager relays its agents to
+ * the leader.
+ */
 const NODE_CONCURRENCY = 100;
 
 export interface NetworkCheckerOptions {
@@ -57,6 +60,10 @@ export interface NetworkCheckerOptions {
   clock: Clock;
   random: Random;
   sendTo: (nodeId: string, message: ManagerMessageInput) => boolean;
+  /**
+   * Returns the desired network state, derived from the store. It is divided into groups of records. Each node needs
+   * some groups, and each group has a log of its changes.
+   */
   projection: () => NetworkProjection;
 }
 
@@ -200,7 +207,7 @@ export class NetworkChecker {
   }
 }
 
-/** A node sends lines if it is older, or if the request has not asked for codes. */
+/** A node sends its facts as lines of text if its version is older, or if the request has not asked for coded facts. */
 function readReportedFacts({ coded_facts: coded, facts: lines }: NetworkReport): ReportedFacts {
   if (coded.length === 0)
     return { getKey: toLegacyFactLine, sentences: new Map(lines.map((line) => [line, () => line])) };
@@ -210,7 +217,7 @@ function readReportedFacts({ coded_facts: coded, facts: lines }: NetworkReport):
 
 /**
  * Returns the facts that the node's version should have. While a swarm is updated, some nodes have an older version
- * without the endpoints' `lasting_names`, which is not an error.
+ * that ignores an endpoint's `lasting_names` (some of its DNS names), which is not an error.
  */
 function computeExpectedFacts(
   { getKey, sentences }: ReportedFacts,

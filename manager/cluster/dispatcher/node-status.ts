@@ -1,3 +1,8 @@
+/**
+ * The leader's record of each node's health: ready or down, and the message that `node ls` shows. A node is silent when
+ * its heartbeats have stopped. The failure detector then makes it suspect (it keeps its tasks, but gets no new ones),
+ * and later evicts it (marks it down). A clone is a second machine that runs with a copy of the node's identity.
+ */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { HOST_REACHABLE_LEVEL } from '../../../model/features/table.js';
@@ -37,7 +42,7 @@ type DetectorInputs = 'delay' | 'period' | 'probeHost' | 'port' | 'countLateSess
 
 export interface NodeStatusOptions extends LoopOptions, Pick<FailureDetectorOptions, DetectorInputs> {
   writer: StatusWriter;
-  /** Returns how long a manager has been silent in raft, and 0 for other nodes. */
+  /** Returns how long a manager has sent no raft message, and 0 for other nodes. */
   getRaftSilence: (nodeId: string) => Millis;
   hasSession: (nodeId: string) => boolean;
   /** Ends the node's session, if it has one. */
@@ -53,7 +58,10 @@ export class NodeStatusTracker {
   readonly #detector: FailureDetector;
   readonly #refusals: NodeDenylist;
   readonly #cloneDetector: CloneDetector;
-  /** The shutdown notice that each node sent before its last session ended. */
+  /**
+   * The shutdown notice (`Farewell`) that each node sent before its last session ended. It says whether the node
+   * `leaves` the swarm, `returns` after a restart of its daemon, and `keeps_containers` running.
+   */
   readonly #shutdownNotices = new Map<string, Farewell>();
   #isStopped = false;
 
@@ -96,7 +104,7 @@ export class NodeStatusTracker {
     this.#detector.stop();
     this.#cloneDetector.reset();
   }
-  /** See FailureDetector.reconnecting. */
+  /** The nodes that have lost their manager and are looking for another. */
   get reconnecting(): ReadonlySet<string> {
     return this.#detector.reconnecting;
   }
@@ -183,11 +191,15 @@ export class NodeStatusTracker {
   /** Stores a message that `node ls` shows. The node's state does not change. */
   #storeMessage(nodeId: string, nodeMessage: NodeMessage): void {
     this.#storeStatus(nodeId, nodeMessage, (error) => {
-      // If a message could not be cleared, ends the session: the agent's next hello clears it.
+      // If a message could not be cleared, ends the session: the start of the agent's next session clears it.
       if (nodeMessage === NO_MESSAGE) this.#options.endSession(nodeId, error);
     });
   }
 
+  /**
+   * Marks the node down. `host_reachable` records that its host still answers, if all managers' versions support that
+   * field.
+   */
   #evict(nodeId: string, isHostUp: boolean): void {
     const host_reachable = isHostUp && getClusterLevel(this.#options.store.view) >= HOST_REACHABLE_LEVEL;
     const refusalError = this.#refusals.findError(nodeId);
@@ -196,6 +208,9 @@ export class NodeStatusTracker {
     const notice = this.#shutdownNotices.get(nodeId);
     this.#storeDown(nodeId, notice ? toShutdownMessage(notice.why) : NO_HEARTBEAT, { host_reachable });
   }
+  /**
+   * If the write fails, hands the node back to the failure detector, which evicts it again after one heartbeat period.
+   */
   #storeDown(
     nodeId: string,
     reason: NodeMessage,

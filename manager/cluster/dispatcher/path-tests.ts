@@ -57,8 +57,8 @@ export class NetworkPathTester {
   }
 
   /**
-   * Stores whether a test is running. A new leader calls it too, since the previous leader may have failed during a
-   * test.
+   * Stores whether a test is running (`tests_paths` in the cluster object). A new leader calls it too, since the
+   * previous leader may have failed during a test.
    */
   storeState(): Promise<void> {
     return this.#options.store.update((view) => {
@@ -68,6 +68,7 @@ export class NetworkPathTester {
     });
   }
 
+  /** Probes until every peer has a path that has carried a packet (`carried > 0`), or until the timeout. */
   async #probeUntilPassing(nodeId: string, peerIds: string[]): Promise<NetworkPath[]> {
     const { clock, probe } = this.#options;
     const deadline = clock.monotonic() + TEST_TIMEOUT;

@@ -18,8 +18,8 @@ const SHARE_MIN = 0.2;
 const MOVES_PER_ROUND_MAX = 50;
 const ROUND_INTERVAL: Millis = 1_000;
 /**
- * Only managers whose link to the leader has lasted this long take part. A manager that fails to follow the leader
- * loses its link sooner (uplink.ts).
+ * Only managers whose link (stream) to the leader has lasted this long take part. A manager that fails to follow the
+ * leader loses its link sooner (uplink.ts).
  */
 const LINK_AGE_MIN: Millis = 5_000;
 /** A node is not moved again within this time, since a node that cannot reach the other manager comes back. */
@@ -42,7 +42,10 @@ export class SessionBalancer {
     this.#clock = clock;
   }
 
-  /** Returns the sessions to move now, and counts them as moved. */
+  /**
+   * Returns the sessions to move now, and counts them as moved. Each relay is a manager with the sessions that it
+   * forwards to the leader.
+   */
   planMoves(relays: Iterable<SessionRelay>): SessionMove[] {
     const now = this.#clock.monotonic();
     if (now - this.#lastRoundAt < ROUND_INTERVAL) return [];
@@ -65,8 +68,9 @@ export class SessionBalancer {
   }
 
   /**
-   * A worker that may read the cluster (a reader) is not moved, since its calls end with its session. An agent without
-   * support for tunnels must stay with the leader.
+   * A worker that is allowed to read the cluster's API (a reader) is not moved, since its API calls end with its
+   * session. An agent without support for tunnels (connections that it opens to any manager on request) must stay with
+   * the leader.
    */
   #mayMove(nodeId: string): boolean {
     const node = this.#view.nodes.get(nodeId);

@@ -1,6 +1,7 @@
 /**
- * The leader's handler of agent sessions: admits the sessions that managers announce, and stores what their agents
- * report. An instance lasts for one term of the leader.
+ * The leader's handler of agent sessions. An agent may connect to any manager, which relays the session to the leader
+ * over one stream (its link). The manager announces each session (an arrival) and its end (a departure). This file
+ * admits the sessions, and stores what their agents report. An instance lasts for one term of the leader.
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -71,6 +72,10 @@ export class SessionHandler {
     this.#endOnError(session, this.#admit(session, arrival));
     return true;
   }
+  /**
+   * Handles one message of an agent: task statuses, a resource usage sample, a shutdown notice (`farewell`), the
+   * standalone containers that are `attached` to overlay networks, or the node's description.
+   */
   handleMessage(session: RegisteredSession, message: AgentMessage): void {
     const { writer, nodes, onSample } = this.#options;
     const { nodeId } = session;
@@ -85,7 +90,8 @@ export class SessionHandler {
   }
   /**
    * Handles a manager's report that a session has ended. `session` is undefined if the session was never admitted, or
-   * the leader has already ended it.
+   * the leader has already ended it. The cause `invalid` means that the agent sent invalid data, and `silent` that its
+   * heartbeats stopped.
    */
   handleDeparture(
     nodeId: string,
@@ -110,7 +116,11 @@ export class SessionHandler {
     nodes.sessionEnded(nodeId);
   }
 
-  /** Throws the error to send to the agent if the session is refused. */
+  /**
+   * Throws the error to send to the agent if the session is refused. `continues`: the session is not new, but began
+   * before its manager's current link. `start` (an id for each start of the daemon) and `is_copy` serve to detect two
+   * machines that run as the same node.
+   */
   #checkAdmission(
     { nodeId: id, relay }: RegisteredSession,
     { addr, start, is_copy, description, continues }: SessionArrival,
@@ -118,8 +128,8 @@ export class SessionHandler {
     const { store, self, registry, nodes } = this.#options;
     const stored = store.view.nodes.get(id);
     if (!stored) throw swarmError('NODE_REMOVED', { id });
-    // An agent without support for tunnels sends its logs to the manager of its session, and only the leader can
-    // request them.
+    // An agent without support for tunnels (connections that it opens to any manager on request) sends its logs to the
+    // manager of its session, and only the leader can request them.
     if (!description?.tunnels && relay.managerId !== self.nodeId) throw createNotLeaderError(self.addr);
     const existing = registry.get(id);
     if (continues && existing) {
@@ -133,9 +143,10 @@ export class SessionHandler {
   }
 
   /**
-   * Before a node gets its tasks, its state is stored, and a majority confirms that this manager leads. Storing alone
-   * does not prove that, since nothing is written about an unchanged node. A manager that others have replaced would
-   * have outdated tasks. A session that continues from an earlier link already follows a store that was up to date.
+   * Before a node gets its tasks, its state is stored, and a majority confirms that this manager leads: a deposed
+   * leader would hand out outdated tasks. The write alone does not prove leadership, since nothing is written about an
+   * unchanged node. A session that continues from an earlier link needs no confirmation, since its manager's store was
+   * up to date when it began.
    */
   async #admit(session: RegisteredSession, { description }: SessionArrival): Promise<void> {
     const { store, writer, registry, barrier, log } = this.#options;

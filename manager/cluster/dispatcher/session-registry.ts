@@ -28,7 +28,7 @@ export interface RegisteredSession {
   readonly addr: string;
   /** The session began before its manager's current link, for example under the previous leader. */
   readonly continues: boolean;
-  /** Its manager has reported that the agent is silent, and that its host answers. */
+  /** Its manager has reported that the agent's heartbeats have stopped, although its host still answers. */
   isSilent?: boolean;
 }
 

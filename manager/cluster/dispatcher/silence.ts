@@ -1,5 +1,6 @@
 /**
- * Decides when a silent node is suspect (it gets no new tasks), and when it has failed (it may be marked down). Pure.
+ * Decides when a silent node (one whose heartbeats have stopped) is suspect (it gets no new tasks), and when it has
+ * failed (it may be marked down). Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import type { StoreView } from '../../store/types.js';
@@ -21,20 +22,27 @@ export type SilenceCause = 'unexplained' | 'reconnecting' | 'restarting' | 'stop
 
 export interface NodeSilence {
   cause: SilenceCause;
+  /**
+   * What TCP probes of the node's host have shown. `no_daemon`: it answers, but no daemon runs. `gone`: it should
+   * answer, and does not. `no_answer`: it has never answered, perhaps because of a firewall.
+   */
   host: HostState;
   /** How long the node has been silent, without the time in which the leader itself was stalled. */
   duration: Millis;
-  /** Like `duration`, but counted more slowly while the managers are overloaded: see `computeSlowdown`. */
+  /** Like `duration`, but counted more slowly while the managers are overloaded. */
   weightedDuration: Millis;
 }
 
 export interface SilenceTimeouts {
+  /** How long heartbeats may be missing in normal operation. */
   grace: Millis;
   /** How long an agent may take to detect the loss of its manager. */
   detection: Millis;
   /** How long an agent may take to detect that loss and connect to another manager. */
   reconnect: Millis;
+  /** How long an announced restart of the daemon may take. */
   restart: Millis;
+  /** How long the daemon may stay silent while its host answers. */
   hungDaemon: Millis;
 }
 
@@ -43,7 +51,10 @@ const DETECTION_MIN: Millis = 4_000;
 const FAILED_MANAGERS_MAX = 3;
 /** Time that a daemon may take to restart on a small or busy host. Its containers keep running meanwhile. */
 const RESTART_TIMEOUT: Millis = 15_000;
-/** A daemon may hang for ever, and then its tasks must run elsewhere. */
+/**
+ * A daemon may hang for ever, and then its tasks must run elsewhere. `periods` counts heartbeat periods, and `min` is
+ * in milliseconds.
+ */
 const HUNG_DAEMON_TIMEOUT = { periods: 15, min: 15_000 };
 /**
  * In a large cluster, a daemon that seems hung may only be queued behind others, or not have noticed the loss of its
@@ -77,7 +88,7 @@ export function getSuspicionTime({ cause, host }: NodeSilence, timeouts: Silence
   return cause === 'reconnecting' ? timeouts.detection : timeouts.grace;
 }
 
-/** Whether slow managers cannot be the cause of the silence. */
+/** Whether the node itself is certainly at fault, so that slow managers cannot explain the silence. */
 export const isConclusive = ({ cause, host }: NodeSilence): boolean =>
   cause === 'stopped' || host === 'gone' || host === 'no_daemon';
 

@@ -12,6 +12,7 @@ import type { Store, StoreChange, StoreView } from '../../store/types.js';
 export interface NodePatch {
   status?: Partial<NodeStatus>;
   description?: NodeDescription;
+  /** The standalone containers on the node that are attached to overlay networks. */
   attached?: AttachedContainer[];
 }
 
@@ -112,7 +113,8 @@ export class StatusWriter {
     const isStopping = isAtLeast(task.desired_state, 'shutdown');
     const { err, reason_code } = isStopping && update.status.err === '' ? task.status : update.status;
     // `unheard` marks a task whose node or engine was down. It stays set if the task exited meanwhile, since the task
-    // was lost with the node. Any other state shows that the node reports again.
+    // was lost with the node, and while the node keeps traffic away from the task (`withdrawn`). Any other report
+    // clears it.
     const hasExited = isSelfTerminated(update.status.state);
     const unheard = hasExited
       ? task.status.unheard || update.status.unheard

@@ -1,7 +1,7 @@
 /**
  * The dispatcher's work during one term of the leader. Each manager (a "relay") forwards its agents' sessions to the
  * leader over one stream (its "link"). This file accepts the links, watches their heartbeats, and dispatches their
- * messages.
+ * messages. A manager or node is "silent" while its heartbeats are missing.
  */
 import { must } from '../../../lib/assert.js';
 import type { Cancel } from '../../../lib/clock.js';
@@ -34,12 +34,17 @@ export interface DispatcherTermOptions
 export type RelayCaller = Pick<SessionRelay, 'managerId' | 'connection'>;
 
 export class DispatcherTerm {
+  /** Queries nodes about their networks, and tests the network paths between them. */
   readonly checks: NetworkChecker;
   readonly #options: DispatcherTermOptions;
   readonly #registry = new SessionRegistry();
   readonly #writer: StatusWriter;
   readonly #nodes: NodeStatusTracker;
   readonly #handler: SessionHandler;
+  /**
+   * Before a task is stopped, confirms that all nodes have stopped sending it new connections (have withdrawn its
+   * endpoint).
+   */
   readonly #withdrawalRounds: WithdrawalCoordinator;
   readonly #balancer: SessionBalancer;
   /** Watches the heartbeats of the managers' links. */
@@ -134,6 +139,12 @@ export class DispatcherTerm {
     };
   }
 
+  /**
+   * Handles one message of a manager: its heartbeat (`beat`), a `question` or `answer` about whether nodes have applied
+   * a network change, the start (`arrival`) or end (`departure`) of a session, or news of a session: the agent's own
+   * message, its response to a network check (`checked`), or that its heartbeats are missing although its host answers
+   * (`busy`).
+   */
   #receive(relay: SessionRelay, message: ToLeader): void {
     const { node_id: nodeId, session_id: sessionId, beat, question, answer, arrival, departure } = message;
     this.#relayMonitor.recordHeartbeat(relay.managerId);

@@ -1,10 +1,10 @@
 /**
- * A task is stopped only after all nodes have withdrawn its endpoint. For that, a manager asks the leader whether all
- * nodes have applied the network changes up to a store index (sessions/networks/withdrawals.ts). This file answers each
- * such question in a round.
+ * A task is stopped only after all nodes have stopped sending it new connections (have withdrawn its endpoint). For
+ * that, a manager asks the leader whether all nodes have applied the network changes up to a store index
+ * (sessions/networks/withdrawals.ts). This file answers each such question in a round.
  *
- * A round first waits for the nodes in these networks that are reconnecting, since they still use their old records.
- * Then it asks each manager (relay) about its nodes. Other nodes without a session are not waited for.
+ * A round first waits for the nodes in these networks that are reconnecting, since they still use their old network
+ * state. Then it asks each manager (relay) about its nodes. Other nodes without a session are not waited for.
  */
 import type { Cancel, Clock } from '../../../lib/clock.js';
 import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
@@ -23,6 +23,7 @@ export interface WithdrawalRoundsOptions {
 
 interface Round {
   requester: SessionRelay;
+  /** Asks whether the changes to some networks, up to a store index, are applied ("in force") on all nodes. */
   question: InForceQuestion;
   pendingNodes: Set<string>;
   /** The managers that have yet to answer. Filled once `pendingNodes` is empty. */
@@ -41,8 +42,8 @@ export class WithdrawalCoordinator {
   }
 
   /**
-   * Begins a round. The requester's store may still lack a status that it knows to be committed, so the leader's index
-   * counts too.
+   * Begins a round. The requester may know that a task status is committed before its own store has it. So the round
+   * asks about the leader's index, if that is higher.
    */
   handleQuestion(requester: SessionRelay, question: InForceQuestion): void {
     const { view, clock, findReconnecting } = this.#options;

@@ -1,7 +1,8 @@
 /**
- * Enforces feature levels in a cluster with mixed versions: no request or store write may use a feature above the
- * cluster's level, and no older client may replace a specification with fields that it does not know. The rules are in
- * levels.ts.
+ * Enforces feature levels in a cluster with mixed versions. A feature level is a number that says which options a
+ * version knows, and the cluster's level is one that all managers support. No request or store write may use a feature
+ * above the cluster's level, and no older client may replace a specification with fields that it does not know. The
+ * rules are in levels.ts.
  */
 import { must } from '../../../lib/assert.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
@@ -57,7 +58,7 @@ const listStoredServiceSpecs = (view: StoreView, specs: readonly { name: string 
     .flatMap(({ name }) => view.services.byName(name) ?? [])
     .map((service) => toStoredSpec('service', 'ServiceSpec', service));
 
-/** The stored specifications that a method of `Control` replaces by those in its request. */
+/** The stored specifications that a method of the gRPC service `Control` replaces by those in its request. */
 export const REPLACED_SPECS: Readonly<Record<string, (view: StoreView, request: ReplacingRequest) => StoredSpec[]>> = {
   UpdateService: (view, { ref = '', rollback }) =>
     rollback ? [] : [toStoredSpec('service', 'ServiceSpec', resolveService(view, ref))],
@@ -68,7 +69,7 @@ export const REPLACED_SPECS: Readonly<Record<string, (view: StoreView, request: 
       view,
       services.flatMap(({ spec }) => spec ?? []),
     ),
-    // A rollback sends the caller's copy of that revision.
+    // In a rollback, the client sends back the stored revision whose number is `restores`.
     ...(view.stackRevisions.byStack(stack).find(({ number }) => number === restores)?.services ?? []).map((spec) =>
       toStoredSpec('the earlier version of service', 'ServiceSpec', { spec }),
     ),

@@ -1,5 +1,7 @@
 /**
- * Raises the cluster's feature level when all managers have a higher one.
+ * Raises the cluster's feature level when all managers have a higher one. A feature level is a number that says which
+ * options a version of the software knows. Each node reports its own, and the cluster's level decides which options may
+ * be used.
  *
  * - Owns: `feature_level` of the cluster.
  * - Watches: the levels, roles and states of nodes.
@@ -60,7 +62,10 @@ export class FeatureLevelLoop extends KeyedLoop {
   }
 }
 
-/** A node that really went back to level 0 also reports a different version. */
+/**
+ * Whether an older manager has dropped the level from the node's description. A node that really went back to level 0
+ * also reports a different version.
+ */
 const wasLevelDropped = (node: Node, reported: NodeDescription): boolean =>
   getNodeLevel(node) === 0 && reported.feature_level > 0 && node.description?.swarm_version === reported.swarm_version;
 

@@ -1,4 +1,7 @@
-/** The files and databases that a manager keeps across restarts. The simulator has another implementation. */
+/**
+ * The files and databases that a manager keeps across restarts. The simulator has another implementation. To `reseal`
+ * is to encrypt the raft log again with a new key.
+ */
 import { join } from 'node:path';
 import type { Cipher } from '../../../lib/cipher.js';
 import type { Clock } from '../../../lib/clock.js';
@@ -11,7 +14,10 @@ export type LogStorage = RaftStorage & Pick<LevelStorage, 'reseal'>;
 
 export interface ManagerDisk {
   raftLog(): LogStorage;
-  /** Opens one of the databases that are kept outside raft. `onLost` is called when its content is lost. */
+  /**
+   * Opens one of the databases that are kept outside raft: the event history (`timeline`), resource usage (`usage`), or
+   * when this manager last had a leader (`contact`). `onLost` is called when its content is lost.
+   */
   history(name: 'timeline' | 'usage' | 'contact', onLost: () => void): HistoryDb;
   /** The folder for image layers. It is created when the first layer arrives. */
   layersFolder: string;

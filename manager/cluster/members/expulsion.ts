@@ -17,7 +17,10 @@ import { getAllMembers } from '../../../raft/membership.js';
 import type { RaftJoinClient } from './join-client.js';
 import type { GroupLeader, GroupMember } from './group.js';
 
-/** The leader is asked after this long without one being known. It is longer than a successful election takes. */
+/**
+ * After this long without a known leader, this manager asks the others whether it is still a member. A successful
+ * election takes less.
+ */
 const LEADERLESS_THRESHOLD: Millis = 2_000;
 const QUERY_BACKOFF = { first: 1_000, most: 10_000 };
 
@@ -73,7 +76,11 @@ export function isRemovedInLocalLog(group: Pick<GroupMember, 'status'>): boolean
   return membership.members.length > 0 && !getAllMembers(membership).has(id);
 }
 
-/** Asks the leader why this manager is out of the group. Undefined if it is a member, or if there is no answer. */
+/**
+ * Asks the leader why this manager is out of the group. Undefined if it is a member, or if there is no answer. The
+ * question is a join request with `empty: false` (this manager has a raft log), whose response names the id of the
+ * leader's raft group.
+ */
 export async function fetchExpulsionReason({
   joinClient,
   group,

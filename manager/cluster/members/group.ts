@@ -8,12 +8,13 @@ import type { RaftStatus } from '../../../raft/node-options.js';
  */
 export interface GroupMember {
   status(): Pick<RaftStatus, 'id' | 'role' | 'leader' | 'commit' | 'membership' | 'peers'>;
-  /** See RaftNode.readBarrier. */
+  /** Resolves once this manager's store has everything that was committed before the call. */
   readBarrier(): Promise<void>;
 }
 
 /** Adds the methods that change the raft group. Only the leader may call them. */
 export interface GroupLeader extends GroupMember {
+  /** The id of the raft group. */
   readonly group: string;
   changeMembers(changes: readonly MemberChange[]): Promise<void>;
   transferLeadership(to: string): Promise<void>;

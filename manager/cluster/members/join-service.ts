@@ -37,7 +37,7 @@ interface Dependencies {
   group: GroupLeader;
   dialer: ManagerDialer;
   log: Log;
-  /** Closes raft's incoming connections from this member. See GrpcRaftTransport. */
+  /** Closes raft's incoming connections from this member. */
   closeConnections: (id: string) => void;
 }
 
@@ -52,8 +52,10 @@ export function createMembershipHandlers(dependencies: Dependencies): Membership
 }
 
 /**
- * Throws NODE_REMOVED, ROLE_REFUSED, MANAGER_EXPELLED for a log that is no longer valid, MANAGER_UNREACHABLE,
- * MANAGER_TOO_OLD, LIMIT_REACHED, RAFT_MEMBERS_BUSY, and raft's errors when the leadership changes meanwhile.
+ * Adds a caller without a raft log (`empty`) as a learner. For a caller with a log, updates its address if it is a
+ * member, and else tells it that it was removed. Throws NODE_REMOVED, ROLE_REFUSED, MANAGER_EXPELLED for a log that is
+ * no longer valid, MANAGER_UNREACHABLE, MANAGER_TOO_OLD, LIMIT_REACHED, RAFT_MEMBERS_BUSY, and raft's errors when the
+ * leadership changes meanwhile.
  */
 async function join(
   dependencies: Dependencies,
@@ -107,8 +109,8 @@ async function addLearner(dependencies: Dependencies, node: Node, addr: string, 
 /**
  * Removes lost managers at the address where `id` has just answered. Such a manager has lost its state, with its host
  * or by a new installation, and would count against the majority forever. With one voter less, the reachable managers
- * are still a majority. Throws RAFT_MEMBERS_BUSY while the other manager is not silent: that manager has moved, and
- * will soon report its new address.
+ * are still a majority. Throws RAFT_MEMBERS_BUSY while the other manager still answers in raft: that manager has moved,
+ * and will soon report its new address.
  */
 async function removeManagersAtAddr({ store, group, log }: Dependencies, id: string, addr: string): Promise<void> {
   const predecessors = [...store.view.nodes.values()].filter(

@@ -7,7 +7,7 @@ import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 
 interface Options {
-  /** See RaftNode.onLeader. */
+  /** `onLeader` reports each change of the raft leader: its node id, or undefined while there is none. */
   group: { onLeader(listener: (leader: string | undefined) => void): Cancel };
   /** Waits for a leader as long as a command does, and rejects with the error that a command would show (outage.ts). */
   barrier: () => Promise<void>;

@@ -5,8 +5,8 @@
  * roles and removals of nodes, the group, how long its members have been silent.
  * Writes: one change of the group at a time; `manager_status`; hands over the leadership before the leader itself is
  * removed.
- * Never: adds a node that has not asked to join; checks whether the group can do without a member, which was checked on
- * the user's request.
+ * Never: adds a node that has not asked to join; checks whether the group can do without a member, since the API
+ * checked that when the user requested the change.
  *
  * `manager_status` of a node that ceases to be a manager is cleared only after its removal from the group. That write
  * comes later in the log, so a manager that has applied it knows that the removal was committed.

@@ -56,7 +56,8 @@ export class NodeApi {
     await this.#store.update((view) => {
       const stored = resolveNode(view, id);
       assertVersion(stored, request.version, 'node');
-      // Docker's clients and older versions of the CLI do not know this setting, and must not reset it.
+      // Docker's clients and older versions of the CLI do not know `down_after` (how long a node may miss heartbeats
+      // before it counts as down), and must not reset it.
       const down_after = desired.down_after ?? stored.spec.down_after;
       const spec = down_after === undefined ? desired : { ...desired, down_after };
       const retries = resetFailedMoves(view, id);
@@ -80,9 +81,9 @@ export class NodeApi {
    * Removes a node permanently. Its certificate is refused from then on, or once raft no longer needs its vote. Without
    * `force`, the node must not be ready, and must not be a manager.
    *
-   * A manager that the quorum needs is never removed, even with `force`: this flag already confirms that the node is a
-   * manager, and is too easily typed to confirm both. To remove such a manager, demote it by force first. Throws
-   * NODE_IS_MANAGER, NODE_NOT_DOWN, MANAGER_LAST, QUORUM_AT_RISK.
+   * A manager that the quorum needs is never removed, even with `force`: users type that flag to confirm the removal of
+   * a manager, so it must not also confirm the loss of the quorum. To remove such a manager, demote it by force first.
+   * Throws NODE_IS_MANAGER, NODE_NOT_DOWN, MANAGER_LAST, QUORUM_AT_RISK.
    */
   async remove(request: RemoveNodeRequest): Promise<void> {
     const { id } = this.get(request.ref);
@@ -117,7 +118,10 @@ function touchCluster(view: StoreView): StoreChange[] {
   return cluster ? [{ action: 'update', kind: 'cluster', object: cluster }] : [];
 }
 
-/** Clears `move_failure` on the node's running tasks, so that a drain retries the moves that it has given up. */
+/**
+ * Clears `move_failure` on the node's running tasks, so that a drain tries again to move the tasks that it failed to
+ * move.
+ */
 const resetFailedMoves = (view: StoreView, nodeId: string): StoreChange[] =>
   [...view.tasks.byNode(nodeId)]
     .filter(({ move_failure, status }) => move_failure !== '' && status.state === 'running')

@@ -49,7 +49,7 @@ export async function readBarrierWithDiagnosis(dependencies: BarrierDependencies
         total,
         needed,
         missing: missing.map((id) => getNameOrId(view, id)).join(', '),
-        // A locked manager runs, but does not answer.
+        // With autolock, a restarted manager does not answer until it is unlocked.
         unlock: isAutolockOn ? ' and run "swarm unlock" on each of them (autolock is on)' : '',
       },
       { cause: error },

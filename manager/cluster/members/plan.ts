@@ -125,7 +125,7 @@ function isMemberResponsive({ peers }: RaftGroupState, id: string): boolean {
 
 /**
  * Whether the member has nearly the whole log. Once it votes, commits may have to wait for it. At full load it never
- * catches up completely.
+ * catches up completely, so raft only says whether it `isNear` the end of the log.
  */
 function isCaughtUp(state: RaftGroupState, id: string): boolean {
   return isMemberResponsive(state, id) && state.peers.get(id)?.isNear === true;

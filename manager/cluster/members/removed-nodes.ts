@@ -4,7 +4,7 @@
  * never reused.
  *
  * Owns: that list, in memory.
- * Watches: removals of node objects, including those that arrive in a snapshot from the leader.
+ * Watches: removals of node objects, including those that arrive in a snapshot from the leader (`reset`).
  * Never: knows a removal that was compacted out of the log before this manager started. Only the leader can infer
  * those, from its up-to-date store.
  */

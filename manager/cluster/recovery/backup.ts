@@ -1,4 +1,7 @@
-/** Converts between the managers' store and a backup, the file of proto/backup-file.ts. */
+/**
+ * Creates and reads backups of the managers' state: a snapshot of the store, in the file format of
+ * proto/backup-file.ts. A file's `facts` are its header: cluster id, version, time, raft index and object counts.
+ */
 import { must } from '../../../lib/assert.js';
 import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -10,8 +13,8 @@ import { checkStateReadable } from '../../rules/objects/levels.js';
 import { MemoryStore } from '../../store/memory-store.js';
 
 /**
- * Returns the backup file, with the state at the time of the call. It is encrypted with the unlock key while autolock
- * is on. Otherwise the file would reveal what autolock protects on the managers' disks.
+ * Returns the backup file as a list of chunks, with the state at the time of the call. It is encrypted with the unlock
+ * key while autolock is on. Otherwise the file would reveal what autolock protects on the managers' disks.
  */
 export async function createManagerBackup(store: MemoryStore, nodeId: string, clock: Clock): Promise<Pieces> {
   const { index, nodes, services, tasks, secrets, configs } = store.view;
@@ -42,7 +45,10 @@ export interface OpenedBackup extends ClusterBackupFile {
   unlockKey: Uint8Array | undefined;
 }
 
-/** Throws the errors of decodeBackup and objectsIn, STATE_TOO_NEW, and BACKUP_FOREIGN for a file without a cluster. */
+/**
+ * Throws the errors of decodeBackup and readBackupObjects, STATE_TOO_NEW, and BACKUP_FOREIGN for a file without a
+ * cluster.
+ */
 export async function openBackup(
   file: Uint8Array,
   { path, unlockKey, clock }: { path: string; unlockKey?: Uint8Array; clock: Clock },

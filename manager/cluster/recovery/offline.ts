@@ -76,7 +76,8 @@ export async function bootstrapFromBackupInStorage(
   survivor: SurvivingManager,
   restored: MemoryStore,
 ): Promise<void> {
-  // Marks the volumes in batches first, since there may be more than fit into the recovery transaction.
+  // The restored state may be outdated, so every volume is flagged for a recheck on the nodes. That is done in batches
+  // first, since there may be more volumes than fit into the recovery transaction.
   for (
     let pending = planVolumeRecheck(restored.view, clock.now());
     pending.length > 0;
@@ -102,8 +103,9 @@ async function replay({ snapshot, entries }: StoredRaftState, store: MemoryStore
 }
 
 /**
- * Applies and returns the transaction that makes `survivor` the only manager. In the log, it must follow exactly the
- * state that the store had before.
+ * Applies and returns the transaction that makes `survivor` the only manager. It also records the recovery in the
+ * cluster object (`planNewEpoch`), and flags all nodes and volumes, so that the nodes are asked again which volumes
+ * they have. In the log, it must follow exactly the state that the store had before.
  */
 function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager, clock: Clock): Uint8Array {
   const { view } = store;
@@ -121,7 +123,10 @@ function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager
   );
 }
 
-/** Applies the changes to a store without a log, and returns their transaction. */
+/**
+ * Applies the changes to a store without a log, and returns their transaction. Its origin (who made the change) is
+ * empty, and is left out if the cluster's version does not support origins.
+ */
 function applyOffline(store: MemoryStore, changes: readonly StoreChange[], clock: Clock): Uint8Array {
   const command = encodeTransaction(
     changes,

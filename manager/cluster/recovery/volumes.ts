@@ -1,6 +1,7 @@
 /**
- * After a recovery of the managers, the store may lack the latest volumes, moves and restores. So the nodes are asked
- * again which copies of volumes they have (a "survey").
+ * After the managers are recovered (from a backup, or from one surviving manager), the store may lack the latest
+ * volumes, and their latest moves and restores. So the nodes are asked again which copies of volumes they have on their
+ * disks (a "survey").
  */
 import type { Millis } from '../../../lib/clock.js';
 import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
@@ -12,12 +13,13 @@ import type { Cluster, StackBackup, Task, Volume } from '../../../proto/types.js
 import { withPreemption, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
+/** Names the recovery as the activity that interrupts (preempts) running operations on volumes and stacks. */
 const RECOVERY = 'recovery of the managers';
 
 /**
  * Returns the changes that keep tasks off the volumes until the survey is done. Operations on volumes are ended first,
  * since an operation that had in fact finished would overwrite newer data. Tasks that have a node but do not run yet
- * are replaced.
+ * are shut down if they use a volume, or are one-off tasks (`run`).
  */
 export function planVolumeRecheck(view: StoreView, now: Millis): StoreChange[] {
   const isBusy = (volume: Volume): boolean => getVolumeActivity(volume, view) !== undefined;
@@ -56,8 +58,9 @@ export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster 
   tracksVolumes(cluster) ? { ...cluster, unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id) } : cluster;
 
 /**
- * The standby may have left, or have been promoted. The epoch is reset to that of the volume's mark, since an epoch
- * counts only once a disk has it.
+ * Flags the standby of a PostgreSQL volume as `in_doubt`: since the stored state was written, it may have left, or have
+ * been promoted. Its `epoch` is a number that rises with each new primary. The number counts only once a disk has it,
+ * so it is reset to the one in the volume's `mark`, the id that is stored on disk beside the volume's files.
  */
 const markStandbyInDoubt = ({ standby, mark }: Volume): Volume['standby'] =>
   standby && { ...standby, phase: 'in_doubt', epoch: parseMarkEpoch(mark) };

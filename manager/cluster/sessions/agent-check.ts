@@ -100,6 +100,7 @@ const listenAddr = rule('an address with a port', (text: string) => {
   }
 });
 
+/** The result of probing the overlay network path to another node. */
 const path = fields<NetworkPath>({
   node_id: id,
   port,
@@ -112,6 +113,7 @@ const path = fields<NetworkPath>({
 const faultText = textUpTo(TEXT_BYTES_MAX);
 const fault = fields<NodeFault>({ code: shortName, text: faultText, detail: faultText, advice: faultText });
 
+/** A node's note that a service has run there with a writable volume or folder. */
 const writeRecord = fields<WriteRecord>({
   service: anything,
   stack: anything,
@@ -245,8 +247,8 @@ const containers = all(
 );
 
 /**
- * The position from which the agent wants to resume its network records. A manager trusts it only as far as it agrees
- * with the store: see networks/node-networks.ts.
+ * How much of the network state the agent already has from an earlier session. A manager trusts it only as far as it
+ * agrees with the store: see networks/node-networks.ts.
  */
 const position = fields<NetworkPosition>({
   source: shortName,

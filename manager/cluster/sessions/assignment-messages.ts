@@ -1,4 +1,9 @@
-/** Splits the assignments for an agent into messages of limited size, in the order in which the agent needs them. */
+/**
+ * Splits the assignments for an agent (its tasks, secrets, configs and network state) into messages of limited size, in
+ * the order in which the agent needs them. An agent first gets a full set, and then increments. Its network "position"
+ * says how much of the network state it has: a store index, and a scope (which networks and groups of records). With
+ * it, the agent can resume in a later session.
+ */
 import { limits } from '../../../lib/limits.js';
 import type { AssignmentsInput } from '../../../proto/gen/swarm/v1/Assignments.js';
 import type { NetworkPosition } from '../../../proto/gen/swarm/v1/NetworkPosition.js';
@@ -22,7 +27,7 @@ export interface NodeAssignments extends ObjectChanges {
 }
 /**
  * An `Assignments` message before it is encoded. `networks` holds already encoded fields of NetworkChanges, and
- * `packed_records` the encoded items to concatenate.
+ * `packed_records` network records in a compact encoding, to be concatenated.
  */
 export interface AssignmentsMessage extends ObjectChanges {
   kind: 'full' | 'increment' | 'part';
@@ -65,7 +70,7 @@ export function splitAssignments(
   const lastWithNetworks = messages.at(-1);
   if (networks && lastWithNetworks) {
     // The last message with networks must carry the position: an agent forgets its position with each message that has
-    // networks but no position.
+    // networks but no position. An unchanged scope is left out.
     const isScopeKnown = networks.keepsScope && messages.length === 1;
     lastWithNetworks.network_position = isScopeKnown ? { index: networks.position.index } : networks.position;
     lastWithNetworks.needs_no_ack = kind === 'increment' && networks.onlyAdds;

@@ -1,7 +1,7 @@
 /**
- * Schedules the delivery of changes to sessions, in rounds. A few sessions get their changes at once. Many are served
- * in time slices, followed by a delay in proportion to their number, so that the next message to each session batches
- * all commits of that time.
+ * Schedules the delivery of store changes to the agents' sessions. A round serves each waiting session once. A few
+ * sessions get their changes at once. Many are served in time slices, followed by a delay in proportion to their
+ * number, so that the next message to each session batches all commits of that time.
  */
 import { runAtEndOfTurn, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 
@@ -28,7 +28,9 @@ export class DeliveryScheduler<Session> {
   #cancelRound: Cancel | undefined;
   readonly #backoffFactorMax: number;
   #backoffFactor = 1;
-  /** Calls of `startRound` since the last round began, and the factor by which the limits have grown. */
+  /**
+   * Calls of `startRound` since the last round began, and the factor by which the maximum delay and backoff have grown.
+   */
   #commits = 0;
   #limitFactor = 1;
 

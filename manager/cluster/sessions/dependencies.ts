@@ -1,6 +1,8 @@
 /**
  * The secrets, configs and versions of project files that a node gets: only those that its unfinished tasks use. Others
- * are removed from the node, so that an intruder there finds as few as possible.
+ * are removed from the node, so that an intruder there finds as few as possible. Project files are the files and
+ * folders that a deploy uploads from the user's machine, for tasks to mount. A container's `variables` are environment
+ * values that are stored as secrets.
  */
 import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { listFolderMounts } from '../../../model/project/mounts.js';
@@ -80,8 +82,9 @@ const usesSecretsOrConfigs = ({ spec: { container_spec: spec } }: Task): boolean
   spec.secrets.length + spec.variables.length + spec.configs.length > 0;
 
 /**
- * Returns the nodes whose needs the event may have changed. That is 'all' for a secret, a config or a folder, since
- * the event does not show which nodes have it.
+ * Returns the nodes whose needs the event may have changed. That is 'all' for a secret, a config or a folder, since the
+ * event does not show which nodes have it. The versions of folders are recorded in revisions, the stored versions of
+ * stacks and services.
  */
 export function listAffectedNodes(event: StoreEvent): readonly string[] | 'all' {
   if (event.kind === 'secret' || event.kind === 'config') return event.action === 'update' ? 'all' : [];

@@ -1,6 +1,8 @@
 /**
- * Turns the store's commits into messages for the agent sessions that the leader has admitted: assignments, network
- * records, the list of managers, and the rules for keeping logs.
+ * Turns the store's commits into messages for the agent sessions that the leader has admitted: task assignments,
+ * network records (the endpoints, services and peers that a node must know), the list of managers, and the rules for
+ * keeping logs. A session begins with the agent's hello and the manager's "welcome" message, which tells the agent its
+ * session id and heartbeat period. The welcome is repeated when the period or the leader changes.
  */
 import { must } from '../../../lib/assert.js';
 import type { Clock, Millis } from '../../../lib/clock.js';
@@ -30,7 +32,10 @@ const NETWORK_BACKOFF_FACTOR_MAX = 8;
  * and the node's new session some more.
  */
 const RENEWAL_MS_PER_NODE: Millis = 20;
-/** Capabilities that managers of earlier versions lack. */
+/**
+ * Capabilities that managers of earlier versions lack: they answer heartbeats, confirm that no node sends new
+ * connections to a stopping node, and accept resource usage samples.
+ */
 const CAPABILITIES = { answers_heartbeats: true, confirms_withdrawals: true, takes_samples: true };
 
 export interface AssignmentFeedOptions {
@@ -39,7 +44,7 @@ export interface AssignmentFeedOptions {
   networks: NetworkDistributor;
   /** Returns the managers' addresses (host:port), the leader first. */
   getManagerAddrs: () => string[];
-  /** Called when an agent is sent a `buildWelcomeMessage`, which begins its heartbeats with this period. */
+  /** Called when an agent is sent a welcome message, after which it sends heartbeats with this period. */
   onWelcome: (session: SessionOutbox, period: Millis) => void;
 }
 
@@ -53,9 +58,7 @@ export class AssignmentFeed {
    */
   readonly #nodeDeliveries: DeliveryScheduler<SessionOutbox>;
   readonly #networkDeliveries: DeliveryScheduler<SessionOutbox>;
-  /**
-   * Sessions that get a `buildWelcomeMessage`, the list of managers, or the rules for logs, with their next delivery.
-   */
+  /** Sessions that get a welcome message, the list of managers, or the rules for logs, with their next delivery. */
   readonly #needWelcome = new Set<SessionOutbox>();
   readonly #needManagerList = new Set<SessionOutbox>();
   readonly #needLogRules = new Set<SessionOutbox>();
@@ -193,8 +196,9 @@ const wentDown = (previous: Node, { status }: Node): boolean =>
   previous.status.state !== 'down' && status.state === 'down' && !status.has_left;
 
 /**
- * `previous`: the last result. A removed service stays in `unkept_service_ids` while it has tasks, so that their last
- * lines are not kept.
+ * Returns the rules by which nodes keep task logs. `unkept_service_ids` lists the services whose logs are not kept. A
+ * removed service stays in that list while it has tasks, so that their last lines are not kept either. `previous`: the
+ * last result.
  */
 function computeLogRules(view: StoreView, previous: LogRules | undefined): LogRules {
   const cluster = view.cluster();
@@ -220,6 +224,10 @@ function changesLogRules(event: StoreEvent): boolean {
   );
 }
 
+/**
+ * Builds the first message of a session. `connect_patience`: how long the agent waits for a connection to one manager.
+ * `return_within`: the time over which the agents of a lost manager spread their reconnects.
+ */
 const buildWelcomeMessage = (sessionId: string, view: StoreView): ManagerMessageInput => ({
   welcome: {
     session_id: sessionId,
@@ -230,6 +238,10 @@ const buildWelcomeMessage = (sessionId: string, view: StoreView): ManagerMessage
   },
 });
 
+/**
+ * Builds the message with the managers' addresses, the node's role, and the trusted root CAs. `roots_within`: the time
+ * over which nodes spread their certificate renewals. `may_read`: the node may read the cluster's API.
+ */
 function buildManagerListMessage(nodeId: string, addrs: string[], view: StoreView): ManagerMessageInput {
   const node = must(view.nodes.get(nodeId), nodeId);
   const cluster = view.cluster();
@@ -246,6 +258,7 @@ const affectsManagerList = (before: Node, after: Node): boolean =>
   isReaderNode(before) !== isReaderNode(after);
 
 /**
- * Returns the status message that the node's administrator should see although the node works. The node shows it too.
+ * Returns the status message that the node's administrator should see although the node works. That is only the warning
+ * that another machine runs with a copy of this node's identity (`copied`). The node shows it too.
  */
 const getNodeNotice = ({ status }: Node): string => (getNodeReason(status) === 'copied' ? status.message : '');

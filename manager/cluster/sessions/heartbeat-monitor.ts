@@ -1,3 +1,8 @@
+/**
+ * Detects missing heartbeats on open connections. A peer is normally `heard`. Shortly before its grace period ends
+ * without a heartbeat, it is `pinged`, to learn whether its host still acknowledges TCP data. When the period ends, it
+ * is `silent` if the host does, and lost if not.
+ */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { PEER_SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
 
@@ -5,7 +10,7 @@ export interface HeartbeatMonitorOptions {
   clock: Clock;
   /** Must send the peer something that its kernel has to acknowledge. */
   ping: (id: string) => void;
-  /** Whether the peer's kernel still acknowledges what is sent. See TcpConnection. */
+  /** Whether the peer's kernel still acknowledges what is sent. */
   isHostResponsive: (id: string) => Promise<boolean>;
   /** Called once when the peer has been silent for its grace period, but its host answers. */
   onSilent: (id: string) => void;
@@ -35,9 +40,9 @@ const STALL_MIN: Millis = 1_000;
 const CHECKS_PER_GRACE = 5;
 
 /**
- * Watches the heartbeats on open connections: the sessions of agents, or the links of managers. A silent peer keeps its
- * connection while its host answers. Recording a heartbeat does not reset a timer, so it is cheap. Time by which this
- * process is late does not count, since timers fire before waiting messages are read.
+ * Watches the sessions of agents, or the streams between managers and the leader. A silent peer keeps its connection
+ * while its host answers. Recording a heartbeat does not reset a timer, so it is cheap. If this process stalls, that
+ * time does not count against the peers, since timers fire before waiting messages are read.
  */
 export class HeartbeatMonitor {
   readonly #options: HeartbeatMonitorOptions;

@@ -34,7 +34,10 @@ export const buildToLeaderMessage = (message: Partial<ToLeader>): ToLeader => ({
 });
 export const buildFromLeaderMessage = (message: Partial<FromLeader>): FromLeader => ({ session_id: '', ...message });
 
-/** Returns a dialer for a link whose two ends are in this process. */
+/**
+ * Returns a dialer for a link whose two ends are in this process. `near` is the end that dials, and `far` the end that
+ * accepts.
+ */
 export function createInProcessDialer(accept: RelayLinkAcceptor): RelayLinkDialer {
   return (near) => {
     const closed = { near: false, far: false };

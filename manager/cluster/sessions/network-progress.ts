@@ -1,9 +1,9 @@
 import type { Cancel } from '../../../lib/clock.js';
 
 /**
- * Tracks which network changes an agent has applied. Each recorded change begins a new revision. A message contains
- * everything up to a revision, and the agent acknowledges messages. The agent also reports the withdrawn tasks to which
- * its proxy still has open requests.
+ * Tracks which network changes an agent has applied. Each recorded change raises a counter, the revision. A message
+ * contains everything up to a revision, and the agent acknowledges messages. The agent also reports the stopping tasks
+ * to which its HTTP proxy still has open requests.
  */
 export class NetworkAckTracker {
   /** The initial full set of assignments is the first revision. */

@@ -1,4 +1,7 @@
-/** Validation rules for the resource usage samples that agents send. Pure. */
+/**
+ * Validation rules for the resource usage samples that agents send. Each constant is the rule for one type of the
+ * protocol, and `anything` accepts every value. Pure.
+ */
 import { limits } from '../../../lib/limits.js';
 import { anything, fields, id, list, optional, rule } from '../../../proto/check.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
@@ -27,6 +30,7 @@ const resourceUse = optional(
   }),
 );
 const name = rule('a short name', (text: string) => text.length <= limits.status_text_bytes_max);
+/** One of the things that take the most space on a disk. */
 const filler = fields<DiskFiller>({ kind: name, name, service: name, bytes: amount, is_unlimited: anything });
 const disk = optional(
   fields<DiskFill>({ used: amount, total: amount, fillers: list(filler, limits.disk_fillers_max) }),

@@ -1,3 +1,4 @@
+/** The gRPC handler of the stream that each agent keeps open to a manager (its session). */
 import { assert } from '../../../lib/assert.js';
 import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
 import type { DispatcherHandlers } from '../../../proto/gen/swarm/v1/Dispatcher.js';
@@ -22,7 +23,7 @@ export function createSessionRpcHandler(
     let session: AgentStreamEvents;
     try {
       session = sessions.open(node, {
-        send: (encoded) => call.write(encoded as ManagerMessageInput), // see proto/load.ts
+        send: (encoded) => call.write(encoded as ManagerMessageInput), // already encoded (proto/load.ts)
         close: (error) => (error ? endWithError(call, error) : call.end()),
         connection: getAuthorizedCall(call).connection,
       });
@@ -42,7 +43,8 @@ export function createSessionRpcHandler(
     void sessions.waitUntilReady(signal).then(() => {
       if (signal.aborted) return;
       const incarnation = incarnationFromMetadata(call.metadata);
-      // A cloned manager has its own address, not that of the original.
+      // The incarnation is an id for this start of the node's daemon. `isCopy` means that a leader has refused this
+      // machine as a clone of the node. A cloned manager has its own address, not that of the original.
       const addr = incarnation?.isCopy ? undefined : findKnownAddr(caller.nodeId);
       const node = {
         id: caller.nodeId,

@@ -24,14 +24,16 @@ interface Options {
   id: string;
   nodeId: string;
   stream: AgentStream;
+  /** Tracks which secrets and configs the agent has. */
   dependencies: NodeDependencyTracker;
   networks: NodeNetworkCursor;
 }
 
 /**
- * The sending side of one agent's session. The agent first gets the full set of its assignments, and then increments.
- * While the agent does not read, changes wait here, and a later change of a task replaces an earlier one. If too many
- * wait, the session ends, and the agent reconnects and gets a new full set.
+ * The sending side of one agent's session. The agent first gets the full set of its assignments (tasks, secrets,
+ * configs and network state), and then increments. While the agent does not read, changes wait here, and a later change
+ * of a task replaces an earlier one. If too many wait, the session ends, and the agent reconnects and gets a new full
+ * set.
  */
 export class SessionOutbox {
   readonly id: string;
@@ -88,7 +90,10 @@ export class SessionOutbox {
   markDependenciesStale(): void {
     this.#areDependenciesStale = this.isStarted;
   }
-  /** Sends nothing about the task until `release`, not even changes that were already recorded. */
+  /**
+   * Sends nothing about the task until `release`, not even changes that were already recorded. This delays a stop order
+   * while the task's connections are drained.
+   */
   hold(taskId: string): void {
     this.#withheld.add(taskId);
     this.#updates.delete(taskId);

@@ -1,6 +1,8 @@
 /**
  * The sessions of the agents that have connected to this manager, whether it leads or not. The manager sends
- * assignments from its own store, and relays everything else to the leader over one stream, its link.
+ * assignments from its own store, and relays everything else to the leader over one stream, its link. A session begins
+ * with the agent's hello. Once the leader admits it, the manager answers with a "welcome" message, which sets the
+ * heartbeat period.
  *
  * Owns: these sessions. Watches: every commit of its own store; the agents' heartbeats; the link to the leader. Writes:
  * assignments to the agents; to the leader, whatever must be decided or stored.
@@ -60,7 +62,8 @@ export interface SessionServerOptions {
   delay: () => Millis;
   probeHost: (addr: string) => Promise<HostProbeResult>;
   /**
-   * Names the raft group and the manager's version. An agent can only resume its network records from the same source.
+   * Identifies the raft group and the manager's version. An agent can keep the network state of an earlier session only
+   * if it has the same source.
    */
   source: string;
 }
@@ -73,7 +76,7 @@ export interface ConnectingNode {
    * The incarnation id of the node's daemon, which changes with each start. Undefined for daemons of earlier versions.
    */
   start?: string | undefined;
-  /** A leader has refused this machine as a clone of the node. */
+  /** A leader has refused this machine because it is a clone: another machine runs with the same node identity. */
   isCopy?: boolean;
 }
 
@@ -287,6 +290,10 @@ export class SessionServer {
     for (const entry of this.#entries.values()) this.#announce(entry);
     this.#networks.handleNewLink();
   }
+  /**
+   * Tells the leader about the session. `continues`: it began before the current link. `busy`: its heartbeats are
+   * missing, but its host answers.
+   */
   #announce(entry: SessionEntry): void {
     const { session, arrival, shutdownNotice } = entry;
     if (arrival) this.#sendToLeader(entry, { arrival: { ...arrival, continues: session.isStarted } });
@@ -298,6 +305,10 @@ export class SessionServer {
     this.#uplink.send({ node_id: session.nodeId, session_id: session.id, ...message });
   }
 
+  /**
+   * A `question` or `answer` is about whether nodes have applied a network change. The other messages are for one
+   * session: the leader has admitted it, has stored its status report, ends it, or has a message for its agent.
+   */
   #handleLeaderMessage(message: FromLeader): void {
     if (message.question) return this.#networks.handleQuestion(message.question);
     if (message.answer) return this.#networks.handleAnswer(message.answer);
@@ -324,7 +335,10 @@ export class SessionServer {
     this.#applied.advanceTo(commit.index);
   }
 
-  /** The leader first learns how many other sessions are late: if many are, the fault may be with the managers. */
+  /**
+   * The leader first learns how many other sessions have missed heartbeats: if many are, the fault may be with the
+   * managers.
+   */
   #endSilentSession(entry: SessionEntry, isHostGone: boolean): void {
     this.#uplink.sendHeartbeat();
     if (isHostGone) entry.departure = { cause: 'silent', detail: '', closed_by_host: false };

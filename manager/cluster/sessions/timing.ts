@@ -1,6 +1,7 @@
 /**
- * Heartbeat periods and timeouts of agent sessions, and of the managers' links to the leader. They grow with the size
- * of the cluster and the load of the managers.
+ * Heartbeat periods and timeouts of agent sessions, and of the streams over which managers relay these sessions to the
+ * leader. They grow with the size of the cluster and the load of the managers, which is measured as `delay`: how late
+ * their timers fire.
  */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/table.js';
@@ -16,11 +17,11 @@ const SCALED_PERIOD_MAX: Millis = 20_000;
  * samples.
  */
 const STEPS_PER_DOUBLING = 4;
-/** The rule of managers below HEARTBEAT_BUDGET_LEVEL: a second for each 200 nodes. */
+/** The rule of older versions (feature levels below HEARTBEAT_BUDGET_LEVEL): a second for each 200 nodes. */
 const LEGACY_SCALING = { nodes: 200, max: 10_000 };
 /**
- * A node that is silent for this many periods is suspect, or down if its host does not answer. Agents send two
- * heartbeats per period, so five are missing.
+ * A node that is silent for this many periods gets no new tasks, or is marked down if its host does not answer. Agents
+ * send two heartbeats per period, so five are missing.
  */
 const GRACE_PERIODS = 2.5;
 

@@ -103,7 +103,7 @@ export class Uplink {
   send(message: Partial<ToLeader>): void {
     if (this.#current?.isEstablished) this.#current.link.send(buildToLeaderMessage(message));
   }
-  /** Sends a heartbeat, which also tells the leader how many sessions are late. */
+  /** Sends a heartbeat, which also tells the leader how many of this manager's agents have missed heartbeats. */
   sendHeartbeat(): void {
     this.#current?.link.send(buildToLeaderMessage({ beat: { late_sessions: this.#options.countLateSessions() } }));
   }
@@ -179,9 +179,9 @@ export class Uplink {
   }
 
   /**
-   * A response counts once this manager's store has reached the leader's index, or has advanced toward it. Otherwise
-   * its agents would get nothing new. A manager that is only slow keeps its agents, since their new connections would
-   * slow down the other managers too.
+   * The leader's response to a heartbeat names its store index. The response counts once this manager's store has
+   * reached the leader's index, or has advanced toward it. Otherwise its agents would get nothing new. A manager that
+   * is only slow keeps its agents, since their new connections would slow down the other managers too.
    */
   #handleHeartbeatResponse(current: CurrentLink, index: number): void {
     if (current.cancelIndexWait) return;
@@ -220,8 +220,9 @@ export class Uplink {
     });
   }
   /**
-   * Distinguishes a slow election from a partition that cuts this manager off. That matters only while this manager is
-   * late.
+   * While there is no leader, probes the other managers, to tell a slow election from a partition that cuts this
+   * manager off. That matters only while this manager is overloaded (`delay() > 0`), since it would then extend its
+   * timeouts.
    */
   #checkQuorum(): void {
     const { leader, delay, probeQuorum } = this.#options;
@@ -230,8 +231,9 @@ export class Uplink {
       void probeQuorum().then((isReachable) => (this.#isCutOff = !isReachable));
   }
   /**
-   * The factor by which timeouts grow. Unless this manager is cut off, a leader learns this manager's delay through
-   * raft, and extends the timeouts of its nodes equally.
+   * The factor by which timeouts grow while the managers are overloaded. A leader learns this manager's delay through
+   * raft, and extends the timeouts of its nodes equally. If this manager is cut off, the leader cannot, so the factor
+   * is 1.
    */
   get #slowdown(): number {
     return this.#isCutOff ? 1 : computeSlowdown(this.#options.delay());

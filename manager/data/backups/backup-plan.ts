@@ -1,6 +1,6 @@
 /**
- * Decides whether a volume can be backed up now, and how. Backups read the volume's "true copy", the authoritative one.
- * Pure.
+ * Decides whether a volume can be backed up now, and how. Several nodes may have a copy of a local volume. Backups read
+ * the "true copy": the authoritative one, which tasks use, on the node `volume.node_id`. Pure.
  */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -88,7 +88,8 @@ export function checkStoppable(view: StoreView, volume: Volume): void {
 
 /**
  * Returns why the true copy may not have the right data. A backup of wrong data would be chosen by the next restore,
- * and would make good backups expire.
+ * and would make good backups expire. The `survey` asks all nodes which of them have the volume, and `missing` is
+ * 'present' while the node really has the data.
  */
 function explainDoubtfulData(view: StoreView, volume: Volume): string | undefined {
   const { has_driver, has_data, survey, missing, node_id, copies, backup_status: status } = volume;
@@ -98,7 +99,9 @@ function explainDoubtfulData(view: StoreView, volume: Volume): string | undefine
   if (!isNodeUp(view, node_id)) return `its node ${formatNodeName(view, node_id)} is not ready`;
   if (missing !== 'present')
     return `its data is missing on ${formatNodeName(view, node_id)}. "swarm status" says what to do`;
-  // With the other causes of a split (diverged) copy, the true copy certainly continues the data that was backed up.
+  // A "split" copy may have data that the true copy lacks. That matters here if tasks have run on both (`forked`), or
+  // if the managers had to pick one of several copies (`guessed`). With the other causes, the true copy certainly
+  // continues the data that was backed up.
   const split = copies.find(
     ({ state, cause, since }) =>
       state === 'split' && ['forked', 'guessed'].includes(cause) && since > status.last_good_at,
@@ -129,7 +132,9 @@ function buildFirstPass(view: StoreView, volume: Volume, policy: BackupPolicy): 
 
 export const getTaskContainerId = ({ status }: Task): string => status.container_status?.container_id ?? '';
 
-/** Returns the task of the service that runs with the true copy. */
+/**
+ * Returns the task of the service that runs with the true copy. One-off tasks of `swarm run` (`task.run`) do not count.
+ */
 export const findServingTask = (view: StoreView, volume: Volume, service: string): Task | undefined =>
   listTasksOnTrueCopy(view, volume).find(
     (task) =>

@@ -29,8 +29,9 @@ async function backUp(run: VolumeOperationRun, callNode: CallNode): Promise<Proc
     async (signal) => {
       await backup.runFirstPass(signal);
       if (getBackupMethod(policy).stopsTasks) {
-        // Only scheduled backups wait for the other members of a quorum group. A user who requests a backup is shown its
-        // downtime, and may need to back up the last member of a broken clustered store.
+        // Only scheduled backups wait for the other members of a quorum group (the members of a clustered store such as
+        // etcd, which must stop one at a time). A user who requests a backup is shown its downtime, and may need to
+        // back up the last member of a broken clustered store.
         const quorumGate = run.operation.automatic ? new QuorumGate(run) : undefined;
         await quorumGate?.wait();
         checkStoppable(view, volume);
@@ -39,7 +40,8 @@ async function backUp(run: VolumeOperationRun, callNode: CallNode): Promise<Proc
         await backup.runSecondPass(signal);
       }
       run.report({ step: 'removing old backups' });
-      // This write fails if another copy has become authoritative, or another manager leads. Then nothing is confirmed.
+      // Ends the hold. This write fails if another copy has become authoritative, or another manager leads. Then
+      // nothing is confirmed.
       await run.release();
       return backup.confirm(signal);
     },
@@ -49,6 +51,7 @@ async function backUp(run: VolumeOperationRun, callNode: CallNode): Promise<Proc
   const checkResult = await backup.checkRepositoryIfDue();
   const { snapshot, suspect = false } = confirmed;
   const summary = `stored the backup ${shortenSnapshotId(snapshot)} in ${policy.target}`;
+  /** A backup is suspect if it is empty, or much smaller than the last good one. */
   const suspectNote = suspect
     ? `, but it is suspect: ${describeSuspectBackup(backup.withResult(volume, confirmed).backup_status)}`
     : '';

@@ -1,4 +1,8 @@
-/** Resolves `--before-revision` to the point in time to restore. Pure. */
+/**
+ * Resolves the option `--before-revision` of a volume restore to the point in time to restore. A revision is a stored,
+ * numbered version of a stack or service. One with the cause `found` only records a state that no deploy has made.
+ * Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ServiceRevision, StackRevision, Volume } from '../../../proto/types.js';
@@ -24,7 +28,10 @@ export function resolveTimeBeforeRevision(view: StoreView, volume: Volume, numbe
   return revision.created_at;
 }
 
-/** Returns the revision histories of the volume's users, keyed by a description such as "the stack shop". */
+/**
+ * Returns the revision histories of the volume's users, keyed by a description such as "the stack shop".
+ * `spread_services` are former users that now run several tasks at a time.
+ */
 function collectHistories(view: StoreView, volume: Volume): Map<string, (StackRevision | ServiceRevision)[]> {
   const histories = new Map<string, (StackRevision | ServiceRevision)[]>();
   const services = [...volume.services, ...volume.spread_services].flatMap((name) => view.services.byName(name) ?? []);

@@ -1,6 +1,7 @@
 /**
  * Chooses the target, the repository and the backup that a restore uses. A backup is "suspect" if it is empty, or much
- * smaller than the last good one. Pure.
+ * smaller than the last good one. In the user's `BackupChoice`, a field that is "" means the default: this volume, this
+ * cluster, its usual target, the last backup. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -33,7 +34,7 @@ export function findManagersTargetName({ backupTargets }: StoreView): string {
   return only && others.length === 0 ? only.spec.name : '';
 }
 
-/** Returns the record of the volume that the backup was made from, if the store has one. */
+/** Returns the volume that the backup was made from, if the store has one. */
 export const findBackupOrigin = (
   view: StoreView,
   volume: Volume,
@@ -41,7 +42,7 @@ export const findBackupOrigin = (
 ): Volume | undefined => (id === '' || id === volume.id ? volume : view.volumes.get(id));
 
 /**
- * Returns the record whose x-backup applies. A volume without one, such as a new copy, uses that of the backup's
+ * Returns the volume whose x-backup applies. A volume without one, such as a new copy, uses that of the backup's
  * origin.
  */
 export const findPolicyVolume = (view: StoreView, volume: Volume, choice: BackupChoice): Volume =>
@@ -106,7 +107,8 @@ export function chooseBackup(
   const recorded = isNewRepository(volume.backup_status, repository) ? null : volume.backup_status.suspect;
   const suspect = recorded ?? (last?.suspect ? last : undefined);
   const [lastGood, listedSuspect] = [good.at(-1), backups.find((each) => each.snapshot === suspect?.snapshot)];
-  // If both are base backups of the same WAL history (chain), replaying the WAL leads to the same data.
+  // If the good and the suspect one are both base backups of the same WAL history (chain), replaying the WAL leads to
+  // the same data.
   if (!suspect || (lastGood?.base && lastGood.base.chain === listedSuspect?.base?.chain))
     return { backup: findBackup(repository, good, '') };
   if (request.automatic) return { backup: findBackup(repository, good, ''), passedOver: suspect };

@@ -22,8 +22,8 @@ export function checkReplayCompleteness(
 ): ReplayCompleteness {
   const { at } = log.replay;
   const shortfall = explainShortfall(log, replayed);
-  // A base backup has everything that was committed before it began. Commits after `leftAt` do not count, since a
-  // former primary may still archive commits after a failover.
+  // A base backup has everything that was committed before it began. Commits after `leftAt` (when the database began
+  // another WAL history) do not count, since a former primary may still archive commits after a failover.
   const replayedUntil = pickLaterTime(
     backup.time,
     replayed.lastCommit && pickEarlierTime(replayed.lastCommit, log.leftAt),
@@ -39,6 +39,10 @@ export function checkReplayCompleteness(
   return { moment: knownUntil, shortfall: `the archive ends before ${truncateToSecond(at)}` };
 }
 
+/**
+ * Returns why the replay has missed commits, or "". `end.isPastMoment` means that the replay has passed the requested
+ * time, so later WAL does not matter. `end` is missing if the node runs an older version.
+ */
 function explainShortfall({ position, holeAfter }: FoundWal, { missing, end }: WalReplayResult): string {
   if (missing !== '') return `the archive lacks the WAL segment ${missing}`;
   if (holeAfter !== '' && !end?.isPastMoment) return `the archive lacks the WAL after the segment ${holeAfter}`;

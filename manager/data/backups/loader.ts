@@ -16,8 +16,8 @@ import { listBoundServices } from '../../rules/volumes/find.js';
 import { findBackupOrigin, findPolicyVolume, type RestoreRequest } from './choice.js';
 
 /**
- * Builds a loader that resembles a new task of the volume's service, on the node of the request. Throws
- * RESTORE_IMPOSSIBLE.
+ * Builds a loader, whose `ready` command succeeds once it can run its `load` command. It resembles a new task of the
+ * volume's service, on the node of the request. Throws RESTORE_IMPOSSIBLE.
  */
 export type LoaderBuilder = (context: ReconcileContext, volume: Volume, request: RestoreRequest) => RestoreLoader;
 
@@ -58,8 +58,8 @@ function toIdleTask(task: Task): Task {
 }
 
 /**
- * Prefers the volume's own service, since that will use the data. A new copy has no service, so it uses that of the
- * backup's origin.
+ * Prefers the volume's own service, since that will use the data. A newly created volume has no service, so it uses
+ * that of the volume that the backup was made from.
  */
 export const buildBaseBackupLoader: LoaderBuilder = (context, volume, request) => {
   const { view } = context;

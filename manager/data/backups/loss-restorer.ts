@@ -1,6 +1,6 @@
 /**
- * The loss restorer: restores volumes with `x-on-loss: restore` when their node stays down. If a lagging standby has
- * newer data than the backup, it requests a forced failover instead.
+ * The loss restorer: restores volumes with `x-on-loss: restore` when their node stays down. If a database's lagging
+ * standby has newer data than the backup, it requests a forced failover instead.
  *
  * - Owns: `restore_failure` of a volume.
  * - Watches: volumes; nodes that go down, come back or are removed.
@@ -69,6 +69,10 @@ export class LossRestorer extends KeyedLoop {
     if (policy.on_loss === 'restore' || backup_status.restore_failure !== '') this.enqueue(id);
   }
 
+  /**
+   * Returns the volume's next state. An ordinary failover is left to the standby's own loop. Nothing begins until the
+   * nodes have reported which of them have the volume (`survey`).
+   */
   #decide(stored: Volume): Volume {
     const { store, clock, random } = this.options;
     const { view } = store;
@@ -76,6 +80,7 @@ export class LossRestorer extends KeyedLoop {
     const volume = this.#cancelIfUnneeded(stored);
     if (action === undefined || action === 'failover') return withBackupStatus(volume, { restore_failure: '' });
     const now = clock.now();
+    /** There is no waiting if another volume of the same tasks has already been restored elsewhere. */
     const remainingGrace = isLeftBehind(view, volume) ? 0 : this.#computeRemainingGrace(volume.node_id);
     if (!volumeAllows(view, volume, action)) return volume;
     const wait = Math.max(remainingGrace, computeNextAttemptTime(volume, action, now) - now);

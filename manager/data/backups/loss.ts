@@ -1,6 +1,8 @@
 /**
  * Decides what `x-on-loss: restore` does about a volume whose node is lost. A volume's "companions" are the other
- * volumes that its tasks need on the same node. Pure.
+ * volumes that its tasks need on the same node. Its "fallbacks" are what could replace the lost data: a database's
+ * standby, a backup, or a copy on another node. A fallback's `asOf` is the time of its data, and Infinity if it lacks
+ * nothing. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -23,7 +25,8 @@ const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => ki
 
 /**
  * Returns how the lost authoritative copy is replaced, or undefined if the volume does not ask for restores or is not
- * lost. An old copy is never chosen automatically, since it may have data that was abandoned.
+ * lost. A failover is "forced" if the standby may lack commits. An old copy is never chosen automatically, since it may
+ * have data that was abandoned.
  */
 export function chooseLossAction(
   view: StoreView,
@@ -83,6 +86,7 @@ export function isLeftBehind(view: StoreView, volume: Volume): boolean {
   });
 }
 
+/** Returns the last operation that was to put the data on a node. */
 const findLastRelocation = ({ history }: Volume): VolumeOperation | undefined =>
   history.findLast(({ kind }) => kind === 'restore' || kind === 'move');
 
@@ -144,6 +148,7 @@ function checkRestorable(view: StoreView, volume: Volume): void {
   if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
 }
 
+/** Returns a reason not to restore if a node has joined the cluster with the volume's complete data. */
 function explainRejoinedCopy(view: StoreView, volume: Volume): string | undefined {
   const [best] = listFallbacks(volume, view);
   return best?.kind === 'copy' && best.asOf === Infinity

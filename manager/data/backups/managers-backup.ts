@@ -3,7 +3,8 @@
  *
  * - Owns: `managers_status` of a target.
  * - Watches: targets.
- * - Writes: that field; `password_known_to`, where an older version has not recorded it.
+ * - Writes: that field; `password_known_to` (whether workers have got the target's password), where an older version
+ *   has not recorded it.
  * - Never: sends the state to a node other than the leader's own, since the state contains all secrets.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
@@ -62,7 +63,8 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
     const target = store.view.backupTargets.get(id);
     if (!target?.spec.managers_schedule) return void this.#retries.delete(id);
     const now = clock.now();
-    // The first backup is made at once, since it disturbs nothing.
+    // `last_turn` is the last scheduled time that was handled. The first backup is made at once, since it disturbs
+    // nothing.
     const runAt = computeNextRunTime(target.spec.managers_schedule, target.managers_status.last_turn, now) ?? now;
     if (runAt <= now) this.#retries.delete(id);
     const { failures = 0, at: retryAt = Infinity } = this.#retries.get(id) ?? {};
@@ -89,6 +91,10 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
   }
   protected readonly watches: Watches = { backup_target: ({ object }) => this.enqueue(object.id) };
 
+  /**
+   * Uploads the state as a restic snapshot, confirms the snapshot so that it counts as a backup, and checks the
+   * repository if that is due.
+   */
   async #backUp(callNode: CallNode, target: BackupTarget, began: Millis): Promise<void> {
     const { store, clock, log, own } = this.options;
     const { id, spec, managers_status: previousStatus } = target;
@@ -134,7 +140,7 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
       const target = view.backupTargets.get(id);
       if (!target) return [];
       // For a target from an older version, who knows its password is inferred from the volumes that use it. Record it
-      // now, since those volumes may change.
+      // now, since those volumes may change, unless the cluster's feature level (version) is too low for the field.
       const password_known_to =
         getClusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : getPasswordExposure(view, target);
       const object = { ...target, managers_status: change(target.managers_status), password_known_to };

@@ -1,6 +1,7 @@
 /**
  * Chooses which node runs restic, and on which node a volume is restored. The "true copy" is the authoritative copy of
- * a volume. Pure.
+ * a local volume, and services are "bound" to it if their tasks must run on its node. A node's "level" is the feature
+ * level of its version. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -44,8 +45,8 @@ export function chooseNodeToReadTarget(view: StoreView, preferred = ''): Node {
 }
 
 /**
- * Returns the tasks that are desired to run and need the true copy, and the other tasks of their pods. Each comes with
- * all the volumes that it needs.
+ * Returns the tasks that are desired to run and need the true copy, and the other tasks of their pods (tasks that share
+ * a network namespace, and so a node). Each comes with all the volumes that it needs.
  */
 export function listVolumeClaims(view: StoreView, { id, name }: Volume): { task: Task; volumes: Volume[] }[] {
   return [...view.tasks.byVolume(name)].filter(isDesiredToRun).flatMap((task) => {
@@ -156,6 +157,10 @@ export function chooseRestoreTargetNode(view: StoreView, volume: Volume): Node {
   throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: `no node can take it (${reasons})` });
 }
 
+/**
+ * Whether the volume's backup target has a password that only managers may get, because it also protects their own
+ * backups.
+ */
 function needsReservedPassword(view: StoreView, { policy, backup_status: status }: Volume): boolean {
   const target = view.backupTargets.byName(status.restored?.target ?? policy.backup?.target ?? '');
   return target !== undefined && findReservingTarget(view, target) !== undefined;

@@ -35,6 +35,10 @@ export const withPasswordGuard =
 const findRequestTarget = (request: NodeCallRequest<NodeCallName>): BackupTargetSpec | undefined =>
   'repository' in request ? request.repository.target : 'target' in request ? request.target : undefined;
 
+/**
+ * Returns the writes which record that a worker gets this password, in all targets that have it. A cluster whose
+ * feature level (version) is too low records nothing. Throws TARGET_RESERVED.
+ */
 function buildDisclosureWrites(view: StoreView, spec: BackupTargetSpec, nodeId: string): StoreChange[] {
   // A new or changed target is tested before it is stored, so `spec` may not be in the store.
   const reservedBy = findReservingTarget(view, toStoredTarget(view, spec));

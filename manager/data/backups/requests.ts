@@ -58,7 +58,12 @@ interface BackupApiOptions {
 /** Matches the id of a volume record: a name by the engine's rules, optionally followed by "@" and a suffix. */
 const VOLUME_ID = /^(?<name>[a-zA-Z0-9][\w.-]{1,254})(@.+)?$/;
 
-/** Serves the users' requests to make, list and restore backups of volumes. */
+/**
+ * Serves the users' requests to make, list and restore backups of volumes. A volume's "record" is its object in the
+ * store. A `BackupChoice` says which backup to restore, with "" for each default. A backup is "suspect" if it is empty
+ * or much smaller than the last good one, unless the user has passed `accept`. A database's base backups come with an
+ * archive of its write-ahead log (WAL), stored in "parts".
+ */
 export class BackupApi {
   readonly #options: BackupApiOptions;
 
@@ -295,12 +300,13 @@ const resolveOrCreateRecord = (view: StoreView, ref: string): Volume =>
     findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref }),
   );
 
+/** Whether the restore would replace data that still exists, and the user has not agreed to that yet. */
 const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
   !test && !replace && volume.has_data && volume.missing !== 'gone' && !isNodeGone(view, volume.node_id);
 
 /**
- * Returns the repositories of records that replicas once had, and whose data has become secondary copies of this
- * volume.
+ * Returns the repositories of other records of this name that no longer have a node. They belonged to replicas whose
+ * data now counts as further copies of this volume.
  */
 function listFormerCopyRepositories(
   view: StoreView,
@@ -330,7 +336,8 @@ function withDefaultOrigin(view: StoreView, volume: Volume, requested: BackupCho
 /**
  * Defaults to the backup that was last restored. Until a new backup follows a restore, the latest backup has the data
  * that the user has abandoned. So a plain restore after a loss repeats the user's choice, as an automatic restore does.
- * While the data is still there, a plain restore uses the latest backup.
+ * While the data is still there (`missing` is 'present', and its node is not down), a plain restore uses the latest
+ * backup.
  */
 function withLastChoice(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const { restored, suspect } = volume.backup_status;
@@ -368,7 +375,10 @@ function parseBackupChoice(
   return { ...requested, at: formatRfc3339(at) };
 }
 
-/** Returns the node for the restore. Throws VOLUME_BUSY, RESTORE_LONE_MEMBER and RESTORE_IMPOSSIBLE. */
+/**
+ * Returns the node for the restore. `alone` allows restoring one member of a clustered store without the others. Throws
+ * VOLUME_BUSY, RESTORE_LONE_MEMBER and RESTORE_IMPOSSIBLE.
+ */
 function chooseRestoreNode(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreVolumeRequest): Node {
   ensureVolumeAllows(view, volume, test ? 'test' : 'restore');
   if (!test && !alone) checkLoneRestore(view, volume, { isAutomatic: false });

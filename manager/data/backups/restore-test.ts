@@ -29,6 +29,10 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
   const now = clock.now();
   const node = formatNodeName(view, operation.node_id);
   const summary = `${describeStagedBackup(staged, now)} can be restored: it was tried on ${node}, and the volume is unchanged`;
+  /**
+   * Only a complete restore (no `shortfall`) of a backup that is not suspect (unusually small) is recorded as a passed
+   * test.
+   */
   const withTestPassed = (stored: Volume): Volume =>
     withBackupStatus(stored, {
       tested_at: formatRfc3339(now),
@@ -44,7 +48,7 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
 
 /**
  * Whether a failure of the test says something about the volume's backups, and so concerns more than the user who
- * requested it.
+ * requested it. Nothing is recorded while the cluster's feature level (version) is too low.
  */
 function shouldRecordFailure(view: StoreView, volume: Volume): boolean {
   if (!volume.policy.backup || getClusterLevel(view) < RESTORE_TESTS_LEVEL) return false;

@@ -1,7 +1,9 @@
 /**
  * The procedure that restores one volume. It fills a staging volume while the tasks run. Then it stops them with a
  * "hold", and the node "adopts" the staging volume by renaming it into place. That becomes the true (authoritative)
- * copy, and the old copy becomes stale (replaced) or split (it may have data that the true copy lacks).
+ * copy, and the old copy becomes stale (replaced) or split (it may have data that the true copy lacks). Data that was
+ * under the volume's name on that node is kept under another name, `setAside`. The volume's `missing` is 'present'
+ * while its node really has the true copy.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
@@ -87,6 +89,10 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
 
 export type StagedData = Pick<StagedBackup, 'staging' | 'moment'> & { choice: BackupChoice | null };
 
+/**
+ * Returns the change that records the restored data as the true copy, and ends the volume's archived WAL history
+ * (chain). `clones` is the state for the volumes of a database's standbys.
+ */
 export const withRestoredData =
   ({ operation, clock }: SingleVolumeRun, staged: StagedData, { setAside, mark }: AdoptionResult): VolumeChange =>
   (stored, view) => {
@@ -172,7 +178,8 @@ function checkStillNeeded(view: StoreView, volume: Volume): void {
 
 /**
  * Returns the record after a failed restore. If the adoption has begun, the node may have the restored data under the
- * volume's name. That copy is recorded as stale, so that no task starts on it.
+ * volume's name. That copy is recorded as stale, so that no task starts on it, and as `undated`, since the age of its
+ * data is unknown.
  */
 export function withRestoreFailure(volume: Volume, message: string): Volume {
   const operation = must(volume.operation, 'the operation that fails');

@@ -1,4 +1,4 @@
-/** Decides when a scheduled backup is due. Pure. */
+/** Decides when a scheduled backup is due. A volume's `last_turn` is the last scheduled time that was handled. Pure. */
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
@@ -37,7 +37,10 @@ export const computeWaitDuration = (time: Millis, now: Millis): Millis | undefin
 
 export const hasBackupSchedule = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.schedule);
 
-/** Returns the next value of the record, or how long to wait. With neither, only a change in the store matters. */
+/**
+ * Returns the updated volume, or how long to wait. With neither, only a change in the store matters. An 'urgent backup'
+ * may also cancel a scheduled restore test.
+ */
 export function decideScheduledBackup(
   context: ReconcileContext,
   volume: Volume,
@@ -49,11 +52,12 @@ export function decideScheduledBackup(
   const runAt = computeNextRunTime(policy.schedule, volume.backup_status.last_turn, now);
   const withRunHandled = withBackupStatus(volume, { last_turn: formatRfc3339(now) });
   if (runAt === undefined) return { next: withRunHandled };
+  /** The volume's past operations, without those that were part of a backup or restore of its whole stack. */
   const ownHistory = volume.history.filter(({ stack }) => stack === '');
   const due = Math.min(runAt, computeBackupRetryTime(ownHistory, volume.backup_status, policy, now));
   if (due > now) return { wait: computeWaitDuration(due, now) };
   if (!volume.has_data) return runAt <= now ? { next: withRunHandled } : {};
-  // The run stays due until the node is back.
+  // The run stays due until the node is back, and the nodes have reported which of them have the volume (`survey`).
   if (!isNodeUp(view, volume.node_id) || volume.survey !== 'done') return {};
   if (getBackupMethod(policy).stopsTasks && isServiceBeingStopped(view, policy.service))
     return { wait: BLOCKED_POLL_INTERVAL };

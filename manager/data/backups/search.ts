@@ -1,7 +1,7 @@
 /**
  * Searches the backup target for the backup that a restore asks for, and for the write-ahead log (WAL) that follows it.
  * The WAL is stored in "parts", which a "receiver" on another node has collected. A "chain" is one unbroken history of
- * WAL.
+ * WAL, and a "span" is the period to which a base backup and its WAL can restore.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -86,7 +86,7 @@ interface WalSearchQuery {
 class WalSearch {
   readonly #caller: ArchiveCaller;
   readonly #query: WalSearchQuery;
-  /** The record whose receiver writes to this repository. */
+  /** The volume whose receiver writes to this repository. */
   readonly #origin: Volume | undefined;
 
   constructor(caller: ArchiveCaller, query: WalSearchQuery) {
@@ -186,8 +186,9 @@ class WalSearch {
   }
 
   /**
-   * Returns the time for `FoundWal.leftAt`. A promotion counts if it is earlier, because a promoted standby confirms
-   * commits before the leader has begun its chain.
+   * Returns the time for `FoundWal.leftAt`. A volume's `generation` rises when its data is replaced, which ends the
+   * chain. A standby's promotion counts if it is earlier, because a promoted standby confirms commits before the leader
+   * has begun its chain.
    */
   #findChainEndTime(): string {
     const [origin, { base }] = [this.#origin, this.#query];

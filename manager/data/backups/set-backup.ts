@@ -1,6 +1,8 @@
 /**
- * The procedure that backs up the volumes of a stack as of one moment, for a "backup set". Each volume's operation ends
- * with its own result.
+ * The procedure that backs up the volumes of a stack as of one moment, for a "backup set". Each volume is one "part" of
+ * the set, and its operation ends with its own result. A first pass stores each volume while its tasks run. For the
+ * method `stop`, a second pass stores the changes during a "hold", which stops the tasks. A snapshot only counts once
+ * the leader has confirmed it.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, sleep } from '../../../lib/clock.js';
@@ -64,6 +66,7 @@ export const withVolumeContext = <Result>({ name }: Volume, work: Promise<Result
 interface StoredPart {
   volumeId: string;
   policy: BackupPolicy;
+  /** What the check of the repository has found, if one was due. */
   found: Partial<BackupStatus>;
   result: Pick<VolumeOperation, 'backup' | 'suspect' | 'bytes' | 'moment'>;
 }
@@ -171,12 +174,17 @@ class SetBackup {
         this.#replayUntil.set(backup, time);
       }),
     ]);
-    // This write fails if another copy has become authoritative, or another manager leads. Then nothing is confirmed.
+    // Ends the hold. This write fails if another copy has become authoritative, or another manager leads. Then nothing
+    // is confirmed.
     await run.release();
     await Promise.all(passes.map(({ ended }) => ended));
     return moment;
   }
 
+  /**
+   * Confirms one volume's snapshot. It is suspect (stored, but not counted as good) if it has shrunk, or if another
+   * database has replaced the volume's former one, unless the user accepts that.
+   */
   async #confirmPart(backup: VolumeBackup, moment: string): Promise<StoredPart> {
     const { view, volume, operation } = backup.run;
     const { id, stack, accept } = operation;

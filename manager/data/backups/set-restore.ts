@@ -1,6 +1,7 @@
 /**
  * The procedure that restores the volumes of a backup set (the backup of a whole stack). It restores all of them into
- * staging volumes before it replaces any.
+ * staging volumes before it replaces any. Then each node "adopts" its staging volume by renaming it into place. Each
+ * volume is one "part" of the operation.
  */
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -78,7 +79,10 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
   };
 }
 
-/** Stages an empty volume, for a folder that had only the project's files. Its next task puts them there again. */
+/**
+ * Stages an empty volume, for a mounted folder that had only the files that a deploy had uploaded, and so has no
+ * backup. Its next task puts them there again.
+ */
 async function stageEmptyVolume(
   { volume, operation, signal }: SingleVolumeRun,
   { callNode }: StageOptions,

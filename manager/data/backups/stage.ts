@@ -1,4 +1,8 @@
-/** Restores a backup into a temporary staging volume. The real volume and its tasks are not affected. */
+/**
+ * Restores a backup into a temporary staging volume. The real volume and its tasks are not affected. A dump or a
+ * database's base backup needs a "loader": a container that turns it, and its write-ahead log (`log`), into the
+ * volume's files.
+ */
 import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatSpan } from '../../../lib/format.js';
@@ -27,14 +31,17 @@ import { searchBackup, type FoundBackup } from './search.js';
 export interface StageOptions {
   callNode: CallNode;
   random: Random;
+  /** Gets a task's image onto a node, from a registry or from another node. */
   pullOrCopy?: PullOrCopy;
 }
 
 export interface StagedBackup extends FoundBackup, ReplayCompleteness {
+  /** The name of the staging volume. */
   staging: string;
   /** A choice that restores the same data again, even after later backups have failed. */
   choice: BackupChoice;
   replayed: WalReplayResult | undefined;
+  /** What the check of a restore test has reported. */
   checked: string | undefined;
 }
 
@@ -43,7 +50,7 @@ const RESTORE_BY_KIND: Record<StoredBackup['kind'], { step: string; loaderOf?: L
   files: FILES_RESTORE,
   dump: { step: 'loading the dump', loaderOf: buildDumpLoader },
   base: { step: 'restoring the database from its backup and its WAL', loaderOf: buildBaseBackupLoader },
-  // The node rejects these two kinds.
+  // The node rejects these two kinds, which are not backups of a volume.
   upload: FILES_RESTORE,
   set: FILES_RESTORE,
 };
@@ -117,8 +124,8 @@ const toRepeatableChoice = (
 });
 
 /**
- * Returns how complete the restored data is. Throws RESTORE_INCOMPLETE if commits are missing, unless the user has
- * accepted that.
+ * Returns the time of the restored data (`moment`), and why later commits are missing (`shortfall`). Throws
+ * RESTORE_INCOMPLETE if commits are missing, unless the user has accepted that.
  */
 function requireCompleteness(
   { name }: Volume,

@@ -27,9 +27,14 @@ import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { chooseNodeToReadTarget } from './nodes.js';
 import { getRepositoryAddress, getOwnRepository, withBackupStatus } from './repository.js';
 
+/** `onWorker` says whether a worker has run the test, and so has got the password. */
 type TargetTestResult = Omit<BackupTargetResponse, 'target'> & { onWorker: boolean };
 
-/** Serves the users' requests about backup targets. Credentials are stored only after a node has used them. */
+/**
+ * Serves the users' requests about backup targets, the places (S3, SFTP or a folder) that store restic repositories. A
+ * password that protects backups of the managers' own state must never reach a worker, which `withPasswordChecked`
+ * enforces. Credentials are stored only after a node has used them.
+ */
 export class BackupTargetApi {
   readonly #store: Store;
   readonly #random: Random;
@@ -180,8 +185,8 @@ function withMergedCredentials(spec: BackupTargetSpec, { credentials: old }: Bac
 }
 
 /**
- * Adds a recovery key, which encrypts the secrets in backup sets. `given` is "" for none. Earlier keys are kept, since
- * earlier sets need them.
+ * Adds a recovery key, which encrypts the secrets in backup sets (the backups of whole stacks). `given` is "" for none.
+ * Earlier keys are kept, since earlier sets need them.
  */
 function withRecoveryKey(target: BackupTarget, given = ''): BackupTarget {
   const key = given.trim();

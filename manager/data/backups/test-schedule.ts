@@ -1,4 +1,7 @@
-/** Decides when a scheduled restore test begins, and when it is cancelled in favor of a backup. Pure. */
+/**
+ * Decides when a scheduled restore test begins, and when it is cancelled in favor of a backup. A volume's `test_turn`
+ * is when its last scheduled test began. Pure.
+ */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
@@ -21,8 +24,8 @@ type ScheduleDecision = ReturnType<typeof decideScheduledBackup>;
 export const hasTestSchedule = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.test_schedule);
 
 /**
- * Like `decideScheduledBackup`, for the tests of a volume that has no backup due. The first test follows the first good
- * backup.
+ * Returns the updated volume (`next`), or how long to wait. It is called for a volume that has no backup due. The first
+ * test follows the first good backup.
  */
 export function decideScheduledTest(context: ReconcileContext, volume: Volume): ScheduleDecision {
   const { view, now, newId } = context;
@@ -33,7 +36,7 @@ export function decideScheduledTest(context: ReconcileContext, volume: Volume): 
   const runAt = computeNextRunTime(policy.backup.test_schedule, status.test_turn, now) ?? now;
   const due = Math.min(runAt, computeTestRetryTime(volume, now));
   if (due > now) return { wait: computeWaitDuration(due, now) };
-  // The run stays due until the node is back.
+  // The run stays due until the node is back, and the nodes have reported which of them have the volume (`survey`).
   if (!isNodeUp(view, node_id) || volume.survey !== 'done') return {};
   if (!hasTestCapacity(view, node_id)) return { wait: BLOCKED_POLL_INTERVAL };
   const test_turn = runAt <= now ? formatRfc3339(now) : status.test_turn;
@@ -73,6 +76,7 @@ function hasTestCapacity(view: StoreView, nodeId: string): boolean {
   return running.length < limits.volume_operations_max && !running.includes(nodeId);
 }
 
+/** Cancels a test that keeps a due backup from starting, once the test has had its guaranteed time. */
 function cancelTestForBackup(
   context: ReconcileContext,
   volume: Volume,

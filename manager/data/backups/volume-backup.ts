@@ -1,7 +1,7 @@
 /**
  * The steps of one volume's backup, which backup.ts and set-backup.ts run in order. Each pass stores a snapshot, but
  * only a confirmed snapshot counts as a backup. A backup is "suspect" if it is empty, or much smaller than the last
- * good one.
+ * good one, unless the user has passed `accept`.
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -70,14 +70,20 @@ export class VolumeBackup {
       backups ?? (await this.#callNode(run.volume.node_id, 'backup-list', { repository }, { signal })).backups;
   }
 
-  /** Stores what has changed since the first pass. Fails if a task uses the volume. */
+  /**
+   * Stores what has changed since the first pass. Fails if a task uses the volume. `mark` is the id by which the node
+   * recognizes the right copy. With `barrier`, the node starts restic and then waits for the leader's signal (`onCue`).
+   */
   async runSecondPass(signal: AbortSignal, barrier?: BarrierCallOptions): Promise<void> {
     const { name, mark } = this.run.volume;
     const source = { kind: 'files', volume: name, atRest: true, mark } as const;
     await this.#storeSnapshot('storing what has changed', { source, create: false }, signal, barrier);
   }
 
-  /** Confirms the snapshot of the last pass, and removes the backups that have expired. */
+  /**
+   * Confirms the snapshot of the last pass, and removes the backups that have expired. `keptSets` is given if this is
+   * part of the backup of a whole stack, and names the stack's backups whose snapshots must stay.
+   */
   async confirm(signal: AbortSignal, keptSets?: RetainedBackupSets): Promise<ConfirmedBackup> {
     const { volume, operation, view } = this.run;
     const { policy, repository, pass } = this.plan;
@@ -89,7 +95,7 @@ export class VolumeBackup {
       : isSuspectBackup(size, this.#earlierGoodBackups, volume.backup_status.empty_accepted);
     const suspect = hasShrunk && !operation.accept;
     const node = view.nodes.get(volume.node_id);
-    // An older node would confirm a suspect backup as a good one, and expire others for it.
+    // A node of an older version would confirm a suspect backup as a good one, and expire others for it.
     if (suspect && (!node || getNodeLevel(node) < MARKS_LEVEL)) {
       this.warnings.push(
         `${formatNodeName(view, volume.node_id)} runs an older version of swarm-ts, so only restic itself can list and restore it`,
@@ -168,9 +174,11 @@ async function checkDataLocation(
 ): Promise<void> {
   const { name, node_id: nodeId } = volume;
   const node = view.nodes.get(nodeId);
+  /** The tasks on the volume's authoritative copy, without one-off tasks (`swarm run`) and jobs. */
   const tasks = listTasksOnTrueCopy(view, volume).filter((task) => !task.run && task.job_iteration === null);
   if (!node || getNodeLevel(node) < ANONYMOUS_VOLUMES_LEVEL || tasks.length === 0) return;
   const services = [...new Set(tasks.map(({ service_name }) => service_name))];
+  /** Anonymous volumes in which these tasks have data. */
   const strayVolumes = listStrayData(
     name,
     tasks,
@@ -179,7 +187,8 @@ async function checkDataLocation(
   if (strayVolumes.length === 0) return;
   const isEmpty = async (): Promise<boolean> =>
     (await callNode(nodeId, 'volume-survey', { names: [name] }, { signal })).found.some(([, { empty }]) => empty);
-  // If the volume is mounted at an unrelated path, it stays empty. Only a dump would still look like a good backup.
+  // An anonymous volume with `isShadow` is mounted inside the volume, and hides a part of it. If the volume is mounted
+  // at an unrelated path instead, it stays empty. Only a dump would then still look like a good backup.
   const misplaced =
     strayVolumes.find(({ isShadow }) => isShadow) ??
     (kind === 'dump' && (await isEmpty()) ? strayVolumes[0] : undefined);

@@ -3,7 +3,8 @@
  * deploy uploads it. This manager fetches the filesets that the store refers to, removes the rest, and serves them to
  * nodes.
  *
- * Watches: services and revisions. Never: sets a timer while no service has project files.
+ * Watches: services and revisions (the stored versions of stacks). Never: sets a timer while no service has project
+ * files.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -155,6 +156,7 @@ export class FilesetReplicator {
     if (!this.disk.isEmpty) this.scheduleReconcile(limits.fileset_keep_ms);
   }
 
+  /** Throws unless the caller is a manager, or a node that needs the fileset. */
   async #checkReader({ fileset }: ReadFilesetRequest, caller: Caller): Promise<void> {
     const { store, barrier } = this.#options;
     if (caller.kind === 'node' && caller.role === 'manager') return;

@@ -1,6 +1,6 @@
 /**
  * Decides which filesets (uploaded files and folders of users' projects) the managers must keep, and which of them a
- * node may read.
+ * node may read. Revisions are the stored versions of stacks and services, to which a rollback can return.
  */
 import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { listFilesetRefs } from '../../../model/project/mounts.js';
@@ -27,12 +27,17 @@ export function listNeededFilesets(view: StoreView): FilesetRef[] {
   return [...new Map(all.map((one) => [`${one.digest} ${one.stack}`, one])).values()];
 }
 
+/**
+ * Returns the filesets of a revision's writable project folders, which are kept in volumes: all, or only that of
+ * `volume`.
+ */
 const listFolderFilesets = (revision: StackRevision, volume?: string): FilesetRef[] =>
   getFolderVersions(revision)
     .filter((folder) => folder.volume === (volume ?? folder.volume))
     .flatMap(({ digest, former_digest }) => [digest, former_digest].filter(Boolean))
     .map((digest) => ({ stack: revision.stack, digest }));
 
+/** Returns the specs that a running restore of a whole stack is going to deploy. */
 const listRestoredSpecs = (record: StackBackup | undefined): ServiceSpec[] =>
   record?.operation?.services.map(({ spec }) => spec) ?? [];
 

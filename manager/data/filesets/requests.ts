@@ -1,6 +1,8 @@
 /**
- * Serves the calls of `Control` with which a deploy uploads project files, and previews what they would change. Each
- * mounted file or folder of a project is uploaded as one "fileset", identified by its digest.
+ * Serves the API calls with which a deploy uploads the files of a user's project, and previews what they would change.
+ * Each mounted file or folder of a project is uploaded as one "fileset", identified by its digest, and described by a
+ * manifest (its list of files). A writable folder lives in a volume: the uploaded files first fill ("seed") it, and
+ * later deploys merge their changes into it.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
@@ -52,7 +54,10 @@ export class FilesetApi {
     this.#options = options;
   }
 
-  /** Returns the digests that this manager lacks, after making sure that a majority of the managers has the others. */
+  /**
+   * Returns the digests that this manager lacks, after making sure that a majority of the managers has the others. With
+   * `assembled_manifest`, it also builds a new fileset from the files of these.
+   */
   async commit({ stack, digests, assembled_manifest: assembled }: CommitFilesetsRequest): Promise<string[]> {
     const filesets = this.#options.filesets();
     const all = digests.map((digest) => ({ stack, digest }));
@@ -98,7 +103,7 @@ export class FilesetApi {
   }
   /**
    * Asks the nodes with the volume's data about merge conflicts. The nodes of running tasks are asked too, since a
-   * first write takes a while to reach the volume's record.
+   * first write takes a while to reach the store.
    */
   async #previewMerge(
     request: NodeCallRequest<'project-merge-preview'>,
@@ -122,8 +127,8 @@ export class FilesetApi {
   }
 
   /**
-   * Asks the node with each volume's data. If a volume has no record, asks all nodes, since any may have a volume that
-   * a user has filled.
+   * Returns whether each of these volumes has data, and whether it was seeded. Asks the node with each volume's data.
+   * If the store knows no such node, asks all nodes, since any may have a volume that a user has filled.
    */
   async findVolumes(
     { stack, names }: FindProjectVolumesRequest,

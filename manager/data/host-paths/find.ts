@@ -1,3 +1,4 @@
+/** Finds out which nodes have a given path on their host, such as the source of a bind mount. */
 import { posix } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';
 import { cleanPath, findHostPathEntry, pathExists } from '../../../model/host-paths/entries.js';
@@ -24,6 +25,7 @@ export async function findHostPaths(
   const queries = nodes.map((node) => ({ node, paths }));
   const findings = await queryHostPaths(options, queries, signal);
   signal.throwIfAborted();
+  /** A path also counts if the store has recorded that a task has written to it on that node. */
   const hasPath = (node: Node, path: string): boolean =>
     pathExists(findings.get(node.id)?.get(path)) || (findHostPathEntry(node, path)?.written ?? false);
   const isUnanswered = ({ id }: Node): boolean =>

@@ -75,6 +75,10 @@ async function findNodesWithData(options: MeasureOptions, path: string, signal: 
   }
 }
 
+/**
+ * Returns the nodes that meet the first criterion that any node meets: a service has its data there, a task has written
+ * there, the path has content, the node has not answered (`unknown`), or the path exists.
+ */
 function selectNodesWithData(answers: readonly NodeFinding[], path: string): NodeFinding[] {
   const criteria: ((answer: NodeFinding) => boolean)[] = [
     ({ node }) => Boolean(findHostPathEntry(node, path)?.services.length),
@@ -86,6 +90,7 @@ function selectNodesWithData(answers: readonly NodeFinding[], path: string): Nod
   return criteria.map((matches) => answers.filter(matches)).find(({ length }) => length > 0) ?? [];
 }
 
+/** Returns why the folder cannot be copied into a volume, or undefined if it can. */
 function explainConversionObstacle(
   nodeNames: readonly string[],
   { content, shared }: HostPathState,

@@ -1,3 +1,7 @@
+/**
+ * Lets the preview of a deploy see what the nodes have at the sources of its bind mounts right now, since the store
+ * only knows the paths that existing tasks mount.
+ */
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { UNKNOWN_PATH_STATE } from '../../../model/host-paths/calls.js';
 import { tracksHostPaths } from '../../../model/host-paths/entries.js';

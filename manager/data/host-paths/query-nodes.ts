@@ -27,7 +27,10 @@ export interface HostPathQuery {
 /** Keyed by node id, and then by path. */
 export type HostPathFindings = ReadonlyMap<string, ReadonlyMap<string, HostPathState>>;
 
-/** Returns a finding for each path of each query. The findings of a node that does not answer are `unknown`. */
+/**
+ * Returns a finding for each path of each query: what kind of `content` is there, and whether it is on a network file
+ * system (`shared`). The findings of a node that does not answer are `unknown`.
+ */
 export async function queryHostPaths(
   options: HostPathQueryOptions,
   queries: readonly HostPathQuery[],

@@ -1,6 +1,7 @@
 /**
  * Computes `Node.host_paths`, the record of what each node has at the sources of bind mounts, from the tasks and the
- * nodes' answers. Pure.
+ * nodes' answers. An entry's `content` is what the node has reported, `written` says that a task has written there, and
+ * `services` have their data there. Pure.
  */
 import { limits } from '../../../lib/limits.js';
 import { listHostBinds, mustFollowData } from '../../../model/host-paths/binds.js';
@@ -91,6 +92,9 @@ export class HostPathUsage {
     );
   }
 
+  /**
+   * Records that the path must be looked up: on all nodes, or for a task of a global service (slot 0) only on its own.
+   */
   #addNeed(task: Task, path: string): void {
     const reason = getTaskReason(task.status);
     const need = {
@@ -136,7 +140,8 @@ const createBlankEntry = (path: string): HostPath => ({
 
 /**
  * Returns the node's entry for the path after an answer. For an `unknown` answer the last one is kept, except that an
- * empty folder that a task writes to is assumed to have files by now.
+ * empty folder that a task writes to is assumed to have files by now. `asked_after` is the store version that the
+ * answer is known to follow, or 0 if the path has content.
  */
 export function applyAnswer(node: Node, path: string, answer: HostPathState, specVersion: number): HostPath {
   const last = findHostPathEntry(node, path) ?? createBlankEntry(path);

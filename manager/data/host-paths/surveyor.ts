@@ -30,6 +30,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
   #isInUse = false;
   /** When to poll the paths that tasks are waiting for, and the delay until the poll after that. */
   #poll = { at: 0, pause: 0 };
+  /** When to ask again about the paths that tasks have written to, or whose content is unknown. */
   #recheckAt: Millis = 0;
 
   protected enqueueAll(): void {
@@ -88,6 +89,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
     this.enqueueAfter(ONLY_KEY, Math.max(0, next - clock.monotonic()));
   }
 
+  /** Returns which paths to ask each node about. A path `isAwaited` if a task cannot be placed until it is found. */
   async #buildQueries(nodes: readonly Node[], usage: HostPathUsage): Promise<HostPathQuery[]> {
     const { clock } = this.options;
     const now = clock.monotonic();

@@ -1,6 +1,8 @@
 /**
  * Tracks the "clones" of a database, and decides when one may be deleted. A clone is the copy of the primary's data in
- * a standby's volume. The "true copy" is the primary's volume. Pure.
+ * a standby's volume, and the "true copy" is the primary's volume. In the volume's standby status, `last_clone` is the
+ * last clone that has streamed, `left` maps former standbys to the nodes that still have their clones, and `unproven`
+ * lists the standbys that have not streamed since the primary restarted. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import {
@@ -30,9 +32,10 @@ export function withClone(view: StoreView, volume: Volume, name: string | undefi
 }
 
 /**
- * Records whether the standby has streamed since the primary's last restart. An examination proves the primary's
- * history only up to the previous examination. A restarted primary may have lost later commits, for example by
- * reverting to a disk snapshot. Only a standby that streams again shows that it has not.
+ * Records whether the standby has streamed since the primary's last restart. `followed_task` is the primary's task from
+ * which it last streamed. The leader's periodic examination proves the primary's history only up to the previous
+ * examination. A restarted primary may have lost later commits, for example by reverting to a disk snapshot. Only a
+ * standby that streams again shows that it has not.
  */
 export function withStreamingProof(view: StoreView, volume: Volume, isStreaming: boolean): Volume {
   const { id, followed_task, unproven } = getStandbyStatus(volume);
@@ -46,13 +49,13 @@ export function withStreamingProof(view: StoreView, volume: Volume, isStreaming:
 export const isUnproven = (volume: Volume, id: string): boolean =>
   getStandbyStatus(volume).unproven.includes(id) && listClonesWithData(volume).some(([filled]) => filled === id);
 
-/** Records the clone as a stale copy of the volume, which only a user deletes. */
+/** Records the clone in the volume's list of outdated (stale) copies, which only a user deletes. */
 export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now }: StoreMoment): Volume =>
   withCopy(withoutClone(volume, id), convertCloneToCopy(id, nodeId, markStale(formatRfc3339(now)), formatRfc3339(now)));
 
 /**
- * Returns the record after the primary has gone back in time, or has other data. Its clones are kept, since they may
- * have the only copy of confirmed commits.
+ * Returns the record after the primary has gone back in time, or has other data. Its clones are kept as diverged
+ * (split) copies, since they may have the only copy of confirmed commits.
  */
 export const withDivergence = (volume: Volume, moment: StoreMoment): Volume =>
   withNextGeneration(
@@ -63,7 +66,8 @@ export const withDivergence = (volume: Volume, moment: StoreMoment): Volume =>
 
 /** Returns a former standby whose volume can be deleted now. */
 export function findRemovableClone(view: StoreView, volume: Volume): [id: string, nodeId: string] | undefined {
-  // Without the true copy, a former standby may be the best data that is left.
+  // Without the true copy, a former standby may be the best data that is left. So the true copy must be known to exist:
+  // its node is up and has it, and all nodes have reported their copies (`survey`).
   if (!isNodeUp(view, volume.node_id) || volume.missing !== 'present' || volume.survey !== 'done') return undefined;
   const { left, last_clone, node_id: currentNodeId } = getStandbyStatus(volume);
   return Object.entries(left).find(([id, nodeId]) => {

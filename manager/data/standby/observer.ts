@@ -1,5 +1,6 @@
 /**
- * Keeps what the leader observes about a database's primary and standby between reconciliations. This stays in memory,
+ * Keeps what the leader observes about a database's primary and standby between reconciliations. The leader
+ * periodically "examines" the primary with a query. A "clone" is the standby's copy of the data. This stays in memory,
  * since it changes too often for raft.
  */
 import type { Millis } from '../../../lib/clock.js';
@@ -20,7 +21,9 @@ import { getStandbyStatus } from './record.js';
 import { listStandbyTasks } from './service.js';
 
 export interface StandbyObserverOptions extends LoopOptions {
+  /** Provides the latest resource measurements of the nodes. */
   measured?: Pick<HealthSamples, 'getHostSample'>;
+  /** Reads the log of a task. */
   lines?: { read(task: Task, query: typeof LOG_QUERY, signal: AbortSignal): AsyncIterable<{ data: Buffer }[]> };
 }
 const LOG_QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
@@ -28,13 +31,17 @@ const LOG_QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdou
 /** One instance serves one generation of a volume, that is, until its data is replaced. */
 export class StandbyObserver {
   readonly generation: number;
-  /** The proof of the primary's WAL history from the last examination. */
+  /**
+   * The primary's WAL position and checksum at the last examination. The next one uses it to detect that the primary
+   * has gone back in time.
+   */
   history: string;
   /** Whether the primary was running and passed its examination when the leader last checked. */
   isProven = false;
   readonly #options: StandbyObserverOptions;
   /** The size of the database, as last measured. */
   #dataBytes = 0;
+  /** When `history` was last written to the store, in monotonic time. */
   #storedAt = -Infinity;
   /** Set while the standby does not stream although its node is up. Times are monotonic. */
   #stall: { id: string; since: Millis; readAt: Millis; error: string } | undefined;
@@ -76,6 +83,10 @@ export class StandbyObserver {
     return this.history;
   }
 
+  /**
+   * Returns why the standby does not stream from the primary (`examination.replica` is unset), or undefined if nothing
+   * is wrong.
+   */
   async #detectFailure(
     volume: Volume,
     examination: PrimaryExamination | undefined,
@@ -94,7 +105,7 @@ export class StandbyObserver {
       ({ status, updated_at }) =>
         ['failed', 'rejected'].includes(status.state) && updated_at >= (clone?.complete_until ?? ''),
     );
-    // The first copy may take any amount of time, so it never counts as stalled.
+    // Creating the first clone may take any amount of time, so it never counts as stalled.
     const stalledMs = clone?.id === id ? now - stall.since : 0;
     const task = failed.at(-1) ?? (stalledMs >= limits.standby_trouble_ms ? tasks.at(-1) : undefined);
     if (!task) return undefined;

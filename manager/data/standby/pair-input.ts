@@ -1,6 +1,7 @@
 /**
- * Derives the input of step.ts, which decides about a database's primary and standby, from the store and the
- * examination of the primary. Pure.
+ * Gathers the input for the state machine (step.ts) that manages a database's primary and its synchronous standby, the
+ * "pair". The input comes from the store, and from the leader's last query of the primary (the "examination"). The
+ * "true copy" is the primary's volume, and a "clone" is the standby's copy of the data. Pure.
  */
 import { posix } from 'node:path';
 import { isAwayForReboot } from '../../../model/node/reboot.js';
@@ -56,11 +57,13 @@ export function gatherPairInput(
   context: StandbyContext,
 ): StandbyPairInput {
   const { found: examination } = observation;
+  /** A forced failover promotes the last clone that has streamed, although it may lack commits. */
   const clone = isForcingFailover(volume) ? getStandbyStatus(volume).last_clone : null;
   const { view, unusedId } = context;
   const isStandbyDesired = shouldHaveStandby(volume) && explainStandbyObstacle(view, volume, examination) === '';
-  // After the managers were restored, a survey has asked all nodes, and has made the copy with the highest epoch
-  // authoritative.
+  // The copy of the latest primary, unless its node has lost it. Its mark (an id stored beside its files) contains an
+  // epoch that rises with each new primary. After the managers were restored, a survey has asked all nodes for their
+  // copies, and has made the one with the highest epoch the true copy.
   const latest = volume.missing === 'present' ? [{ node: volume.node_id, epoch: parseMarkEpoch(volume.mark) }] : [];
   return {
     desired: isStandbyDesired ? (isPromoting(volume) ? 'switchover' : 'standby') : 'no standby',
@@ -73,6 +76,10 @@ export function gatherPairInput(
   };
 }
 
+/**
+ * Returns why there is no examination: the primary's data is `lost` and a failover may begin, its task has `stopped`,
+ * or it has just not answered (`silent`).
+ */
 function classifyPrimaryAbsence(view: StoreView, volume: Volume): StandbyPairInput['primary'] {
   if (isTrueCopyLost(volume, view)) return volumeAllows(view, volume, 'failover') ? 'lost' : 'silent';
   return listTasksOnTrueCopy(view, volume).length === 0 ? 'stopped' : 'silent';

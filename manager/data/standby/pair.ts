@@ -20,6 +20,10 @@ export interface StandbyPair {
   phase: StandbyPhase;
 }
 
+/**
+ * In `promoting`, the standby is being made the primary. In `leaving`, the rule is being removed, so that commits no
+ * longer wait for the standby.
+ */
 export type StandbyPhase =
   /** The primary confirms commits without waiting for a standby. */
   | { is: 'async' }
@@ -92,14 +96,17 @@ export type StandbyCall =
   | { kind: 'require'; node: string; rule: SyncRule }
   /** Removes this rule, and no other. */
   | { kind: 'release'; node: string; rule: SyncRule }
-  /** Detaches the clone, replays its WAL, and makes it the node's copy, unless that has such an epoch already. */
+  /**
+   * Detaches the clone, replays its WAL, and makes it the node's copy, unless that copy has already reached `epoch`.
+   */
   | { kind: 'promote'; node: string; clone: string; epoch: number }
-  /** Raises the epoch of the node's copy, if it is `found`. */
+  /** Raises the epoch of the node's copy, if its current epoch equals `found`. */
   | { kind: 'reclaim'; node: string; found: number; epoch: number };
 
 /** `refused` means that the call's precondition does not hold. Any other failure gives no result at all. */
 export type StandbyCallResult = 'done' | 'refused' | { barrier: Lsn };
 
+/** Why there is nothing to do now. `protected` is the good case: the standby is in sync. */
 export type StandbyWaitReason =
   | 'protected'
   | 'not wanted'

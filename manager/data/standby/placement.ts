@@ -40,7 +40,11 @@ export function findStandbyTask(view: StoreView, volume: Volume): Task | undefin
   return listStandbyTasks(view, id, node_id).find((task) => isRunningAsDesired(task, view));
 }
 
-/** A faulty standby is kept while no other node is free, since it still has a second copy of the data. */
+/**
+ * Returns the standby's condition: `up`, `down`, `blocked` (it runs, but no primary could start on its node), or
+ * `unfit` (it should be replaced). A faulty standby is kept while no other node is free, since it still has a second
+ * copy of the data. `hasGap` means that the primary has removed WAL that the standby needs.
+ */
 export function assessStandby(
   volume: Volume,
   observation: StandbyObservation,

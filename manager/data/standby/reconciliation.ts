@@ -1,7 +1,8 @@
 /**
- * One reconciliation of a database with a synchronous standby: examines the primary, and executes the step that step.ts
- * decides. The "true copy" is the primary's volume, and a "clone" is a standby's. A "mark" is an id beside a copy's
- * files, with an epoch that rises with each new primary.
+ * One reconciliation of a database with a synchronous standby: queries ("examines") the primary, and executes the step
+ * that step.ts decides for the pair of servers. The "true copy" is the primary's volume, and a "clone" is a standby's.
+ * A "mark" is an id beside a copy's files, with an epoch that rises with each new primary. The volume's `generation`
+ * rises whenever its data is replaced, and its `survey` is 'done' once the nodes have reported their copies.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -206,7 +207,8 @@ export class StandbyReconciliation {
 
   async #recordWait(wait: StandbyWaitReason, observation: StandbyObservation): Promise<NextRun> {
     const [volume, view, { found }] = [this.#volume, this.#view, observation];
-    // A primary that has not proven its WAL history may have gone back in time, behind a former standby.
+    // Until an examination has shown that the primary still has its earlier WAL, it may have gone back in time, behind
+    // a former standby.
 
     const isProven = this.#observer.isProven || getStandbyStatus(volume).service === '';
     const removed = isProven && !isPromoting(volume) ? await this.#removeClone() : undefined;
@@ -223,6 +225,10 @@ export class StandbyReconciliation {
     return found || note.trouble === 'cannot_take_over' ? limits.standby_interval_ms : 'on change';
   }
 
+  /**
+   * Deletes a former standby's clone. One that has not streamed since the primary restarted (`isUnproven`) may have
+   * commits that the primary has lost, so it is kept.
+   */
   async #removeClone(): Promise<NextRun | undefined> {
     const [id, nodeId] = findRemovableClone(this.#view, this.#volume) ?? [];
     if (id === undefined || nodeId === undefined) return undefined;
@@ -258,6 +264,10 @@ export class StandbyReconciliation {
     );
   }
 
+  /**
+   * `require` makes commits wait for the standby, `release` undoes that, and `reclaim` raises the epoch of the
+   * primary's copy. `setAside` is the new name of a volume that a promotion has moved out of the way.
+   */
   async #performCall(call: StandbyCall): Promise<{ answer: StandbyCallResult; setAside?: string }> {
     const { name, mark } = this.#volume;
     switch (call.kind) {

@@ -1,7 +1,9 @@
 /**
  * Stores the state of a database's primary and standby (a `StandbyPair`) in its volume's record, with the related
  * changes of the record. The "true copy" is the primary's volume, and a "clone" is a standby's. A "mark" is an id
- * beside a copy's files, with an epoch that rises with each new primary. Pure.
+ * beside a copy's files, with an epoch that rises with each new primary. A copy that has been replaced is "stale", or
+ * "split" if it may have data that the true copy lacks. In the phase `in_doubt`, the managers were restored from a
+ * backup, and in `reclaiming`, the primary's copy is being given a higher epoch. Pure.
  */
 import { millisToNanos, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -50,6 +52,10 @@ function toPhase({ phase: is, clone, token, barrier, found_epoch: found }: Stand
   return is === 'joining' && barrier !== '' ? { is, rule, barrier: BigInt(barrier) } : { is, rule };
 }
 
+/**
+ * Writes the pair into the standby status. A standby that is no longer the current one moves to `left`, which lists the
+ * clones that are still to be deleted.
+ */
 function withPairFields(volume: Volume, { epoch, standby, phase }: StandbyPair): Volume {
   const { id, node_id, left: formerStandbys, failed_nodes } = getStandbyStatus(volume);
   const { [standby?.id ?? '']: _, ...left } = id === '' ? formerStandbys : { ...formerStandbys, [id]: node_id };
@@ -110,7 +116,7 @@ export function withPromotion(volume: Volume, promotion: 'switchover' | 'failove
 
 /**
  * Returns the record with the new state of the pair. A promotion is shown to users as an operation, whose hold stops
- * the primary's task.
+ * the primary's task. `setAside` is the new name of a volume that the promotion has moved out of the way.
  */
 export function withPair(stored: Volume, pair: StandbyPair, context: StandbyContext, setAside = ''): Volume {
   if (pair.primary !== stored.node_id)
@@ -135,8 +141,8 @@ export function withPair(stored: Volume, pair: StandbyPair, context: StandbyCont
 
 /**
  * Handles the end of the phase `in_doubt`. The data may have been replaced after the managers' backup if the epoch is
- * higher now, or if the primary has restarted since. Its clones may then have more data, so they are marked as
- * unproven.
+ * higher now, or if the primary has restarted since. Its clones may then have more data, so they are listed as
+ * `unproven`, which keeps them from being deleted.
  */
 function withDoubtResolved(view: StoreView, volume: Volume): Volume {
   const { epoch, history, followed_task } = getStandbyStatus(volume);
@@ -146,7 +152,7 @@ function withDoubtResolved(view: StoreView, volume: Volume): Volume {
   return withStandby(volume, { unproven: listClones(volume).map(([id]) => id) });
 }
 
-/** Records that a standby in sync has all commits up to now. */
+/** Records that a standby in sync has all commits up to now. `last_clone` is the last clone that has streamed. */
 export function withSyncTime(volume: Volume, now: Millis): Volume {
   const { id, node_id, clone: name } = getStandbyStatus(volume);
   return isStandbyInSync(volume)
@@ -202,8 +208,8 @@ function withPromotedStandby(
 
 /**
  * Abandons a promotion that keeps failing, unless its standby has the only complete copy available. No task has run on
- * that copy, so the primary lacks nothing. With the next generation, the primary gets an epoch that outranks a
- * promotion that succeeds late.
+ * that copy, so the primary lacks nothing. The volume's `generation` is raised as if its data were replaced, so the
+ * primary gets an epoch that outranks a promotion that succeeds late.
  */
 export function abandonFailingPromotion(volume: Volume, { view, now }: StandbyContext): Volume {
   const { phase, trouble_since, waits_for } = getStandbyStatus(volume);

@@ -1,4 +1,7 @@
-/** Defines the service that runs a database's standby, its volume and its password. Pure. */
+/**
+ * Defines the service that runs a database's standby, its volume (which holds the "clone" of the primary's data) and
+ * its password. Pure.
+ */
 import { createHash } from 'node:crypto';
 import { generateId, generateTokenSecret } from '../../../lib/id.js';
 import type { Millis } from '../../../lib/clock.js';

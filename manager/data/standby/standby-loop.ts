@@ -1,11 +1,11 @@
 /**
  * Keeps the synchronous standbys of databases, and promotes them.
  *
- * - Owns: `standby` of a volume; an operation with `promotion`, and its hold, which stops the primary; the service and
- *   the secret of a standby.
+ * - Owns: `standby` of a volume; an operation with `promotion`, and its `hold`, which stops the primary; the service
+ *   and the secret of a standby.
  * - Watches: volumes with a standby; their tasks; nodes.
- * - Writes: what it owns; the volume's authoritative copy after a promotion; the volume's next generation, and the
- *   standbys' copies that are kept, if the primary has gone back in time.
+ * - Writes: what it owns; the volume's authoritative copy after a promotion; the volume's next `generation` (which
+ *   rises whenever its data is replaced), and the standbys' copies that are kept, if the primary has gone back in time.
  * - Never: has a timer for a volume without a standby; starts or stops a task, which the orchestrator does.
  */
 import { swarmError } from '../../../lib/errors.js';
@@ -97,6 +97,7 @@ const pickNodeFields = ({ status, spec, reboot }: Node): object => ({
   spec,
   reboot: reboot?.state,
 });
+/** Blanks the fields in which the loop only records its observations. */
 const withoutStatusFields = (volume: Volume): object => ({
   ...withStandby(volume, { waits_for: '', lag_bytes: 0, history: '', last_clone: null }),
   version: null,

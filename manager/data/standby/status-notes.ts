@@ -21,8 +21,10 @@ import type { StandbyWaitReason } from './pair.js';
 import { chooseStandbyNode, type StandbyObservation } from './placement.js';
 import { getStandbyStatus, withStandby, withProgressStep } from './record.js';
 
+/** The kind of problem (`trouble`), and the text for users (`waits_for`). */
 export type StandbyNote = Pick<StandbyStatus, 'trouble' | 'waits_for'>;
 
+/** `observation.found` is the result of querying the primary, if it has answered. */
 export function describeStandbyWait(
   view: StoreView,
   volume: Volume,
@@ -66,6 +68,10 @@ function explainMissingNode(
   );
 }
 
+/**
+ * Stores the standby's lag, its lasting failure, and which copy of the data (clone) is streaming from the primary
+ * (`replica`).
+ */
 export function withObservation(view: StoreView, volume: Volume, { found, failure }: StandbyObservation): Volume {
   const { node_id, failed_nodes } = getStandbyStatus(volume);
   const examined = found ? withStreamingProof(view, volume, found.replica !== undefined) : volume;
@@ -78,8 +84,8 @@ export function withObservation(view: StoreView, volume: Volume, { found, failur
 }
 
 /**
- * Stores the note. A promotion shows it as its progress, and a promotion that has not begun fails with it after a
- * timeout.
+ * Stores the note. A promotion shows it as its progress, and a promotion that has not yet stopped the primary (no
+ * `hold`) fails with it after a timeout.
  */
 export function withNote(stored: Volume, note: StandbyNote, now: Millis): Volume {
   const [previous, { trouble }] = [getStandbyStatus(stored), note];
@@ -100,6 +106,7 @@ export function withNote(stored: Volume, note: StandbyNote, now: Millis): Volume
   );
 }
 
+/** The first three reasons need no text. `protected` means that the standby is in sync. */
 const describeWaitReason = (wait: StandbyWaitReason, volume: Volume): string =>
   ({
     protected: '',

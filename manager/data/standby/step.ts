@@ -1,7 +1,11 @@
 /**
  * The transitions of the state machine for a database's primary and its synchronous standby. The "rule" is the
  * primary's setting that makes commits wait for one "clone" (the standby's copy of the data), and the epoch rises with
- * each new primary. Pure, and without a clock. pair.ts has the phases, and README.md the invariants.
+ * each new primary. Pure, and without a clock. README.md has the invariants.
+ *
+ * The phases: `async` (no rule), `joining` (the rule is being set), `in_sync`, `stopping` (the primary stops for a
+ * switchover), `promoting`, `leaving` (the rule is being removed), `in_doubt` (the managers were restored from a
+ * backup) and `reclaiming` (the primary's copy gets a higher epoch).
  */
 import { must } from '../../../lib/assert.js';
 import type {
@@ -19,7 +23,10 @@ const enterPhase = (pair: StandbyPair, phase: StandbyPhase): StandbyStep => ({ r
 const beginLeaving = (pair: StandbyPair, rule: SyncRule): StandbyStep => enterPhase(pair, { is: 'leaving', rule });
 const getStandbyNode = ({ standby }: StandbyPair): string => must(standby, 'the standby of a promotion').node;
 
-/** A call depends on the record alone, so a deposed leader can only repeat what raft has once agreed to. */
+/**
+ * Returns the next step: store a new record of the pair, make a call to a node, or wait. A call depends on the record
+ * alone, so a deposed leader can only repeat what raft has once agreed to.
+ */
 export function decideStandbyStep(pair: StandbyPair, input: StandbyPairInput): StandbyStep {
   const { phase, primary: node, epoch } = pair;
   if (input.forced && input.primary === 'lost' && phase.is !== 'promoting')
@@ -79,6 +86,7 @@ function requireReport({ primary }: StandbyPairInput, decide: (report: PrimaryRe
   return typeof primary === 'object' ? decide(primary) : { wait: 'primary does not answer' };
 }
 
+/** `replica` is the clone that is streaming, if any. An `unfit` standby is one that should be replaced. */
 function decideWhileAsync(pair: StandbyPair, input: StandbyPairInput, { rule, replica }: PrimaryReport): StandbyStep {
   const { desired, standby, freeNode, unusedId } = input;
   // A delayed call has set this rule, or a restored record has forgotten it. It blocks all commits, so remove it.
@@ -93,6 +101,10 @@ function decideWhileAsync(pair: StandbyPair, input: StandbyPairInput, { rule, re
   return enterPhase(pair, { is: 'joining', rule: { clone: replica.clone, token: unusedId } });
 }
 
+/**
+ * All commits after the WAL position `barrier` have waited for the standby, so it is in sync once it has flushed that
+ * far.
+ */
 function decideWhileJoining(
   pair: StandbyPair,
   phase: StandbyPhase & { is: 'joining' },
@@ -127,6 +139,7 @@ function decideWhileStopping(
   return isPrimaryDown ? enterPhase(pair, { is: 'promoting', rule }) : { wait: 'primary stops' };
 }
 
+/** Promotes a clone that may lack commits, since that loss has been accepted. */
 function decideWhileForced(
   pair: StandbyPair,
   { clone, ...standby }: NonNullable<StandbyPairInput['forced']>,
@@ -150,6 +163,7 @@ function decideWhileInDoubt(pair: StandbyPair, { copies }: StandbyPairInput): St
 
 const hasRule = (report: PrimaryReport, { token }: SyncRule): boolean => report.rule?.token === token;
 
+/** A `blocked` standby runs too, although no primary could start on its node. */
 const canBeSynchronous = (
   { clone }: SyncRule,
   { desired, standby }: StandbyPairInput,

@@ -49,7 +49,10 @@ export function createSurveyFunction(
   options: SurveyOptions & { dial: TaskContainerAccess['dial'] },
 ): SurveyNodeFunction {
   const { clock, dial } = options;
-  /** The engine tells which volumes exist, but not what is in them. */
+  /**
+   * The engine tells which volumes exist, but not what is in them. `shared` means that a volume has a driver or
+   * options, so that other nodes may reach its data.
+   */
   const surveyEngine: SurveyNodeFunction = async (nodeId, { names }, signal) => {
     const { engine, close } = createNodeEngineClient(() => dial(nodeId, signal));
     const found = new Map<string, VolumeFinding>();

@@ -1,6 +1,9 @@
 /**
- * Computes the records of a volume name after a user has chosen, with `swarm volume use`, which copy is the "true copy"
- * (the authoritative one). The other copies become stale (replaced). A "mark" is the id beside a copy's files. Pure.
+ * Computes the records of a volume name after a user has chosen, with `swarm volume use`, which node's copy is the
+ * "true copy": the authoritative one, which tasks use. The other copies become stale (replaced). A record is the stored
+ * `Volume`; a name has several if tasks keep separate data under it. Services are "bound" to a record if their tasks
+ * follow its true copy. A "mark" is the id beside a copy's files, and a "clone" is the volume of a database's standby.
+ * Pure.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -48,7 +51,7 @@ export function resolveChosenRecord(view: StoreView, ref: string, nodeId: string
   return onNode;
 }
 
-/** Whether the choice of this node only confirms the true copy. */
+/** Whether the choice of this node only confirms the true copy, which the node still has (`missing` is 'present'). */
 export const confirmsTrueCopy = ({ node_id, missing }: Volume, nodeId: string): boolean =>
   nodeId !== '' && nodeId === node_id && missing === 'present';
 
@@ -101,7 +104,10 @@ const isUnusedCopy = (view: StoreView, volume: Volume): boolean =>
 const isAmongReplicas = (view: StoreView, volume: Volume, nodeId: string): boolean =>
   nodeId !== '' && nodeId === volume.node_id && ![...view.volumes.byName(volume.name)].some(hasBoundServices);
 
-/** Records the replicated services, so that they return to this copy once they have one replica or `x-shared`. */
+/**
+ * Records the replicated services in `spread_services`, so that they return to this copy once they have one replica or
+ * `x-shared`.
+ */
 function withReplicatedServices(view: StoreView, volume: Volume, nodeId: string): Volume {
   if (!isAmongReplicas(view, volume, nodeId)) return volume;
   const specs = [...view.tasks.byVolume(volume.name)].flatMap((task) => view.services.get(task.service_id)?.spec ?? []);
@@ -131,7 +137,8 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
   );
   const settled = withSurveyEnded({ ...volume, copies });
   if (confirmsTrueCopy(volume, nodeId)) return { ...settled, mark };
-  // Without its primary, a standby may have the only copy of the latest commits.
+  // Without its primary, a standby may have the only copy of the latest commits, so its volume is then kept as split
+  // (diverged).
   const hasPrimary = volume.missing === 'present' && view.nodes.get(volume.node_id)?.status.state === 'ready';
   const clones = hasPrimary ? markStale(time) : markSplit('lost');
   if (nodeId === volume.node_id)

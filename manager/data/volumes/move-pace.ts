@@ -40,7 +40,10 @@ export class MovePacer {
     return this.passes === 1 || weight < CONVERGED_RATIO * previousWeight;
   }
 
-  /** `scanTime` is how long finding the changes took. The new node needs as long again to check its copy. */
+  /**
+   * `scanTime` is how long finding the changes took. The new node needs as long again to check its copy.
+   * `changes.others` counts the entries that are not regular files.
+   */
   estimatePause(changes: TransferChanges, scanTime: Millis): Millis {
     return HANDOVER_TIME + 2 * scanTime + this.#estimateTime(computeWeight(changes) + changes.others * ENTRY_BYTES);
   }

@@ -1,3 +1,8 @@
+/**
+ * Serves the requests to move a local volume to another node, and to preview that. Volumes that tasks need together
+ * move together. A database with a standby on the destination needs no copying: the standby is promoted instead (a
+ * switchover). The "true copy" is the copy that tasks use.
+ */
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
@@ -26,7 +31,7 @@ import type { Store, StoreView } from '../../store/types.js';
 
 /**
  * Stores the request to move a volume, which the leader then carries out. If such a move is in progress, only `force`
- * changes it.
+ * changes it, which stops a member of a clustered store even while another member is unavailable.
  */
 export async function moveVolume(
   { store, clock, random }: { store: Store; clock: Clock; random: Random },

@@ -1,7 +1,8 @@
 /**
  * The procedure that moves a volume to another node. It copies the files to a staging volume in passes while the tasks
  * run, then stops the tasks (a "hold") for a last pass. The new node "adopts" the staging volume by renaming it into
- * place, and the old copy becomes stale. docs/internals/volumes.md has the reasons for each step.
+ * place, which makes it the "true copy" that tasks use, and the old copy becomes stale (replaced). Each copy is
+ * recognized by its `mark`, an id stored beside its files. docs/internals/volumes.md has the reasons for each step.
  */
 import { millisToNanos, nanosToMillis, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -36,8 +37,10 @@ export const createMoveProcedure = (callNode: CallNode, pullOrCopy?: PullOrCopy)
 class VolumeMove {
   readonly #run: VolumeOperationRun;
   readonly #callNode: CallNode;
+  /** Gets a task's image onto a node, from a registry or from another node. */
   readonly #pullOrCopy: PullOrCopy | undefined;
   readonly #transfers: VolumeTransfer[];
+  /** Keeps the move from stopping a member of a clustered store while another member is unavailable. */
   readonly #quorumGate: QuorumGate;
   readonly #nodeId: string;
   readonly #nodeName: string;
@@ -74,6 +77,10 @@ class VolumeMove {
         if (listTasksOnTrueCopy(view, volume).some((task) => !isOnLostNode(task, view)))
           throw this.#createError('a task has started on it');
         const now = formatRfc3339(run.clock.now());
+        /**
+         * The volumes of a database's standbys (`clones`) have nothing that the moved data lacks, and its archived WAL
+         * history (chain) continues.
+         */
         const succession = {
           nodeId: this.#nodeId,
           ...adopted.get(volume.id),
@@ -175,8 +182,8 @@ class VolumeMove {
     return withCopy(volume, { node_id: this.#nodeId, since, mark: this.#run.mark, ...markStale(since) });
   }
   /**
-   * Removes the provisional stale copy again. Data that the new node has set aside is only stale if it was so before
-   * this move.
+   * Removes the provisional stale copy again. Data that the new node had under this name, and has renamed (set aside),
+   * is only stale if it was so before this move.
    */
   #withoutStaleCopy(volume: Volume): Volume {
     return { ...volume, copies: volume.copies.filter(({ mark }) => mark !== this.#run.mark) };

@@ -1,7 +1,9 @@
 /**
  * Builds the query with which one node is asked about all its volumes (a "survey"), and applies its answer. A volume's
  * record names its "true copy" (the authoritative one) and its stale (replaced) copies. A "mark" is a random id beside
- * the files that identifies the true copy. Pure.
+ * the files that identifies the true copy. A "split" copy may have data that the true copy lacks. A record's `survey`
+ * is 'done' unless a survey of all nodes is pending, and services are "bound" to it if their tasks follow its true
+ * copy. Pure.
  */
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { isRelocating } from '../../../model/volume/activity.js';
@@ -24,7 +26,10 @@ import {
 } from './survey-answer.js';
 import type { VolumeSurveyQuery } from './ask-node.js';
 
-/** With `reads`, the node scans its stale copies for late writes, which may take seconds. */
+/**
+ * With `reads`, the node scans its stale copies for late writes, which may take seconds. It does not scan the volumes
+ * in `unread`, and with `marked` it also reports all other volumes that have a mark.
+ */
 export function buildSurveyQuery(
   volumes: readonly Volume[],
   nodeId: string,
@@ -47,8 +52,8 @@ export const isIdleTrueCopyOn = (view: StoreView, volume: Volume, nodeId: string
 
 /**
  * Returns the copies whose marks must be removed. A store that is restored from an earlier backup would take one of
- * them for the true copy, and must be able to see that it is not. A copy that a survey has discovered keeps its mark
- * until a user has decided.
+ * them for the true copy, and must be able to see that it is not. A copy that a survey has discovered (cause `found`),
+ * or has seen changed after it became stale (`written`), keeps its mark until a user has decided.
  */
 export function listCopiesToUnmark(volume: Volume): VolumeCopy[] {
   if (volume.survey !== 'done' || isRelocating(volume)) return [];
@@ -98,7 +103,7 @@ export function buildAnswerWrites(
 ): StoreChange[] | undefined {
   const { nodeId, found } = answer;
   const records = [...view.volumes.byName(name)];
-  // The volume surveyor asks all nodes itself.
+  // While a survey of all nodes is under way (as after the managers were restored from a backup), that survey decides.
   if (records.some(({ survey, awaited_nodes }) => survey === 'after_recovery' || awaited_nodes.length > 0)) return [];
   const isKnownOnNode = (volume: Volume): boolean =>
     volume.node_id === nodeId || volume.copies.some(({ node_id }) => node_id === nodeId);

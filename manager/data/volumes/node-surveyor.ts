@@ -3,7 +3,8 @@
  * unnoticed. So it asks each node that returns or joins, and a new leader asks all of them. The "true copy" is a
  * volume's authoritative copy, and a "mark" is the id beside its files that identifies it.
  *
- * - Owns: `missing` of a volume; the marks of copies that are not in use; `unsurveyed_nodes` of the cluster.
+ * - Owns: `missing` of a volume ('present' while its node has the true copy); the marks of copies that are not in use;
+ *   `unsurveyed_nodes` of the cluster (the nodes that have not been asked since the managers were restored).
  * - Watches: nodes; volumes; tasks with volumes.
  * - Writes: these fields; copies that are gone, newly found or written to; records for marked volumes that have none.
  * - Never: makes another copy the true copy; changes the files of a volume.
@@ -171,13 +172,14 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     const { node_id, survey, operation, history } = volume;
     const lacksMark = (each: Volume): boolean =>
       each.mark === '' && each.has_data && hasBoundServices(each) && each.survey === 'done';
-    // A user has ended the survey, so some nodes may never have been asked.
+    // A user has ended a survey that was waiting for nodes, so some nodes may never have been asked.
     if (old.awaited_nodes.length > 0 && survey === 'done') for (const { id } of view.nodes.values()) this.survey(id);
     if (old.node_id !== node_id && old.node_id !== '') this.survey(old.node_id);
     if (lacksMark(volume) && (!lacksMark(old) || old.node_id !== node_id)) this.enqueue(node_id);
     if (old.operation && !operation && history.at(-1)?.state !== 'succeeded')
       for (const id of [node_id, old.operation.node_id]) this.survey(id);
-    // A standby may have stopped before its volume had any data.
+    // The volume of a database's former standby (a clone) has become a copy. The standby may have stopped before it had
+    // any data.
     for (const copy of volume.copies.filter(isClone))
       if (!old.copies.some(({ name }) => name === copy.name)) this.survey(copy.node_id);
     const before = listCopiesToUnmark(old).map((copy) => copy.mark);
@@ -185,7 +187,10 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
   }
 }
 
-/** A cluster without volumes needs no surveys. */
+/**
+ * A cluster without volumes needs no surveys. Writable folders of deployed projects count, since they are kept in
+ * volumes.
+ */
 function isSurveyNeeded(view: StoreView): boolean {
   if (!tracksVolumes(view.cluster())) return false;
   if (view.volumes.size > 0 || (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0) return true;

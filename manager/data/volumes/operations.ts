@@ -31,6 +31,7 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
   readonly name = 'volume-operations';
   /** The runs in progress, by volume id. */
   readonly #runs = new Map<string, VolumeOperationRun>();
+  /** The ids of the volumes whose operations wait until fewer are running. */
   readonly #queued = new Set<string>();
 
   override async stop(): Promise<void> {
@@ -50,8 +51,8 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
       return;
     }
     const procedure = operation && this.options.procedures[`${operation.stack === '' ? '' : 'set '}${operation.kind}`];
-    if (stored && isPromoting(stored)) return; // the standby loop runs promotions
-    // One run serves all records of an operation.
+    if (stored && isPromoting(stored)) return; // the standby loop promotes databases
+    // An operation may cover several volumes, and is run once, under the id of the first.
     if (!procedure || listOperationVolumes(store.view, stored)[0]?.id !== id) return;
     if (!this.#hasCapacity(operation)) return void this.#queued.add(id);
     await store.update((view) =>

@@ -16,8 +16,8 @@ export interface NodePollOptions {
 }
 
 /**
- * `among` restricts the call to these node ids. The oldest nodes are asked first, since a swarm begins on the server
- * that ran Compose.
+ * `among` restricts the call to these node ids. The oldest nodes are asked first, since only a limited number is asked,
+ * and callers look for what Docker Compose has left, which usually ran on the swarm's first server.
  */
 export async function pollNodes<Name extends NodeCallName>(
   { store, callNode, clock }: NodePollOptions,

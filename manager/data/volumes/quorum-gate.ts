@@ -48,11 +48,19 @@ export class QuorumGate implements HoldGate {
     return reportedStep !== '';
   }
 
+  /**
+   * Returns the writes to commit together with the stop of the tasks, which keep other members from stopping meanwhile.
+   * Returns undefined if the tasks must not stop now.
+   */
   admit(): StoreChange[] | undefined {
     const decision = this.#decide();
     return decision.awaited ? undefined : buildLockWrites(decision);
   }
 
+  /**
+   * Decides whether the tasks that use the volumes may stop. `awaited` is the unavailable member that they must wait
+   * for, if any.
+   */
   #decide(): StopDecision {
     const { view, clock, volume, volumes } = this.#run;
     const isForced = moveIgnoresQuorum(view.volumes.get(volume.id) ?? volume);

@@ -53,7 +53,9 @@ const MAY_HAVE_MORE_DATA = 'may have data that the true copy lacks';
 
 /**
  * Serves the users' requests about volume records and their copies. A record names the "true copy" (the authoritative
- * one), and lists stale (replaced) and split (diverged) copies. A "mark" is the id beside a copy's files.
+ * one), and lists stale (replaced) and split (diverged) copies. A "mark" is the id beside a copy's files, and a
+ * "survey" asks a node about its volumes. A record's `generation` rises whenever its data is replaced, and `missing` is
+ * 'present' while its node really has the true copy.
  */
 export class VolumeApi {
   readonly #options: VolumeApiOptions;
@@ -85,6 +87,7 @@ export class VolumeApi {
     };
   }
 
+  /** Serves `swarm volume use`: makes the node's copy the true copy. Without a node, the volume starts again empty. */
   async use({ ref, node }: UseVolumeRequest, signal: AbortSignal): Promise<Volume> {
     const nodeId = node === '' ? '' : resolveNode(this.#store.view, node).id;
     const initial = resolveChosenRecord(this.#store.view, ref, nodeId);
@@ -305,5 +308,9 @@ function explainCopyNeeded(view: StoreView, owner: CopyOwner | undefined): strin
   return owner.copy.state === 'split' ? MAY_HAVE_MORE_DATA : 'was put there by a user';
 }
 
+/**
+ * Records that a user has given the volume other data, unless the cluster's feature level (version) is too low for that
+ * field.
+ */
 const withReplacement = (view: StoreView, volume: Volume, replacement: Volume['replacement']): Volume =>
   getClusterLevel(view) < REPLACEMENTS_LEVEL ? volume : { ...volume, replacement };

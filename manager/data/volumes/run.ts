@@ -1,6 +1,7 @@
 /**
  * One attempt at a volume operation (a move, backup, restore or restore test), and the store updates that its procedure
- * may make. A "hold" stops the volume's tasks for a limited time. The "true copy" is the volume's authoritative copy.
+ * may make. A "hold" stops the volume's tasks for a limited time. The "true copy" is the volume's authoritative copy, a
+ * "record" is a volume's object in the store, and its `generation` rises whenever its data is replaced.
  */
 import { must } from '../../../lib/assert.js';
 import {
@@ -92,6 +93,7 @@ export class VolumeOperationRun {
   readonly #store: Store;
   readonly #abort = new AbortController();
   #progress: VolumeProgress;
+  /** The progress of each volume (part) within the current step. */
   #partProgress = new ProgressSum([]);
   #cancelReport: Cancel | undefined;
   #cancelDeadline: Cancel | undefined;
@@ -186,6 +188,7 @@ export class VolumeOperationRun {
     if (!this.#cancelDeadline) this.#startHoldDeadline(name, this.clock.now(), max);
     await this.waitUntil(() => this.#listUsingTasks(volumes).length === 0);
   }
+  /** Ends the hold, so that the tasks start again. */
   async release(): Promise<void> {
     await this.update((volume) => withHoldReleased(volume, this.clock.now()));
     this.#cancelDeadline?.();

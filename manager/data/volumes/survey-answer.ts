@@ -1,7 +1,9 @@
 /**
  * Applies what one node reports about its volumes (its answer to a "survey") to a volume's record. The record names the
  * "true copy" (the authoritative one), and lists stale (replaced) and split (diverged) copies. A "mark" is a random id
- * beside the files that identifies the true copy. Pure.
+ * beside the files that identifies the true copy. In the record, `missing` says whether the true copy is 'present',
+ * 'gone' or 'replaced' by other files, and `survey` is 'after_recovery' after the managers were restored from a backup.
+ * A finding is `shared` if the volume has a driver, so that other nodes may reach its data. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -66,6 +68,10 @@ export function applySurveyAnswer(
     copy.node_id === nodeId ? (updateCopy(stored, copy, found.get(copy.name || stored.name), now) ?? []) : copy,
   );
   const finding = found.get(stored.name);
+  /**
+   * `creator` is the stack that the volume belongs to. It is taken from the true copy's label, or from any copy while
+   * there is no true copy.
+   */
   const isDecisive = [nodeId, ''].includes(stored.node_id) && getClusterLevel(view) >= OWNERS_LEVEL;
   const volume = { ...stored, copies, creator: (isDecisive && finding?.stack) || stored.creator };
   if (nodeId === volume.node_id) return applyTrueCopyFinding(view, volume, finding, now);
@@ -79,7 +85,10 @@ export function isWrittenLate(copy: VolumeCopy, { modified }: VolumeFinding): bo
   return modified > until;
 }
 
-/** Returns the updated copy, or undefined if the node no longer has it. */
+/**
+ * Returns the updated copy, or undefined if the node no longer has it. A copy that has changed unexpectedly becomes
+ * split with the cause `written`. The cause `found` means that no record knew the copy.
+ */
 function updateCopy(
   { survey }: Volume,
   copy: VolumeCopy,
@@ -104,7 +113,8 @@ function applyTrueCopyFinding(
   now: string,
 ): Volume {
   const { has_data, missing } = volume;
-  // The node gets a new epoch before the record does.
+  // A database's mark contains an epoch, which rises with each new primary. The node stores a new epoch before the
+  // record does.
   const mark = finding?.mark && parseMarkEpoch(finding.mark) > parseMarkEpoch(volume.mark) ? finding.mark : volume.mark;
   if (finding?.shared && missing === 'present' && mark === '') return { ...volume, has_driver: true };
   // Without marks, nothing proves that a volume that has reappeared is the one that was missing.
@@ -125,8 +135,8 @@ function applyTrueCopyFinding(
 }
 
 /**
- * Whether tasks must wait if the true copy is missing. A user who removes an unused volume wants to start afresh,
- * unless the volume has backups.
+ * Whether tasks must wait if the true copy is missing, rather than start on an empty volume. A user who removes an
+ * unused volume wants to start afresh, unless the volume has backups.
  */
 function mustWaitIfMissing(view: StoreView, volume: Volume): boolean {
   const { has_data, in_use, survey, missing, backup_status } = volume;

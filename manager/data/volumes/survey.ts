@@ -1,7 +1,9 @@
 /**
- * Evaluates a "survey", in which nodes report whether they have a volume, to decide which copy is the true
- * (authoritative) one. Other copies with data become "split" (diverged). A "recovery" is the restore of the managers
- * from a backup. Pure.
+ * Several nodes may have a local volume of the same name. This file evaluates a "survey", in which the nodes report
+ * whether they have it, to decide which copy is the "true copy" that tasks use. Other copies with data become "split"
+ * (diverged). A volume's `survey` is 'due' if one is requested, and 'after_recovery' if the managers were restored from
+ * a backup. Each copy may have a "mark": an id beside its files, which for a database contains an epoch that rises with
+ * each new primary. Pure.
  */
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
@@ -11,6 +13,7 @@ import type { Node, Volume, VolumeCopy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isUnclaimed, suitsAnyService, applySurveyAnswer, type VolumeSurveyAnswer } from './survey-answer.js';
 
+/** A node without `tunnels` runs a version that is too old to accept calls from managers. */
 export const canBeSurveyed = ({ status, description }: Node): boolean =>
   status.state === 'ready' && description?.tunnels === true;
 
@@ -36,7 +39,7 @@ export interface SurveyRound {
 /** Returns the record after a round of the survey. The survey is still open if the record has `awaited_nodes`. */
 export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyRound): Volume {
   const { answers, now } = round;
-  // The volume has never had data. Its record was only kept for the result of a restore or a test.
+  // The volume has never had data (`generation` is 0). Its record was only kept for the result of a restore or a test.
   if (stored.generation === 0 && !stored.in_use && stored.survey === 'done') return { ...stored, history: [] };
   const volume = answers.reduce((each, answer) => applySurveyAnswer(view, each, answer, now), stored);
   const recoveredAt = view.cluster()?.recovered_at ?? '';
@@ -52,6 +55,10 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   });
   if (volume.node_id === '') {
     const isUsable = ({ nodeId }: Pick<VolumeSurveyAnswer, 'nodeId'>): boolean => suitsAnyService(view, volume, nodeId);
+    /**
+     * A node reports the volume as `shared`: it has a driver, so other nodes may reach its data, and it needs no true
+     * copy.
+     */
     const has_driver = answers.some(
       (answer) => getFinding(answer.nodeId)?.shared && isUsable(answer) && isUnclaimed(view, volume, answer.nodeId),
     );
@@ -60,8 +67,8 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   }
   const hasAnswered = answers.some(({ nodeId }) => nodeId === volume.node_id) || !view.nodes.get(volume.node_id);
   if (stored.survey !== 'after_recovery' || !hasAnswered) return done;
-  // A copy loses its mark (an id stored beside its files) when it is replaced. Among the marked copies, the true one
-  // has the highest epoch, or else has changed last.
+  // A copy loses its mark when it is replaced. Among the marked copies, the true one has the highest epoch, or else has
+  // changed last. The recorded true copy only competes if its node still has it.
   const trueCopyModified = (volume.missing === 'present' ? getFinding(volume.node_id)?.modified : undefined) ?? -1;
   const isLater = ({ mark, modified }: CandidateCopy): boolean =>
     (mark !== '' || volume.mark === '') &&
@@ -83,8 +90,11 @@ function listAwaitedNodes(
   newCopies: readonly VolumeCopy[],
   round: SurveyRound,
 ): string[] {
+  /** Services depend on this volume's data, and their `x-on-loss` does not let them start on an empty volume. */
   const isStrict = hasBoundServices(volume) && resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
-  // The node surveyor removes a node from the cluster's list, but leaves waiting records to this survey.
+  // The cluster lists the nodes that have not reported their volumes since the managers were last restored. Another
+  // loop (node-surveyor.ts) may take a node off that list without updating this volume, so the volume's own list counts
+  // too.
   const listed = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
   const unsurveyed = [...listed, ...newCopies.map(({ node_id }) => node_id)];
   const isNeeded = ({ id, status, description }: Node): boolean => {
@@ -99,7 +109,10 @@ function listAwaitedNodes(
 
 type CandidateCopy = VolumeFinding & { nodeId: string };
 
-/** Makes the copy that has changed last the true copy. That is a guess, so the others stay split. */
+/**
+ * Makes the copy that has changed last the true copy. A higher epoch wins first, since it proves a failover. Otherwise
+ * the choice is a guess. The other copies stay split.
+ */
 function withNewestAsTrueCopy(volume: Volume, candidates: readonly CandidateCopy[], now: string): Volume {
   const [newest] = candidates.toSorted(
     (a, b) => parseMarkEpoch(b.mark) - parseMarkEpoch(a.mark) || b.modified - a.modified,

@@ -25,8 +25,8 @@ import type { SurveyNodeFunction } from './ask-node.js';
 import { canBeSurveyed, listNodesToSurvey, applySurveyRound } from './survey.js';
 
 /**
- * The loop has only two keys. Each stands for all volumes in that state, so that a node is asked once for a whole
- * stack.
+ * The loop has only two keys. One stands for all volumes whose survey is due, and one for all unused volumes, which are
+ * rechecked periodically. So a node is asked once for a whole stack.
  */
 const DUE_KEY = 'due';
 const UNUSED_KEY = 'unused';

@@ -1,11 +1,13 @@
 /**
- * The volume tracker: gives each local volume that a task mounts a record.
+ * The volume tracker: the leader's loop that gives each local volume that a task mounts a record (a `Volume` in the
+ * store), which says where its data is.
  *
- * - Owns: which records exist, and their `services`, `spread_services`, `bypassed`, `in_use`, `has_data` and `policy`.
- * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the feature
- *   level.
+ * - Owns: which records exist, and their `services` (whose tasks follow the data), `spread_services` (which did, but
+ *   now run several tasks), `bypassed` (all such tasks are on other nodes), `in_use`, `has_data` and `policy`.
+ * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the
+ *   cluster's feature level (version).
  * - Writes: volumes.
- * - Never: changes which copy is authoritative for a service that is bound to a record.
+ * - Never: changes which node's copy is authoritative for one of a record's `services`.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';

@@ -28,8 +28,10 @@ export class VolumeTransfer {
   readonly #callNode: CallNode;
   readonly #names: TransferRef;
   readonly #destinationId: string;
+  /** The ids that root in a container has on the new node's host. */
   #root: ContainerRootIds = { uid: 0, gid: 0 };
   #labels: Record<string, string> = {};
+  /** Says which uploaded project files the volume was filled from, if any. It moves with the volume. */
   #seed: NodeCallResult<'transfer-send'>['seed'];
 
   constructor(volume: Volume, run: VolumeOperationRun, callNode: CallNode) {
@@ -47,6 +49,7 @@ export class VolumeTransfer {
     return freeBytes;
   }
 
+  /** Returns how much the next pass must copy. `last` is true for the pass during which the tasks are stopped. */
   async scan(last: boolean): Promise<TransferChanges> {
     const request = { ...this.#names, last, mark: this.volume.mark };
     const { bytes, files, others } = await this.#call(this.volume.node_id, 'transfer-scan', request);

@@ -3,7 +3,8 @@
  * lasting problems of one cause; a notice is a stored message for the alert channels.
  *
  * Owns: incidents; the removal of expired silences.
- * Watches: the cluster's feature level and its alert delay.
+ * Watches: the cluster's feature level (whether all managers support monitoring), and its alert delay (how long a
+ * problem must last).
  * Writes: incidents, and a notice for each message.
  * Never: sends anything; writes while nothing changes.
  *
@@ -33,6 +34,10 @@ const KEY = 'cluster';
 const CHECKS_PER_DELAY = 6;
 const CHECK_INTERVAL = { least: 500, most: 5_000 };
 
+/**
+ * The option `seen` remembers in memory since when each problem exists, and `measured` gives the nodes' latest
+ * measurements.
+ */
 export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'measured'> & { seen: ProblemTracker }> {
   readonly name = 'incidents';
   #leaderSince: Millis = 0;
@@ -56,7 +61,8 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
     const times = computeAlertTimes(store.view.cluster());
     const { settle, delay } = times;
     const timeUntilSettled = this.#leaderSince + settle - clock.monotonic();
-    // Until a new leader has settled, it only checks whether open incidents have ended.
+    // For the time `settle` after an election, nodes are still reconnecting. So a new leader only checks whether open
+    // incidents have ended.
     if (timeUntilSettled > 0 && store.view.incidents.size === 0) return this.enqueueAfter(KEY, timeUntilSettled);
     seen.countFrom(this.#leaderSince + settle);
     this.enqueueAfter(KEY, Math.min(Math.max(delay / CHECKS_PER_DELAY, CHECK_INTERVAL.least), CHECK_INTERVAL.most));
@@ -75,6 +81,10 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
     }
   }
 
+  /**
+   * Runs the health rules, and traces each problem to its cause, such as a node that is down. Remembers the problems
+   * that such an external cause explains, so that they are not later blamed on the service's last change.
+   */
   *#findProblems(facts: HealthContext): PausableWork<TracedProblem[]> {
     const found = yield* runHealthRules(facts);
     // A service has not recovered until its new tasks run.

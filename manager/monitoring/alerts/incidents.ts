@@ -1,7 +1,7 @@
 /**
  * Decides which incidents open, change and resolve, and which alert channels are notified. An incident groups the
  * lasting problems of one cause. A notice is a stored message for the channels: "firing", or the all-clear, "resolved".
- * Pure.
+ * An incident resolves when its problems have been absent for the time `times.calm`. A silence mutes alerts. Pure.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -33,6 +33,10 @@ import type { ProblemTracker } from './problem-tracker.js';
 
 export interface IncidentContext extends HealthContext {
   view: StoreView;
+  /**
+   * Remembers how long each problem has existed or been absent. A problem is "unsettled" while it is gone, but the
+   * recovery is not certain yet.
+   */
   seen: Pick<ProblemTracker, 'getActiveDuration' | 'getAbsentDuration' | 'isUnsettled'>;
   newId: () => string;
 }
@@ -60,6 +64,7 @@ export function planIncidentChanges(groups: readonly ProblemGroup[], context: In
   ];
 }
 
+/** Returns the changes for one group of problems. An incident's `afterwards` is a note for its all-clear. */
 function planIncident({ incident: old, problems: allProblems }: ProblemGroup, context: IncidentContext): StoreChange[] {
   const { seen, times } = context;
   const problems = allProblems.filter((problem) => !areAlertsDisabled(problem, context));
@@ -106,6 +111,10 @@ function planIncident({ incident: old, problems: allProblems }: ProblemGroup, co
   ];
 }
 
+/**
+ * Returns the incident's descriptive fields. `lead` is the main problem, and `titled` are the problems that the title
+ * names.
+ */
 function describeIncident(story: ProblemSummary, old: Incident | undefined, facts: HealthContext): Partial<Incident> {
   const { lead, severity, title, titled } = story;
   return {
@@ -170,6 +179,10 @@ function createNotices(
   return [{ action: 'create', kind: 'notice', object }];
 }
 
+/**
+ * Returns how long the problem must last before it is alerted: its services' own setting, or the cluster's alert delay
+ * times the rule's factor `waits`.
+ */
 function getAlertDelay(problem: HealthProblem, facts: HealthContext): Millis {
   const defaultDelay = problem.rule.waits * facts.times.delay;
   const serviceDelays = listProblemServices(problem, facts).map(

@@ -5,9 +5,9 @@
  * Owns: one record in a database of its own.
  * Never: writes to raft; stops the manager.
  *
- * A manager that was down while the others had a leader lacks the write that marks it unreachable, and so cannot be
- * elected before it has followed a leader again. So the new leader's own time without a leader equals that of the whole
- * cluster.
+ * The new leader's own time without a leader equals that of the whole cluster. A manager that was down while the others
+ * had a leader cannot win an election before it has followed a leader again, because its raft log lacks at least the
+ * entry that marked it unreachable.
  */
 import { parseTime, formatRfc3339, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
@@ -44,7 +44,7 @@ export class LeaderContactTracker {
   #unwatch: Cancel | undefined;
   #cancelSave: Cancel | undefined;
 
-  /** Must be created before the manager's keys can change. */
+  /** Must be created before the keys that encrypt the manager's databases can change. */
   constructor(options: LeaderContactOptions) {
     this.#options = options;
     this.#db = options.openDb(() => undefined);

@@ -1,5 +1,6 @@
 /**
- * After an election, records how long the cluster had no leader, and notifies the alert channels once.
+ * After an election, records how long the cluster had no leader, and notifies the alert channels once (`is_told`). A
+ * notice is a stored alert message, and an all-clear is a notice that a problem has ended.
  *
  * Owns: `Cluster.last_outage`.
  * Watches: the all-clear notices of managers that reported the outage while it lasted.
@@ -107,7 +108,7 @@ function planOutageRecord(view: StoreView, period: LeaderlessPeriod): StoreChang
 
 /**
  * Returns the start of the outage. The last contact is only saved periodically, so the start is moved past any change
- * made just after it: the timeline must not show a change during the outage.
+ * made just after it: the event history must not show a change during the outage.
  */
 function findLastActivityTime({ nodes, services, tasks }: StoreView, { from }: LeaderlessPeriod): string {
   const nextSave = formatRfc3339(from + CONTACT_SAVE_INTERVAL);

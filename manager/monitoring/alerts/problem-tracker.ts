@@ -1,18 +1,26 @@
 /**
- * Tracks for how long this leader has seen each problem, and for how long a problem has been gone. Durations use the
- * monotonic clock. A new leader starts over, which can delay an alert but never adds one.
+ * For alerting: tracks for how long this leader has seen each problem (a finding of a health rule), and for how long a
+ * problem has been gone. Durations use the monotonic clock. A new leader starts over, which can delay an alert but
+ * never adds one.
  */
 import type { Millis } from '../../../lib/clock.js';
 import type { HealthProblem } from '../../../model/health/problem.js';
 
 type ProblemRef = Pick<HealthProblem, 'key' | 'rule'>;
 
-/** The time that a service gets to recover from an external cause, before its last change is blamed. */
+/**
+ * The time that a service gets to recover from an external cause, such as a node that was down, before its problems are
+ * blamed on its last update.
+ */
 const RECOVERY_GRACE: Millis = 2 * 60_000;
 
 const getProblemId = ({ key, rule }: ProblemRef): string => `${key}/${rule.code}`;
 
 export class ProblemTracker {
+  /**
+   * By problem id. `at`: when this leader first saw it, in monotonic time. `since`: the wall-clock time at which it
+   * began.
+   */
   #firstSeen = new Map<string, { at: Millis; since: Millis }>();
   #lastSeen = new Map<string, Millis>();
   readonly #explainedAt = new Map<string, Millis>();
@@ -30,8 +38,9 @@ export class ProblemTracker {
   }
 
   /**
-   * Records the problems of one check. `incidentKeys`: the keys of the problems in open incidents. `unsettled`: the
-   * keys of problems that are not found now, but whose service has not recovered yet.
+   * Records the problems of one check. `incidentKeys`: the keys of the problems in open incidents (stored groups of
+   * problems that were alerted). `unsettled`: the keys of problems that are not found now, but whose service has not
+   * recovered yet.
    */
   record(
     now: Millis,
@@ -52,7 +61,10 @@ export class ProblemTracker {
       ...problems.map(({ key }) => [key, now] as const),
     ]);
   }
-  /** Records the changes of services whose problems have an external cause. Must be called after `record`. */
+  /**
+   * Records services whose problems have an external cause. Each item of `changes` identifies a service's last change,
+   * which is then not blamed for RECOVERY_GRACE. Must be called after `record`.
+   */
   recordExplained(changes: readonly string[]): void {
     for (const change of changes) this.#explainedAt.set(change, this.#now);
     for (const [change, at] of this.#explainedAt) if (this.#now - at > RECOVERY_GRACE) this.#explainedAt.delete(change);

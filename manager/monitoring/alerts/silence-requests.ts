@@ -32,6 +32,7 @@ export class SilenceApi {
     return listActiveSilences({ view: this.#store.view, now: this.#clock.now() });
   }
 
+  /** Creates or replaces a silence. An empty `target` means the whole cluster. */
   async set({ target: ref, duration, comment }: SetSilenceRequest, author = ''): Promise<Silence> {
     validateSilence(duration, comment);
     const target =

@@ -56,6 +56,10 @@ export class AlertDeliveryLoop extends KeyedLoop<Options> {
     incident: ({ action }) => action === 'remove' && this.enqueueAll(),
   };
 
+  /**
+   * Sends the channel's next notice, or else its periodic messages. A channel is `stopped` once its receiver has said
+   * that the URL will never work again.
+   */
   protected async reconcile(key: string): Promise<void> {
     if (key === SWEEP_KEY) return this.#sweep();
     const { store, clock } = this.options;
@@ -133,6 +137,7 @@ export class AlertDeliveryLoop extends KeyedLoop<Options> {
   }
 }
 
+/** Returns the entry for the cluster's event history (the timeline). */
 const buildSentNote = ({ id, spec }: AlertChannel, { kind, title, labels }: Notice): TimelineNote => ({
   type: 'alert.sent',
   subject: { kind: 'alert_channel', id, name: spec.name },

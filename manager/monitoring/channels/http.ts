@@ -1,4 +1,7 @@
-/** Sends the request for every kind of alert channel that uses HTTP, and classifies the response. */
+/**
+ * Sends the request for every kind of alert channel that uses HTTP, and classifies the response: `sent`, `failed` (a
+ * later attempt may succeed), `refused` (this message would be refused again), or `gone` (every message would).
+ */
 import type { IncomingMessage } from 'node:http';
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

@@ -1,3 +1,7 @@
+/**
+ * Builds the messages that are sent to alert channels, such as Slack or e-mail. A notice is an alert message as the
+ * store keeps it.
+ */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { Notice } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';

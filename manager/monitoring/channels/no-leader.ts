@@ -1,7 +1,8 @@
 /**
  * Alerts the channels that the cluster has no leader, which the leader's loops cannot do. Runs on every manager, with
  * the channels in its local store. Managers take turns, and ask each other which channels they have notified. Managers
- * that cannot reach each other both send: a duplicate is better than a lost alert.
+ * that cannot reach each other both send: a duplicate is better than a lost alert. A notice is an alert message, and
+ * the all-clear is the notice that the outage is over.
  */
 import { once } from 'node:events';
 import { formatRfc3339, sleep, type Cancel, type Millis } from '../../../lib/clock.js';
@@ -85,6 +86,7 @@ export class NoLeaderAlerter {
   async #report(outage: Outage): Promise<void> {
     const { store, group } = this.#options;
     const { signal } = outage.ended;
+    /** A planned reboot of managers postpones the alert until its announced end. */
     const plannedDowntime = (findPlannedLeaderOutageEnd(store.view) ?? 0) - outage.since;
     if (!(await this.#sleep(Math.max(ALERT_DELAY_MS, plannedDowntime), signal))) return;
     const { id: self, membership } = group.status();

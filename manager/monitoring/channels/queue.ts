@@ -1,6 +1,9 @@
 /**
  * The queue of notices (stored alert messages) for each channel, and the store changes after an attempt to send one. A
- * notice lists the channels that have yet to get it. Pure.
+ * notice lists the channels that have yet to get it. It reports an incident as `firing`, or as `resolved` (the
+ * all-clear). Some kinds of channels get `periodic` messages: a `ping` in place of all notices, or a `repeat` of the
+ * alerts in their `status.firing`. A channel is `stopped` once its receiver has answered that the URL is `gone` for
+ * good. Pure.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

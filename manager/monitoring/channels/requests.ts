@@ -75,7 +75,10 @@ export class AlertChannelApi {
     return { channel: this.get(object.id), signing_secret: generatedSecret };
   }
 
-  /** Records the outcome, so a success lets a stopped channel get messages again. */
+  /**
+   * Sends a test message, and records the outcome. A success revives a channel that was stopped because its receiver
+   * had rejected the URL for good.
+   */
   async test(ref: string, { signal }: ClusterCall): Promise<void> {
     const { store, clock } = this.#options;
     const { id, spec } = resolveAlertChannel(store.view, ref);

@@ -1,4 +1,7 @@
-/** One attempt to send a message, with the rules that hold for every kind of channel. */
+/**
+ * One attempt to send a message to an alert channel, with the rules that hold for every kind of channel: a timeout, and
+ * no link-local addresses.
+ */
 import { once } from 'node:events';
 import type { Clock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

@@ -5,8 +5,8 @@ import type { AlertChannel, Notice } from '../../../proto/types.js';
 export type AlertChannelSpec = AlertChannel['spec'];
 
 /**
- * What is sent to an alert channel: a notice, a test or a ping. The text is complete without the title, which not every
- * kind has.
+ * What is sent to an alert channel: a notice (a stored alert message), a test, or a ping to a dead man's switch. The
+ * text is complete without the title, which not every kind has.
  */
 export interface ChannelMessage extends Pick<
   Notice,
@@ -35,7 +35,7 @@ export type ChannelSender = (
   signal: AbortSignal,
 ) => Promise<DeliveryResult>;
 
-/** Everything that a driver needs for one attempt to send a message. */
+/** Everything that a `ChannelDriver` needs for one attempt to send a message. */
 export interface DeliveryAttempt {
   url: URL;
   channel: AlertChannelSpec;

@@ -104,7 +104,7 @@ class MergedLogStream {
     });
     signal.addEventListener('abort', () => this.#end(), { once: true });
     const unwatch = this.#source.store.watch((commit) => {
-      // `tail` only applies to existing lines: the reader gets all lines of a task that starts later.
+      // `tail` only applies to existing lines: the reader gets all lines of a task that starts later (`tail: -1`).
       if (options.follow && affectsSelection(commit, selector, this.#source.store.view))
         this.#readNewTasks({ ...options, tail: -1 });
     });

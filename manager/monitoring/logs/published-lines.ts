@@ -1,7 +1,7 @@
 /**
- * Reads log lines from agents of earlier versions, which open no tunnels for managers. The leader requests the lines
- * over the agent's session, and the agent calls `PublishLogs`. For nodes whose description has `tunnels`, task-lines.ts
- * reads the lines.
+ * Reads log lines from agents of earlier versions, which cannot open a connection (tunnel) for a manager to read their
+ * engine's logs. The leader requests the lines over the agent's session, and the agent calls `PublishLogs`. For nodes
+ * whose description has `tunnels`, task-lines.ts reads the lines.
  */
 import type { EngineLogLine } from '../../../engine/streams/logs.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -64,7 +64,7 @@ export class PublishedLineReader implements TaskLogReader {
     const pendingStream = new Promise<PublishStream>((resolve) => {
       this.#requests.set(id, { nodeId, onStream: resolve });
     });
-    // Also ends the call of an agent that answers at the moment at which the reader leaves.
+    // Also ends the call of an agent that answers just as the client disconnects.
     const end = (error?: Error): void => void pendingStream.then(({ endCall }) => endCall(error));
     let isComplete = false;
     try {

@@ -26,7 +26,10 @@ interface Options {
   callNode: CallNode;
 }
 
-/** Throws MISSING_FIELD, INVALID_FIELD, LIMIT_REACHED. */
+/**
+ * Returns the nodes that have not confirmed the purge. Skips nodes whose version keeps no logs (below KEPT_LOGS_LEVEL).
+ * Throws MISSING_FIELD, INVALID_FIELD, LIMIT_REACHED.
+ */
 export async function purgeLogs(
   options: Options,
   { service_names: names }: PurgeLogsRequest,

@@ -6,8 +6,8 @@ import { getConnectionLimit } from '../../../lib/open-files.js';
 import type { StreamSink } from '../../../model/cluster-api.js';
 
 /**
- * Each class has its own quota, so `readers` (clients of the read-only socket, and workers) cannot use up what
- * administrators need.
+ * Each class has its own quota, so that read-only clients cannot use up what administrators need. The class `readers`
+ * is that of read-only clients: users of the read-only socket, workers, and users with a role below `admin`.
  */
 export type LogClientClass = 'administrators' | 'readers';
 

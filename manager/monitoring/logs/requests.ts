@@ -40,8 +40,8 @@ export function serveLogs(
 }
 
 /**
- * Returns the quota that the caller's request counts against. A manager that forwards a request counts as an
- * administrator.
+ * Returns the quota that the caller's request counts against. `readers` are read-only clients: users with a role below
+ * `admin`, clients of the read-only socket, and workers. A manager that forwards a request counts as an administrator.
  */
 export function getLogClientClass(view: StoreView, caller: Caller): LogClientClass {
   if (caller.kind === 'user') return findRestrictedHolder(caller) ? 'readers' : 'administrators';
@@ -50,7 +50,10 @@ export function getLogClientClass(view: StoreView, caller: Caller): LogClientCla
   return isReader ? 'readers' : 'administrators';
 }
 
-/** Whether there are agents of earlier versions. They send their lines to the leader only. */
+/**
+ * Whether there are agents of earlier versions, which cannot open connections (`tunnels`) to any manager. They send
+ * their lines to the leader only.
+ */
 export const hasOlderAgents = (view: StoreView): boolean =>
   [...view.nodes.values()].some(({ status, description }) => status.state !== 'down' && description?.tunnels !== true);
 

@@ -71,7 +71,10 @@ export class EngineLogReader implements TaskLogReader {
   }
 }
 
-/** Yields the existing lines in batches. Throws NODE_AWAY if the node sends nothing for SILENCE_MAX. */
+/**
+ * Yields the existing lines in batches. Throws NODE_AWAY (the node is unreachable) if the node sends nothing for
+ * IDLE_TIMEOUT.
+ */
 export async function* readExistingLines(
   { clock, lines, store }: LogReadDependencies,
   task: Task,

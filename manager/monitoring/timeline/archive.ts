@@ -1,7 +1,8 @@
 /**
- * This manager's copy of the timeline (the cluster's event history). Entries belong to one of two budgets, `changes`
- * and `activity`, each with its own retention and its own partition of the database. New entries are buffered, and then
- * written in compressed pages. A run is all entries in a span of commits.
+ * This manager's copy of the timeline (the cluster's event history). Each entry belongs to one of two retention classes
+ * ("budgets"), `changes` or `activity`. Each class has its own limits of age and size, and its own partition of the
+ * database. New entries are buffered, and then written in compressed pages. A span is a range of raft commits, and a
+ * run is all entries of one span.
  *
  * Owns: the database, when it is written, and its bounds.
  * Never: touches the disk in `append`; fails because the disk does.
@@ -120,7 +121,10 @@ export class TimelineArchive {
     return (await ignoreHistoryUnavailable(snapshots)) ?? BUDGETS.map((budget) => snapshotBudget(budget));
   }
 
-  /** Serves another manager's fetch: see TimelinePartition.readFirstRun. Throws HISTORY_UNAVAILABLE. */
+  /**
+   * Serves another manager's fetch: returns the first part of `span` that this manager has in the budget `name`. Throws
+   * HISTORY_UNAVAILABLE.
+   */
   async readFirstRun(name: string, span: CommitSpan): Promise<TimelineRun | undefined> {
     await this.write();
     const budget = BUDGETS.find((each) => each === name);
@@ -148,6 +152,10 @@ export class TimelineArchive {
     await this.#store.db.close();
   }
 
+  /**
+   * Negative `room` is the number of bytes that must be freed on the disk. The less valuable budget gives them up
+   * first.
+   */
   async #write(): Promise<void> {
     for (const budget of BUDGETS.toReversed()) {
       const room = this.#store.db.room();

@@ -1,6 +1,7 @@
 /**
  * Notifies the other managers when a user works in a container (a "visit", such as an exec), so that `swarm events`
- * shows it on every manager at once. Also adds it to the timeline.
+ * shows it on every manager at once. Also adds it to the timeline (the cluster's event history), as a "note": an entry
+ * that is written explicitly, since no stored object changes.
  *
  * Owns: a connection to each other manager, opened when needed.
  * Never: waits for a response, or retries.
@@ -102,8 +103,8 @@ function toVisitNote(view: StoreView, { action, container_id: id, attributes, ti
   const { user: author = '', task: name = '', node = '', command } = attributes;
   const task = view.tasks.get(findContainer(view, id)?.taskId ?? '');
   return {
-    // The task of `swarm run` has entries of its own, and the CLI attaches to it before its start. So that visit gets
-    // the hidden type `touched`.
+    // The CLI attaches to the one-off task of `swarm run` before the task starts, and such a task has entries of its
+    // own. So that visit gets the type `touched`, which the timeline does not show.
     type: task?.run && task.desired_state === 'ready' ? 'touched' : 'task.visited',
     ...(task ? getTaskSubjectFields(view, task) : { subject: { kind: 'task', name }, node }),
     time,

@@ -1,3 +1,4 @@
+/** Helpers for the entries of the timeline, the cluster's event history. */
 import { limits } from '../../../lib/limits.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineEntryInput } from '../../../proto/gen/swarm/v1/TimelineEntry.js';

@@ -1,6 +1,8 @@
 /**
- * Fills the gaps in this manager's timeline from other managers: after a snapshot, a crash, or the loss of its
- * database. A gap that no manager can fill is retried later, since a manager that has the entries may return.
+ * Fills the gaps in this manager's copy of the timeline (the cluster's event history) from other managers: after a raft
+ * snapshot, a crash, or the loss of its database. A span is a range of commits, a run is the entries of a span, and a
+ * budget is one of the two retention classes, which are stored separately. A gap that no manager can fill is retried
+ * later, since a manager that has the entries may return.
  *
  * Never: calls a manager while there is no gap; fetches beyond the commits that this manager has applied.
  */
@@ -19,6 +21,7 @@ export interface TimelinePeerCalls {
   fetch(budget: RetentionBudget, span: CommitSpan, signal: AbortSignal): Promise<TimelineRun | undefined>;
 }
 
+/** The returned `fetch` resolves to whether no gap is left. */
 export function createGapFetcher(
   archive: TimelineArchive,
   getPosition: () => TimelinePosition,

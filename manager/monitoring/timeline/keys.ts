@@ -1,11 +1,12 @@
 /**
- * Keys of timeline entries, and positions between them. Both sort as text. They consist of the epoch, the raft index,
- * and the entry's index within the commit. A restored backup reuses raft indexes, so each recovery begins a new epoch.
+ * Keys of the entries in the timeline (the cluster's event history), and positions between them. Both sort as text. A
+ * key is "EPOCH-RAFTINDEX-N" in hexadecimal, where N numbers the entries of one commit. A restored backup reuses raft
+ * indexes, so each recovery of the cluster raises the epoch.
  */
 import type { Cluster } from '../../../proto/types.js';
 import { getTimelineEpoch } from '../../store/origin.js';
 
-/** A position follows all keys of one commit, and precedes those of the next. */
+/** A position follows all keys of one commit, and precedes those of the next: it has "z" in place of N. */
 export type TimelinePosition = string;
 
 const toHex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');

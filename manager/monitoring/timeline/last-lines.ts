@@ -1,7 +1,9 @@
 /**
- * Adds the last log lines of a failed task to the timeline, since its container is soon removed.
+ * Adds the last log lines of a failed task to the timeline (the cluster's event history), since its container is soon
+ * removed.
  *
- * Watches: tasks that fail. Writes: timeline notes. Never: delays a restart or a removal, or retries a task.
+ * Watches: tasks that fail, except those that were lost with their node (`unheard`). Writes: timeline entries
+ * ("notes"). Never: delays a restart or a removal, or retries a task.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -56,7 +58,7 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
     if (!task) return;
     try {
       const lines = await this.jobs.runWithTimeout(limits.last_lines_within_ms, (signal) => this.#read(task, signal));
-      // The container still has the lines that were purged.
+      // The container still has the lines that a user has deleted (purged).
       const purged = findPurgeCutoff(store.view.cluster()?.log_purges ?? [], task.service_name);
       const log_lines = takeLastLines(lines.filter(({ stamp }) => stamp >= purged).map(({ text }) => text));
       if (log_lines.length === 0) return;
@@ -66,6 +68,7 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
     }
   }
 
+  /** Requires that all managers support notes, and that no label of the service or the cluster turns this off. */
   #isEnabled(serviceId: string): boolean {
     const { view } = this.options.store;
     const owners = [view.services.get(serviceId), view.cluster()];

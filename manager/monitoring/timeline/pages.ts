@@ -1,7 +1,7 @@
 /**
- * A page is a sequence of timeline entries that is compressed and encrypted as one database record. Neighbouring
- * entries are similar, and encrypted data does not compress, so a record for each entry would take several times the
- * space.
+ * A page is a sequence of entries of the timeline (the cluster's event history) that is compressed and encrypted as one
+ * database record. Neighbouring entries are similar, and encrypted data does not compress, so a record for each entry
+ * would take several times the space.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
@@ -32,7 +32,7 @@ export const hasPageRoom = ({ content_bytes, earliest }: PageHeader, { time }: T
 
 /**
  * Adds entries from the beginning of the list to `page`, or to a new one, and returns how many. A page ends only
- * between two commits.
+ * between two commits. The entries of one commit have the same `getPositionAfterKey`.
  */
 export function fillPage(
   page: EncodedTimelinePage | undefined,

@@ -1,8 +1,10 @@
 /**
- * The stored timeline entries of one budget (retention class), in compressed pages.
+ * Stores the entries of one retention class ("budget") of the timeline, the cluster's event history, in compressed
+ * pages. A span is a range of raft commits, from `after` (exclusive) to `through`. Entry keys and the ends of spans
+ * sort as text.
  *
- * Owns: its pages, and `known`, the spans of commits that they cover. Each write changes both together.
- * Never: stores an entry twice; lets a page reach across commits that it has not seen.
+ * Owns: its pages, and `known`, the spans of commits that they cover. Each write changes both together. Never: stores
+ * an entry twice; lets a page reach across commits that it has not seen.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { HistoryDb, HistoryWrite } from '../../../lib/history/sealed-db.js';

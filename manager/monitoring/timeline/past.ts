@@ -1,6 +1,7 @@
 /**
- * Reads past timeline entries from both budgets (retention classes), in order, with an entry for each gap. Holds one
- * page of each budget at a time.
+ * Reads past entries of the timeline (the cluster's event history) in order. They are stored in two retention classes
+ * ("budgets"), each with pages on disk, `unwritten` entries in memory, and the `known` spans of commits that it covers.
+ * The two are merged, with an entry for each gap. Holds one page of each budget in memory at a time.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
@@ -23,7 +24,10 @@ interface PastReadOptions {
   signal: AbortSignal;
 }
 
-/** Yields the matching entries. Throws HISTORY_UNAVAILABLE, and the reason of the signal. */
+/**
+ * Yields the matching entries: all if `limit` is 0, else the last `limit`. Throws HISTORY_UNAVAILABLE, and the reason
+ * of the signal.
+ */
 export async function* readPastEntries(options: PastReadOptions): Batches {
   const { limit } = options.query;
   if (limit === 0) return yield* readFolded(options, 'forward');
@@ -128,7 +132,8 @@ function buildGapEntries(contents: readonly BudgetSnapshot[], through: TimelineP
     const facts = { ...(only && { only }), ...(start === undefined && { beginning: 'true' }) };
     return makeTimelineEntry({ key: buildGapKey(after), type: 'gap', time: start ?? end, last_time: end, facts });
   };
-  // Both budgets miss the same commits, unless one has shrunk.
+  // Both budgets miss the same commits, unless one was shrunk to free disk space. The gap then names that budget
+  // (`only`).
   return [...groupBy(holes, ({ span }) => span.after).values()].flatMap(([hole, otherHole]) => {
     if (!hole) return [];
     const longer = otherHole && otherHole.span.through > hole.span.through ? otherHole : hole;

@@ -1,4 +1,8 @@
-/** Client and server of the calls with which managers copy the timeline from each other. */
+/**
+ * Client and server of the call with which managers copy the timeline (the cluster's event history) from each other.
+ * `Fetch` asks for the entries of one retention class (`budget`) in a `span` of commits, and returns the first part
+ * that the other manager has.
+ */
 import type { HistoryPeer } from '../../../lib/history/catch-up.js';
 import type { TimelineCopiesHandlers } from '../../../proto/gen/swarm/v1/TimelineCopies.js';
 import { TimelineCopies } from '../../../proto/load.js';

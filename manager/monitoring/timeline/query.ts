@@ -1,6 +1,6 @@
 /**
- * Filters timeline entries by a request, and by what its caller may see. The type `touched` marks entries that only
- * carry a Docker event. Pure.
+ * Filters the entries of the timeline (the cluster's event history) by a request, and by what its caller may see. The
+ * type `touched` marks entries that only carry a Docker event. Pure.
  */
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -35,9 +35,14 @@ const LAST_TIME = parseTime('9999-12-31T23:59:59.999Z');
 const overlaps = ({ since, until }: TimelineQuery, from: string, to: string): boolean =>
   to >= since && (until === '' || from <= until);
 
+/** Decides from the header of a stored page of entries whether the page must be read. */
 export const mayPageMatch = (query: TimelineQuery, { last, earliest, latest }: PageHeader): boolean =>
   last > query.after && overlaps(query, earliest, latest);
 
+/**
+ * `after`: only entries with a later key. `events`: only entries that carry a Docker event. A `gap` entry stands for
+ * missing entries, and so matches every subject.
+ */
 export function matchesQuery(query: TimelineQuery, entry: TimelineEntry): boolean {
   const { after, events, types, subjects } = query;
   const { key, type, time, subject } = entry;

@@ -1,4 +1,7 @@
-/** Serves one stream of the timeline: the past entries, then a message with `synced`, then each new entry. */
+/**
+ * Streams the timeline (the cluster's event history) to one client: the past entries, then a message with `synced`,
+ * then each new entry.
+ */
 import { parseTime, formatRfc3339, type Cancel, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -32,6 +35,7 @@ export interface TimelineReader {
   signal: AbortSignal;
   /** Returns what the reader may see of an entry. */
   redact: (entry: TimelineEntry) => TimelineEntry[];
+  /** Whether this manager has a quorum. Without one, the client is told that entries may be missing. */
   hasMajority: boolean;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Operations on spans of commits, which record which commits a manager's timeline covers. A span excludes `after` and
- * includes `through`. Each list of spans is sorted, and its spans do not touch. Pure.
+ * Operations on spans of commits, which record which commits a manager's event history (the timeline) covers. Their
+ * ends are positions in the raft log, which sort as text. A span excludes `after` and includes `through`. Each list of
+ * spans is sorted, and its spans do not touch. Pure.
  */
 import type { TimelineSpan } from '../../../proto/gen/swarm/v1/TimelineSpan.js';
 

@@ -76,7 +76,10 @@ export class Timeline {
     };
   }
 
-  /** Serves another manager's fetch. Throws HISTORY_UNAVAILABLE. */
+  /**
+   * Serves another manager's fetch: returns the entries of one retention class (`budget`) in the first part of `span`
+   * that this manager has. Throws HISTORY_UNAVAILABLE.
+   */
   readFirstRun(budget: string, span: CommitSpan): Promise<TimelineRun | undefined> {
     return this.#archive.readFirstRun(budget, span);
   }
@@ -88,6 +91,10 @@ export class Timeline {
     await this.#archive.close();
   }
 
+  /**
+   * `reset` means that a snapshot has replaced the store. The skipped commits leave a gap, which `#catchUp` fills from
+   * other managers.
+   */
   #handleCommit(commit: Commit): void {
     const span = {
       after: this.#position,
@@ -131,7 +138,10 @@ export class Timeline {
     }
   }
 
-  /** Returns a function that reduces an entry to what the caller may see. Throws if the caller may not read. */
+  /**
+   * Returns a function that reduces an entry to what the caller may see. Workers with read access (`readers`) may only
+   * see Docker events. Throws if the caller may not read.
+   */
   #getRedactor({ caller }: ClusterCall, onlyEvents: boolean): (entry: TimelineEntry) => TimelineEntry[] {
     const { view } = this.#options.store;
     const refusal = findCallerRejection(view, caller, onlyEvents ? 'readers' : 'managers');

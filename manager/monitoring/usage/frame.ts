@@ -11,7 +11,10 @@ export class UsageFrame {
   readonly slot: number;
   readonly host: HostSample | null;
   readonly #tasks: TaskList;
-  /** A row of MEASURES for each task. NaN: not measured. */
+  /**
+   * For each task, a row with one value for each of MEASURES (CPU, memory, network and disk traffic). NaN: not
+   * measured.
+   */
   readonly #values: Float32Array;
 
   /** `previous`: the node's last frame. */

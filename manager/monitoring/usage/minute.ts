@@ -1,4 +1,7 @@
-/** Sums up the resource usage samples of one minute. Pure. */
+/**
+ * Sums up the resource usage samples of one minute. A frame is one sample of a node, with its tasks. `TalliesByVersion`
+ * are counts of HTTP requests, separately for a service's stable tasks and its canaries. Pure.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import {
   combineVersions,

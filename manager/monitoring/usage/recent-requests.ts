@@ -1,6 +1,6 @@
 /**
- * The counts of the requests that the proxies of all nodes have served in the last minutes, in the leader's memory.
- * Stable tasks and canaries are counted separately.
+ * The counts of the HTTP requests that the proxies of all nodes have served in the last minutes, in the leader's
+ * memory. Stable tasks and canaries are counted separately.
  *
  * Owns: each routed service's sums for each sampling period, and its counters.
  * Writes: nothing.
@@ -100,11 +100,19 @@ export class RecentRequests implements CanaryRequestStats, RouteResponseStats {
     return this.#services.get(serviceId)?.total;
   }
 
+  /**
+   * Returns the recent periods of the service's current canary update, in which the canaries are compared with the
+   * stable tasks.
+   */
   getPeriodsSinceUpdate({ id, update_status: status }: Service): RequestPeriod[] {
     const trial = this.#services.get(id)?.canaryTrial;
     if (!trial || trial.began !== status?.started_at) return [];
     return trial.periods.listBetween(this.#clock.now() - EVALUATION_WINDOW, Infinity);
   }
+  /**
+   * Returns the time up to which the samples of all proxies should have arrived. -Infinity while agents are still
+   * resending their samples to this new leader.
+   */
   getCompleteUntil(): Millis {
     if (this.#getTimeAsLeader() < SAMPLE_RESEND_TIME) return -Infinity;
     const now = this.#clock.now();
@@ -177,7 +185,7 @@ class RequestPeriods {
 
   add(slot: number, sides: TalliesByVersion, span: RequestTimeSpan): void {
     const sum = this.#sums.get(slot);
-    // A node without requests does not widen the span.
+    // A node without requests does not widen `span`, the time that the counts cover.
     if (!sum || combineVersions(sum).requests === 0) this.#sums.set(slot, { ...sides, ...span });
     else if (combineVersions(sides).requests > 0)
       this.#sums.set(slot, { ...addByVersion(sum, sides), ...unionSpans(sum, span) });

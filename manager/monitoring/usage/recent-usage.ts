@@ -26,8 +26,8 @@ const SAMPLE_MAX_AGE: Millis = 3.5 * SAMPLE_INTERVAL;
 /** Time for the samples of a minute to arrive after its end. */
 const LATE_SAMPLE_GRACE: Millis = 15_000;
 /**
- * A new leader emits the minutes that began up to this long before its term. This plus SAMPLES_RETURN is below
- * SAMPLES_KEPT, so agents still have those samples.
+ * A new leader emits the minutes that began up to this long before its term. Agents keep their samples for longer than
+ * this plus SAMPLE_RESEND_TIME, and resend them to a new leader.
  */
 const BACKFILL_SPAN: Millis = 140_000;
 
@@ -72,7 +72,7 @@ export class RecentUsage implements LeaderLoop {
     return Promise.resolve();
   }
 
-  /** Keeps a sample that has passed sample-check.ts, unless the node has one of that period or a later one. */
+  /** Keeps a validated sample, unless the node has one of that period or a later one. */
   addSample(nodeId: string, { age, host, tasks, requests, sent_at = 0 }: Sample): void {
     this.clocks?.record(nodeId, sent_at);
     if (age > WINDOW) return;

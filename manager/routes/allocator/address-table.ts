@@ -27,8 +27,8 @@ export class AddressTable {
   /** By the id of a node: its addresses outside the cluster. */
   readonly hosts = new Map<string, readonly IpBlock[]>();
   /**
-   * The networks of the routing mesh: the ingress network and its extensions. `attachable` has the usable networks in
-   * which nodes get ranges.
+   * The networks of the routing mesh: the ingress network, and the extension networks that add addresses to it.
+   * `attachable` has the usable networks in which nodes get ranges.
    */
   readonly mesh = new Map<string, Network>();
   readonly attachable = new Set<string>();
@@ -36,10 +36,11 @@ export class AddressTable {
   lastVni = 0;
   lastSubnet = '';
   /**
-   * Loads what was stored when the table was created, and then the events since. Until these steps are done, nothing
-   * may be read.
+   * A generator that loads, in steps, what was stored when the table was created, and then the events since. Until
+   * these steps are done, nothing may be read.
    */
   readonly loading: PausableWork;
+  /** The events that arrive during the loading. Undefined once the table is loaded. */
   #backlog: StoreEvent[] | undefined = [];
 
   constructor({ networks, nodes, services, tasks }: StoreView) {

@@ -1,6 +1,6 @@
 /**
- * The allocator's work queue: the objects that are due for a check, and those that wait until a resource (an address, a
- * port or a subnet) becomes free.
+ * The work queue of the allocator, which assigns IP addresses, subnets and ports: the objects that are due for a check,
+ * and those that wait until a resource (an address, a port or a subnet) becomes free.
  */
 import { ALLOCATION_KINDS, type AllocationResult, type AllocationBatch, type AllocationKind } from './decide.js';
 import type { AddressDraft } from './draft.js';
@@ -29,7 +29,10 @@ export class AllocationQueue {
   readonly #waiting = mapKinds(() => new WaitList());
   /** The networks in which addresses have become free, and for which objects may still wait. */
   readonly #freed = new Set<AwaitedResource>();
-  /** Attachable networks that have no address range left for another node. */
+  /**
+   * Attachable networks that have no address range left for another node. In such a network, each node gets a range for
+   * its standalone containers.
+   */
   readonly #outOfRanges = new Set<string>();
 
   get isEmpty(): boolean {
@@ -64,8 +67,9 @@ export class AllocationQueue {
     this.#freed.add(resource);
   }
   /**
-   * Wakes as many objects as there are free addresses. A woken object may not take one after all, so this continues
-   * until no address or no object is left. When a range becomes free in a network that had none, all nodes are due.
+   * Wakes as many objects as there are free addresses, which `draft` counts. A woken object may not take one after all,
+   * so this continues until no address or no object is left. When a range becomes free in a network that had none, all
+   * nodes are due.
    */
   wakeForFreed(draft: AddressDraft, listNodeIds: () => Iterable<string>): void {
     for (const resource of this.#freed) {

@@ -120,6 +120,10 @@ export class Allocator extends KeyedLoop {
     service: (event) => this.#handleEvent(event, () => this.#handleServiceEvent(event)),
     task: (event) => this.#handleEvent(event, () => this.#handleTaskEvent(event)),
   };
+  /**
+   * `mesh` has the networks of the routing mesh: the ingress network, and the extension networks that add addresses to
+   * it.
+   */
   #handleEvent(event: StoreEvent, handle: () => void): void {
     for (const id of this.#table.apply(event)) {
       this.#queue.markFreed(id);

@@ -1,6 +1,7 @@
 /**
  * One pass of the allocator: computes what to write, given the store, the table of assigned addresses, and the ids of
- * the objects to check.
+ * the objects to check. The `draft` holds the addresses that this pass has taken so far. A shortage is a resource (an
+ * address, a port or a subnet) of which none is left.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { listHostSubnets } from '../../../model/network/host-subnets.js';
@@ -66,6 +67,11 @@ class AllocationPass implements AllocationResult {
     this.#draft = new AddressDraft(table);
   }
 
+  /**
+   * Gives networks their subnets and VXLAN ids. These must not collide with those that other networks have `taken` or
+   * `requested`, with the nodes' own addresses (`hosts`), or with the subnets of the nodes' interfaces (`routed`). An
+   * extension is a network that adds addresses to the ingress network.
+   */
   checkNetworks(ids: readonly string[]): void {
     const [view, table] = [this.#view, this.#table];
     const unallocated = ids.flatMap((id) => view.networks.get(id) ?? []).filter((network) => !isNetworkUsable(network));

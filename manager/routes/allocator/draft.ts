@@ -1,7 +1,8 @@
 /**
  * The addresses that one pass of the allocator takes tentatively. The table of assigned addresses does not change until
  * the pass is committed, since the pass may be repeated. The "mesh" is the ingress network and its extensions, which
- * add addresses to it.
+ * add addresses to it. A pool is the addresses of one subnet, each identified by its offset. In an attachable network,
+ * each node gets a range of addresses for its standalone containers.
  */
 import { formatAddressShortageAdvice } from '../../../model/network/room.js';
 import type { Network } from '../../../proto/types.js';

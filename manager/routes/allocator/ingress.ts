@@ -16,8 +16,8 @@ const toCreateChange = (object: Network): StoreChange => ({ action: 'create', ki
 
 /**
  * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. `founder` has
- * the addresses that the first host uses. If it is given, the network's subnet is chosen here, since the allocator
- * would run before that node has reported them.
+ * the addresses (`hosts`) and subnets (`routed`) that the first host uses, which the network must avoid. If it is
+ * given, the network's subnet is chosen here, since the allocator would run before that node has reported them.
  */
 export function planNewCluster(
   cluster: Cluster,
@@ -32,8 +32,8 @@ export function planNewCluster(
 }
 
 /**
- * Creates the ingress network, once, in a cluster from a version without the routing mesh. If a user removes the
- * network, it is not created again.
+ * Creates the ingress network, once, in a cluster from a version without the routing mesh. The cluster's `ingress_made`
+ * records that, so the network is not created again if a user removes it.
  */
 export function planIngressCreation(view: StoreView, newNetworkId: () => string): StoreChange[] {
   const cluster = view.cluster();

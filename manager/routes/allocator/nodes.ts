@@ -19,6 +19,7 @@ export const supportsExtensions = (node: Node): boolean => getNodeLevel(node) >=
 export class NodeAttachmentAllocator {
   readonly #view: StoreView;
   readonly #table: AddressTable;
+  /** The addresses that this pass of the allocator has taken so far. */
   readonly #draft: AddressDraft;
   /** Attachable networks that have a range left. In a large cluster, few have. */
   readonly #withRanges = new Set<string>();
@@ -40,7 +41,8 @@ export class NodeAttachmentAllocator {
       network !== undefined && isNetworkUsable(network) && (!network.spec.extension || supportsExtensions(node));
     const kept = node.attachments.filter(({ network_id }) => mayJoin(this.#view.networks.get(network_id)));
     const addressesByNetwork = new Map(kept.map(({ network_id, addresses }) => [network_id, addresses]));
-    // The ingress network itself comes first: the node would lose an address in an extension that is removed.
+    // A "closed" extension is being removed, and gives out no addresses. The ingress network itself comes first: the
+    // node would lose an address in an extension that is removed.
     const mesh = [...this.#table.mesh.values()]
       .filter(mayJoin)
       .sort((a, b) => Number(a.spec.extension) - Number(b.spec.extension));

@@ -26,7 +26,10 @@ export interface EndpointAllocation {
   shortages: AllocationShortage[];
 }
 
-/** Returns the service's endpoint. Networks that are not usable yet get their virtual addresses later. */
+/**
+ * Returns the service's endpoint. In networks that have no subnet yet, it gets its virtual addresses later. `draft`
+ * hands out free addresses, and `search` free ports.
+ */
 export function allocateEndpoint(
   service: Service,
   view: StoreView,
@@ -97,7 +100,7 @@ function hasTaskInNetwork({ id }: Service, networkId: string, view: StoreView): 
   return false;
 }
 
-/** A port that was allocated once is kept. */
+/** Chooses a port for each routing mesh port whose `published_port` is 0. A port that was allocated once is kept. */
 function allocatePorts(
   service: Service,
   view: StoreView,

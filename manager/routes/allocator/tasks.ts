@@ -21,8 +21,8 @@ export interface TaskAllocation {
 }
 
 /**
- * For a task that `needsAddresses`. `getEndpointState` returns whether the service's endpoint is complete, and the
- * shortage that prevents that.
+ * For a task that `needsAddresses`. `draft` hands out free addresses. `getEndpointState` returns whether the service's
+ * endpoint is complete, and the shortage that prevents that.
  */
 export function allocateTask(
   task: Task,
@@ -75,7 +75,10 @@ export function allocateTask(
 const needsOnlyAddresses = ({ status, spec, run }: Task): boolean =>
   getTaskReason(status) === 'awaits_addresses' && spec.network_owner === '' && !run;
 
-/** Returns the networks of the task's specification, followed by the ingress network or an extension of it. */
+/**
+ * Returns the networks of the task's specification, followed, for a task in the routing mesh, by the ingress network or
+ * one of the extension networks that add addresses to it.
+ */
 function listRequestedAttachments(task: Task, draft: AddressDraft): NetworkAttachmentConfig[] {
   const attachments = listClusterNetworks(task.spec);
   if (!isInMesh(task)) return attachments;

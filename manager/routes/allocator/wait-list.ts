@@ -1,12 +1,15 @@
 /**
- * The objects for which the allocator lacks a resource, indexed by what they wait for. So a resource that becomes free
- * wakes only the objects that can use it.
+ * The objects for which the allocator lacks a resource (an IP address, a port or a subnet), indexed by what they wait
+ * for. So a resource that becomes free wakes only the objects that can use it.
  */
 import type { Network } from '../../../proto/types.js';
 
 /** The id of a network for its addresses, that of a service for its endpoint, or one of the constants. */
 export type AwaitedResource = string;
-/** Addresses in the ingress network, or in an extension. A missing ingress network is reported under this name. */
+/**
+ * Addresses in the ingress network, or in an extension network, which adds addresses to it. A missing ingress network
+ * is reported under this name.
+ */
 export const MESH_ADDRESSES: AwaitedResource = 'ingress';
 export const FREE_PORT: AwaitedResource = 'a port';
 export const FREE_SUBNET: AwaitedResource = 'a subnet or an identifier';

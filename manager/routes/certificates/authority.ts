@@ -7,7 +7,10 @@ export type AcmeAccount = Pick<Issuer, 'key' | 'account_url'>;
 
 export type ChallengeType = 'http-01' | 'dns-01';
 
-/** `url` is where the next request goes. */
+/**
+ * What an order needs next. `challenged`: the challenge must be answered. `ready`: the CSR must be sent. `valid`: the
+ * certificate can be downloaded. `busy`: the authority is working. `url` is where the next request goes.
+ */
 export type AcmeOrderState =
   | { is: 'challenged'; url: string; token: string }
   | { is: 'ready'; url: string }
@@ -26,10 +29,13 @@ export interface RenewalAdvice {
 export interface AcmeAuthority {
   /** Registers the key, or updates its account. Returns the account's URL. */
   register(account: AcmeAccount): Promise<string>;
-  /** Returns the URL of a new order. */
+  /** Returns the URL of a new order. `replaces` is the id of the certificate that it renews (RFC 9773), or "". */
   placeOrder(account: AcmeAccount, order: { host: string; profile: string; replaces: string }): Promise<string>;
   readOrder(account: AcmeAccount, url: string, type: ChallengeType): Promise<AcmeOrderState>;
-  /** Like `finalize`, returns the time before which the order must not be polled. */
+  /**
+   * Asks the authority to validate a challenge. Like `finalize`, returns the time before which the order must not be
+   * polled.
+   */
   validate(account: AcmeAccount, url: string): Promise<Millis | undefined>;
   finalize(account: AcmeAccount, url: string, csr: Uint8Array): Promise<Millis | undefined>;
   /** Returns the chain as PEM. */

@@ -1,8 +1,8 @@
 /**
- * The leader's loop that gets one TLS certificate for each routed host, and renews it. Its keys are the hosts.
- * next-step.ts decides each step, and this loop carries it out. In the stored records, an issuer is an account at an
- * ACME authority or the cluster's own CA, a `proof` is the TXT record of a DNS-01 challenge, and a `setback` is the
- * last failure with its backoff.
+ * The leader's loop that gets one TLS certificate for each host name that the HTTP proxies serve, and renews it. The
+ * keys of its work queue are the host names. next-step.ts decides each step, and this loop carries it out. In the
+ * stored records, an issuer is an account at an ACME authority or the cluster's own CA, a `proof` is the TXT record of
+ * a DNS-01 challenge, and a `setback` is the last failure with its backoff.
  *
  * - Owns: certificates of sites, issuers, and the TXT records of their challenges.
  * - Watches: the routes of services, and the cluster's settings for ACME.
@@ -103,6 +103,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     const config = findIssuerConfig(host, store.view);
     if (!config) this.#selfChecker.forget(host);
     const issuer = config && findIssuer(config.directory, store.view);
+    /** The certificate that the user supplied before the route switched to an issuer. */
     const former = config && !record.issued ? findFormerSitePem(host, store.view) : undefined;
     return planCertificateStep({
       record,
@@ -137,6 +138,12 @@ export class CertificateLoop extends KeyedLoop<Options> {
     return delay;
   }
 
+  /**
+   * Carries out a step. `look` is the self-check, which tests whether an ACME validation would succeed. `resolve` looks
+   * up the host's addresses in DNS. `sign` uses the cluster's own CA. `begin` and `continue` drive an ACME order.
+   * `ask_advice` asks the authority when to renew. (The step `rest`, which never comes here, means that nothing is to
+   * do.)
+   */
   async #execute(step: WorkStep): Promise<StepResult> {
     const { store, clock, random } = this.options;
     const { signal } = this.jobs;

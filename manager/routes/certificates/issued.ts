@@ -1,6 +1,6 @@
 /**
  * Builds the stored form of an issued certificate, and plans its renewal. "Advice" is the renewal window that an ACME
- * authority suggests (RFC 9773).
+ * authority suggests (RFC 9773). A `SitePem` is a parsed certificate chain with its key.
  */
 import { DAY, HOUR, MINUTE, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
@@ -51,6 +51,10 @@ export function withRenewalId(issued: IssuedCertificate, { leaf }: SitePem, now:
   return { ...issued, renewal_id, advice_at: formatRfc3339(now + HOUR) };
 }
 
+/**
+ * Returns the host's record with its new certificate. Clears the order, the last failure (`setback`) and the reason for
+ * waiting (`obstacle`), and counts the issuance against the rate limit.
+ */
 export const withIssued = (record: SiteCertificate, issued: IssuedCertificate, now: Millis): SiteCertificate => ({
   ...record,
   issued,

@@ -30,4 +30,5 @@ export function findIssuerConfig(host: string, view: StoreView): IssuerConfig | 
   return { ...settings, digest: computeShortDigest(Object.values(settings)) };
 }
 
+/** The cluster's own CA has no ACME directory URL. */
 export const isInternalIssuer = ({ directory }: IssuerConfig): boolean => directory === '';

@@ -1,4 +1,7 @@
-/** The keys of issuers, and the certificates that the cluster's own authority signs. */
+/**
+ * Creates the keys of issuers, and the certificates that the cluster's own CA signs for websites. An issuer is an
+ * account at an ACME authority, or that internal CA.
+ */
 import { assert } from '../../../lib/assert.js';
 import { DAY, type Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';

@@ -1,9 +1,10 @@
 /**
  * Decides the next step toward a valid TLS certificate for one host. Pure.
  *
- * Before it orders, the leader makes a self-check (the step `lastCheck`) of whether a validation would succeed. In the
- * stored record, `proof` is the TXT record of a DNS-01 challenge, and `setback` is the last failure with its backoff.
- * `setback.sight` is the digest of the self-check before a failed validation: a different result allows an early retry.
+ * An issuer is an ACME account or the cluster's own CA. Before it orders, the leader makes a self-check of whether an
+ * ACME validation would succeed. In the stored record, `proof` is the TXT record of a DNS-01 challenge, `obstacle`
+ * tells users why the order waits, and `setback` is the last failure with its backoff. `setback.sight` is the digest of
+ * the self-check before a failed validation: a different result allows an early retry.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { DAY, HOUR, parseTime, type Millis } from '../../../lib/clock.js';
@@ -58,6 +59,10 @@ export interface IssuanceContext {
   issuer: Issuer;
 }
 
+/**
+ * `rest`: nothing to do. `resolve`: look up the host's addresses in DNS. `sign`: sign with the cluster's own CA.
+ * `look`: run the self-check. `begin`, `continue`: drive an ACME order. `ask_advice`: ask the authority when to renew.
+ */
 export type CertificateStep =
   | { do: 'rest' }
   | { do: 'wait'; until: Millis }
@@ -169,7 +174,10 @@ function planWhenDue(context: IssuanceContext, { lastCheck }: HostObservations, 
   return isDeepStrictEqual(updated, record) ? wait(Math.min(hold.until, staleAt)) : { do: 'store', record: updated };
 }
 
-/** Returns the reasons that may delay a validation after a self-check. */
+/**
+ * Returns the reasons that may delay a validation after a self-check, each with its end. The check's verdict is
+ * `blocked` if a validation will fail, and `doubtful` if it probably will. A fully successful check has CLEAR_DIGEST.
+ */
 function listHolds({ record, config, issuer }: IssuanceContext, { check, since }: TimedSelfCheck): IssuanceHold[] {
   if (check.verdict === 'blocked') return [{ until: Infinity, why: '' }];
   const holds: IssuanceHold[] = [];

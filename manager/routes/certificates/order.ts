@@ -1,8 +1,11 @@
 /**
  * Advances an ACME order by one request. The authority knows how far the order is, so each step begins by reading it. A
- * request that changes something there is sent only once the store has its step. In the stored record, `proof` is the
- * TXT record of a DNS-01 challenge, `setback` is the last failure, and `sight` is the digest of the leader's self-check
- * before the order.
+ * request that changes something there is sent only after the step has been stored. In the stored record, `proof` is
+ * the TXT record of a DNS-01 challenge, `setback` is the last failure, `obstacle` tells users why the order waits, and
+ * `sight` is the digest of the leader's self-check (its own test of the challenge) before the order.
+ *
+ * An order's steps are `placing`, `placed`, `publishing` (the TXT record, for DNS-01 only), `validating` and
+ * `finalizing`. An empty `proof_name` means HTTP-01.
  */
 import { HOUR, MINUTE, parseTime, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -23,8 +26,8 @@ const STEP_TIMEOUT: Millis = HOUR;
 /** Caps Retry-After: some authorities ask for a day's delay, and have the certificate within minutes. */
 const POLL_DELAY_MAX: Millis = 10 * MINUTE;
 /**
- * How long to wait for a TXT record to reach all name servers: `seen` if they answer the leader, `unseen` if none does.
- * After that, validation is requested anyway.
+ * How long to wait for a TXT record to reach all name servers: `seen` if this manager can query them, `unseen` if none
+ * responds. After that, validation is requested anyway.
  */
 const PROPAGATION_TIMEOUT = { seen: 10 * MINUTE, unseen: 2 * MINUTE };
 
@@ -111,6 +114,10 @@ export class OrderDriver {
     }
   }
 
+  /**
+   * The authority's state says what the order needs: `challenged` an answer to the challenge, `ready` the CSR, `valid`
+   * the download. `is_accepted`: the authority has accepted the request to validate.
+   */
   async #continueOrder(): Promise<SiteCertificate | undefined> {
     const { record, issuer } = this.#context;
     const { step, url, key, sight, proof_name: name } = this.#order;
@@ -157,6 +164,7 @@ export class OrderDriver {
     return obstacle === this.#context.record.obstacle ? undefined : this.#withOrder({}, { obstacle });
   }
 
+  /** Counts the validation against the authority's rate limit (an "expense"). */
   #startValidation(recordFields: Partial<SiteCertificate> = {}): SiteCertificate {
     const { record, issuer } = this.#context;
     const now = this.#clock.now();

@@ -9,7 +9,10 @@ import { limits } from '../../../lib/limits.js';
 import { isLinkLocal } from '../../monitoring/channels/addresses.js';
 import { getSystemErrorCode, sendOutboundRequest } from '../outbound/http.js';
 
-/** `how` continues a sentence that begins with the address. */
+/**
+ * `right`: a proxy of this cluster has answered. `wrong`: something else has, or the address is not allowed. `silent`:
+ * no HTTP response came. `how` continues a sentence that begins with the address.
+ */
 export type ChallengeProbeResult = { is: 'right' } | { is: 'wrong' | 'silent'; how: string };
 
 export interface ChallengeProbe {

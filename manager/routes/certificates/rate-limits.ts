@@ -17,7 +17,10 @@ interface RateLimit {
 /** The authority allows 5 failures an hour, and counts each a little later than we do. */
 export const VALIDATION_LIMIT: RateLimit = { count: 4, within: 65 * MINUTE };
 const ISSUANCE_LIMIT: RateLimit = { count: 5, within: 7 * DAY };
-/** A token bucket, as at the authority: all orders may be used at once, and they come back one by one. */
+/**
+ * A token bucket, as at the authority: all orders may be used at once, and they come back one by one. An issuer's
+ * `orders_paid_at` is the time at which its bucket is full again.
+ */
 const ORDER_LIMIT: RateLimit = { count: 300, within: 3 * HOUR };
 const ORDER_COST = ORDER_LIMIT.within / ORDER_LIMIT.count;
 
@@ -90,7 +93,10 @@ export interface IssuanceFailure {
   settings: string;
   /** The time that the authority has asked to wait until. */
   retryAt?: Millis | undefined;
-  /** The digest of the self-check before the validation that has failed. */
+  /**
+   * The digest of the leader's own test of the challenge before the validation that has failed. A different result
+   * allows an early retry.
+   */
   sight?: string;
   byDns?: boolean;
 }

@@ -23,6 +23,7 @@ export interface SelfCheck {
    * - `blocked`: it will fail.
    */
   verdict: 'clear' | 'unproven' | 'doubtful' | 'blocked';
+  /** Says to users what is wrong. Empty if nothing is. */
   obstacle: string;
   /** A digest of the result. It changes when a validation that has failed may succeed. */
   digest: string;
@@ -42,6 +43,10 @@ export interface SelfCheckRequest {
 interface AddressResult {
   address: string;
   node: Node | undefined;
+  /**
+   * `right`: a proxy of this cluster has answered the test challenge. `wrong`: something else has. `silent`: nothing
+   * has.
+   */
   answer: ChallengeProbeResult;
 }
 

@@ -1,6 +1,8 @@
 /**
  * Runs the self-checks, with which the leader predicts whether an ACME validation of a host would succeed. Keeps the
- * last result for each host, and schedules the next check.
+ * last result for each host, and schedules the next check. A check's verdict is `clear` (it would succeed), `unproven`
+ * (the leader cannot tell), `doubtful` or `blocked` (it would fail). Its `digest` identifies the result, and a record's
+ * `setback.sight` is the digest of the check before the last failed validation.
  */
 import { HOUR, MINUTE, type Clock, type Millis } from '../../../lib/clock.js';
 import { isWildcard } from '../../../model/route/hosts.js';
@@ -45,7 +47,7 @@ export class SelfChecker {
     this.#resolveAt.delete(host);
   }
 
-  /** For a host whose certificate is due. */
+  /** Runs a check for a host whose certificate is due. `thumbprint` identifies the ACME account. */
   async check(record: SiteCertificate, thumbprint: string, signal: AbortSignal): Promise<void> {
     const { host } = record;
     const last = this.#lastChecks.get(host);

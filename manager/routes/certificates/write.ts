@@ -1,5 +1,6 @@
 /**
- * Stores the result of one step of the certificate loop, and logs what has changed. A `setback` is a stored failure.
+ * Stores the result of one step of the certificate loop, and logs what has changed. `record` is a host's certificate
+ * with its order, an issuer is an ACME account or the cluster's own CA, and a `setback` is a stored failure.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Log } from '../../../lib/log.js';

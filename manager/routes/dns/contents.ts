@@ -14,7 +14,10 @@ export interface NameRecords {
   ownMarks: DnsRecord[];
   /** The addresses and the CNAME of others, and the marks of other swarms. */
   foreign: DnsRecord[];
-  /** The records of another owner's wildcard, which answers for the name as long as the name has no records. */
+  /**
+   * The records of another owner's wildcard, which answers for the name as long as the name has no records. Adding
+   * records would hide them.
+   */
   hidden: DnsRecord[];
   /** The name, this one or a parent, that is delegated to other name servers. */
   delegation: string | undefined;

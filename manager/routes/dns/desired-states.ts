@@ -1,4 +1,7 @@
-/** Computes the desired state of each name in a DNS zone, from the routes and the zone's settings. Pure. */
+/**
+ * Computes the desired state of each name in a DNS zone, from the services' HTTP routes and the zone's settings. The
+ * zone manages the `names` that it lists, and with `keeps: 'routes'` also the hosts of routes. Pure.
+ */
 import { isInZone, mayUseZone, findDnsZone } from '../../../model/dns/names.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import type { DnsZone } from '../../../proto/types.js';
@@ -6,7 +9,8 @@ import type { StoreView } from '../../store/types.js';
 
 /**
  * - `wanted`: the name should lead to the nodes.
- * - `forbidden`: a route asks for the name, but it was set by the role `deploy`, which may not use this name.
+ * - `forbidden`: a route asks for the name, but only users with the role `deploy` have set such a route, and the zone
+ *   does not allow them this name.
  * - `unmanaged`: a route has the name, but this zone does not manage its records.
  */
 export type DesiredNameState = 'wanted' | 'forbidden' | 'unmanaged';

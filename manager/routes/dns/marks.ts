@@ -1,6 +1,7 @@
 /**
- * A mark is the TXT record that says which addresses of a name belong to a swarm. It changes in one request with them.
- * It has a name of its own, so that it conflicts with no CNAME and no SPF record.
+ * An ownership mark is a TXT record that says which A and AAAA records of a DNS name belong to a swarm, like the
+ * registry records of Kubernetes' external-dns. It changes in the same request as those records. It has a name of its
+ * own, so that it conflicts with no CNAME and no SPF record.
  */
 import { buildTxtRecord, type DnsRecord } from './provider.js';
 

@@ -1,6 +1,8 @@
 /**
  * Decides for each name of a DNS zone which records to remove and add. A mark is the TXT record that lists the
- * addresses that this swarm owns at a name. A takeover is a user's consent to replace the records of others. Pure.
+ * addresses that this swarm owns at a name. A takeover is a user's consent to replace the records of others. A name is
+ * `wanted` if it should lead to the nodes, `forbidden` if only users with the role `deploy` ask for it and may not have
+ * it, and `unmanaged` if the zone's setting `keeps` leaves it out. Pure.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -45,6 +47,10 @@ export function listNamesToPlan({ desiredStates, contents }: ZonePlanInput): str
   ];
 }
 
+/**
+ * Plans one name. Its records are the swarm's `own`, `foreign` ones, or those of a foreign wildcard that new records
+ * would hide (`hidden`). The outcome `kept` means that the swarm maintains the name.
+ */
 export function planName(input: ZonePlanInput, name: string): NamePlan {
   const { zone, desiredStates, contents } = input;
   const found = contents.getNameRecords(name);

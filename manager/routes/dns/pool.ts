@@ -14,6 +14,10 @@ const parseOptionalTime = (text: string): Millis => (text === '' ? -Infinity : p
 const getGraceEnd = ({ failing_since }: DnsAddress): Millis => parseOptionalTime(failing_since) + limits.dns_grace_ms;
 const getLapseExpiry = ({ lapsed_at }: DnsAddress): Millis => parseOptionalTime(lapsed_at) + limits.dns_quiet_ms;
 
+/**
+ * `cached_until`: for a withdrawn address, when DNS caches will have forgotten it. Empty while the provider may still
+ * list it.
+ */
 const NEW_ADDRESS = { is_published: false, failing_since: '', lapses: 0, lapsed_at: '', cached_until: '' };
 
 /**

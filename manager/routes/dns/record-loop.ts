@@ -1,6 +1,7 @@
 /**
- * The leader's loop that keeps the names of each DNS zone pointed at the nodes whose proxies work. Its keys are the ids
- * of zones. Each round reads the zone from its provider, and sends the changes.
+ * The leader's loop that keeps the names of each DNS zone pointed at the nodes whose proxies work. The keys of its work
+ * queue are the ids of zones. A zone's "pool" is the node addresses that its names lead to. Each round reads the zone
+ * from its provider, and sends the changes.
  *
  * - Owns: the status of zones, and the records at their providers that have this cluster's mark (a TXT record that
  *   states ownership).
@@ -41,8 +42,10 @@ interface ProviderState {
   failures: number;
 }
 
+/** What a round needs of a node: its addresses, and the `obstacle` that keeps its proxy out of DNS, if any. */
 const getNodeInputs = (node: Node) =>
   listProxyNodeAddresses([node]).map(({ addresses, obstacle }) => [addresses, obstacle]);
+/** What a round needs of a service: the hosts of its routes, and those of them that an administrator has approved. */
 const getServiceInputs = (service: Service) => [
   getServedRoutes(service).map(({ host }) => host),
   listApprovedHosts(service),

@@ -82,6 +82,7 @@ export class DnsZoneApi {
     return this.get(object.id);
   }
 
+  /** An empty `secret` keeps the stored credential, and an empty `server` the stored server. */
   async update(request: UpdateDnsZoneRequest, { signal, author = '' }: ClusterCall): Promise<DnsZone> {
     const { store } = this.#options;
     const requested = makeDnsZone({ spec: request.spec }).spec;
@@ -125,8 +126,10 @@ export class DnsZoneApi {
   }
 
   /**
-   * Takes over a name that has records of others. Returns the plan that the leader would follow, with its digest. If
-   * the request has that digest, stores the takeover, which lets the leader follow the plan.
+   * Takes over a name that has records of others. A first call returns the changes that the leader would make, and
+   * their digest (`plan`). A second call with that digest stores the user's consent (a "takeover"), after which the
+   * leader makes them. `hidden` are the records of another owner's wildcard that would no longer answer for the name.
+   * The outcome `kept` means that the swarm can maintain the name.
    */
   async take(request: TakeDnsNameRequest, { signal, author = '' }: ClusterCall): Promise<TakeDnsNameResponse> {
     const { store, clock } = this.#options;

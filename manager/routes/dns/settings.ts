@@ -17,6 +17,10 @@ type Access = DnsZoneSpec['access'];
 const TTL = { usual: 60, most: 3_600, leastAtCloudflare: 30 };
 const ALGORITHMS = ['sha1', 'sha224', 'sha256', 'sha384', 'sha512'].map((hash) => `hmac-${hash}`);
 
+/**
+ * `keeps` says which names the swarm maintains in the zone: the hosts of all `routes`, only the listed `names`, or
+ * `nothing`. `deploy_names` are the names that users with the role `deploy` may use.
+ */
 export function normalizeZoneSpec(input: DnsZoneSpec): DnsZoneSpec {
   const name = normalizeHost(input.name.trim());
   const why = isWildcard(name) ? 'a zone cannot be a wildcard' : findHostProblem(name);

@@ -1,4 +1,8 @@
-/** Asks the proxies how many requests they have held or lost. */
+/**
+ * Asks the HTTP proxy of each node how many requests to these services it has `held` (they waited for a task, and were
+ * then answered), how many it has `lost` (answered with 502, 503 or 504), and how many are `waiting` now.
+ * `route-answers` is the node's call that returns its proxy's counters.
+ */
 import { runsProxy } from '../../../model/route/settings.js';
 import type { CountDisruptionsRequest } from '../../../proto/gen/swarm/v1/CountDisruptionsRequest.js';
 import type { CountDisruptionsResponse } from '../../../proto/gen/swarm/v1/CountDisruptionsResponse.js';

@@ -1,4 +1,7 @@
-/** Extensions: networks that add their addresses to those of the ingress network. */
+/**
+ * Creates extensions: networks that add their addresses to those of the ingress network when it runs out (`swarm
+ * network grow`).
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
@@ -21,7 +24,8 @@ const LISTED_NODES_MAX = 10;
 export function toExtension(view: StoreView, requested: Network): Network {
   const ingress = findIngress(view.networks.values());
   if (!ingress || ingress.pending_delete) throw swarmError('NOT_FOUND', { kind: 'network', ref: 'ingress' });
-  // A node without a description has just joined, and has not reported its feature level yet.
+  // A node without a description has just joined, and has not reported its feature level (which options its version
+  // knows) yet.
   const outdatedNodes = [...view.nodes.values()].filter(
     (node) => node.description && getNodeLevel(node) < EXTENSIONS_LEVEL,
   );

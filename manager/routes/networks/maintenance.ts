@@ -1,6 +1,6 @@
 /**
- * Puts hosts behind a maintenance page, and takes them out again. The setting is stored in the cluster object, and
- * reaches the proxies with their route records.
+ * Puts HTTP host names behind a maintenance page, and takes them out again. The setting is stored in the cluster
+ * object, and reaches the proxies with their route records.
  */
 import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

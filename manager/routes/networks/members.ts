@@ -10,7 +10,10 @@ import { SubnetAddressPool } from '../../rules/networks/pool.js';
 import { getNodeName } from '../../rules/objects/resolve.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Returns the members in the order of their addresses. */
+/**
+ * Returns the members in the order of their addresses. A `range` is the block of addresses that a node has in an
+ * attachable network, for its standalone containers.
+ */
 export function listNetworkMembers(view: StoreView, { id, spec, state }: Network): NetworkMember[] {
   const members: NetworkMember[] = [];
   const add = (member: Omit<NetworkMember, 'node_id' | 'mac'> & Partial<NetworkMember>): void => {

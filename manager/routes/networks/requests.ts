@@ -58,7 +58,8 @@ export class NetworkApi {
 
   /**
    * Throws INVALID_SPEC, LIMIT_REACHED, NAME_CONFLICT and INGRESS_EXISTS; NETWORK_GOING and NETWORK_HELD if it
-   * conflicts with a removed network; NODES_TOO_OLD and NO_SUBNET_LEFT for an extension.
+   * conflicts with a network that is still being removed; NODES_TOO_OLD and NO_SUBNET_LEFT for an extension (a network
+   * that adds addresses to the ingress network).
    */
   async create(request: CreateNetworkRequest): Promise<Network> {
     const requested = makeNetwork({ id: generateId(this.#random), spec: request.spec });
@@ -90,6 +91,7 @@ export class NetworkApi {
       const stored = resolveNetwork(view, id);
       const remainingTasks = listRemainingTasks(view, stored);
       checkNetworkUnused(view, stored, request.when_unused || stored.spec.extension ? [] : remainingTasks);
+      /** Records that let a rollback of the stack recover the removed network. */
       const tombstoneWrites = buildTombstoneWrites(view, { network: stored });
       if (remainingTasks.length === 0)
         return [{ action: 'remove', kind: 'network', object: stored }, ...tombstoneWrites];

@@ -1,4 +1,12 @@
-/** The state of all routes and proxies, for `swarm route ls` and the web UI. Pure. */
+/**
+ * Lists the state of all HTTP routes and of the nodes' proxies, for `swarm route ls` and the web UI. A generator, so
+ * that the caller can pause it. Pure.
+ *
+ * In the result, `closed` says why a route refuses all requests (its list of users cannot be read), and `closed_on`
+ * names the nodes whose proxies refuse them because they are too old to enforce its rules. `internal_root` is the root
+ * of the cluster's own CA for websites, the issuer without an ACME directory. `reserved` are removed routes that a
+ * rollback may bring back.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';

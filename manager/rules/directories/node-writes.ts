@@ -21,8 +21,8 @@ interface WriteIndex {
 }
 
 /**
- * Indexes the node's write records. A bind-mounted single file counts as expendable, since it is nearly always a
- * configuration file that lacks `:ro`.
+ * Indexes the node's write records. A bind-mounted single file counts as expendable (not worth protecting as data),
+ * since it is nearly always a configuration file that lacks `:ro`.
  */
 function getIndex(node: Node): WriteIndex {
   const cached = indexCache.get(node);
@@ -56,5 +56,9 @@ export function listNodeWrites(
   return writes;
 }
 
+/**
+ * Returns the highest epoch in any write record. A service's data epoch rises whenever it gets other directories, so it
+ * orders the records.
+ */
 export const findHighestEpoch = (view: StoreView): number =>
   [...view.nodes.values()].reduce((highest, node) => Math.max(highest, getIndex(node).epochMax), 0);

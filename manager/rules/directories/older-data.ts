@@ -1,8 +1,9 @@
 /**
  * Detects when a service would silently switch to older data: a directory (volume or host folder) that it wrote to
  * before the one it wrote to last. Applies the rule in model/directories/older-data.ts to the store. The evidence is
- * the nodes' write records, which are ordered by the service's data epoch, a number that rises whenever its directories
- * change. Pure.
+ * the nodes' write records (notes that a service has run there with a writable directory), which are ordered by the
+ * service's data epoch, a number that rises whenever its directories change. Each finding has the `newer` write that
+ * would be left behind, and the `older` write, if any, to the directory that is mounted. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -94,8 +95,9 @@ function wasFolderUsed(view: StoreView, name: string, folder: DataDirectory): bo
 }
 
 /**
- * Finds mounts of host folders that an earlier deploy has converted into volumes. The stack's history records a
- * conversion before any task has run, and also for nodes without write records.
+ * Finds mounts of host folders that an earlier deploy has converted (copied) into volumes, which leaves the original
+ * folder outdated. The stack's history records a conversion before any task has run, and also for nodes without write
+ * records.
  */
 function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderDataMount[] {
   const { name: service, labels } = spec;
@@ -253,8 +255,8 @@ export function checkNoOlderData(
 
 /**
  * Returns a data epoch above those of all known write records, even if the leader's clock has gone back. After a
- * restore of the managers, nodes may still report later records. Only a user's consent may override those, so the epoch
- * does not jump to the current time without it.
+ * restore of the managers, nodes that have not been asked yet (`unsurveyed_nodes`) may still report later records. Only
+ * a user's consent may override those, so the epoch does not jump to the current time without it.
  */
 export function computeNextEpoch({ view, now }: ViewAtTime, stored: Service | undefined, hasConsent: boolean): number {
   if (getClusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;

@@ -1,6 +1,7 @@
 /**
  * Finds the problems that a change of services would cause for data directories (volumes and host folders): two servers
- * on one directory, or a switch to older data. Deploy plans use this to refuse the change early. Pure.
+ * on one directory, or a switch to older data. A "workload" describes a service's program and the directories that it
+ * mounts. Deploy plans use this to refuse the change early. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
@@ -219,8 +220,9 @@ const isAcrossStacks = ({ own, other }: OverlapFinding): boolean =>
   own.workload.stack !== undefined && other.workload.stack !== undefined && own.workload.stack !== other.workload.stack;
 
 /**
- * Whether a plan refuses the overlap. Under the defaults of 0.18, plans also refuse a copy of a service in another
- * stack, although the scheduler would place it.
+ * Whether a plan refuses the overlap. Its verdict `copy` means that both services look like the same server. If the
+ * cluster has the default `one_server_per_volume`, plans refuse that for a local volume and services of different
+ * stacks, although the scheduler would place the task.
  */
 function isBlocking(view: StoreView, finding: OverlapFinding): boolean {
   const { overlap } = finding;
@@ -234,7 +236,8 @@ function isBlocking(view: StoreView, finding: OverlapFinding): boolean {
 
 /**
  * Warns about directories that another stack writes to. This happens when a stack file with a fixed volume `name` or a
- * relative path is deployed twice. Sharing that is clearly intended is reported only when it is new.
+ * relative path is deployed twice. Sharing that is clearly intended (the verdict `shared`) is reported only when it is
+ * new.
  */
 function warnAboutOtherStacks(findings: readonly OverlapFinding[]): string[] {
   const reportable = findings.filter((finding) => {

@@ -1,3 +1,7 @@
+/**
+ * Decides whether mounts lead to a network file system, where tasks on different nodes can reach the same files. A node
+ * reports such a host path as `shared`.
+ */
 import { isHostFolder } from '../../../model/directories/directory.js';
 import type { MountOverlap, WorkloadMount } from '../../../model/directories/sharing.js';
 import { getHostPathState } from '../../../model/host-paths/entries.js';

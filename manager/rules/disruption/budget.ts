@@ -29,6 +29,7 @@ export interface StopDecision {
 /** Decides whether the tasks may stop together. `stopping` holds the ids of tasks that the same transaction stops. */
 export function decideStop(moment: StoreMoment, tasks: readonly Task[], stopping?: ReadonlySet<string>): StopDecision {
   const { view, now } = moment;
+  /** Tasks that share this task's network namespace (its pod) stop with it. */
   const withPodPeers = (task: Task): Task[] => [task, ...(task.owner_task ? [] : listPodPeerTasks(task, view))];
   const serving = tasks.flatMap(withPodPeers).filter((task) => servesAsMember(task, view) && !isForced(moment, task));
   const awaited = findUnavailableMember(view, serving, now, stopping);

@@ -1,4 +1,8 @@
-/** Gathers from the store what model/disruption needs to forecast the downtime of services. Pure. */
+/**
+ * Forecasts the downtime that an action (such as an update, a drain, a backup or a volume move) would cause for
+ * services, so that users can be warned. Gathers the inputs from the store for `forecastDowntime`. An `exclusion` is
+ * the reason why the new task cannot run beside the old one. Pure.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { forecastDowntime, type DowntimeAction, type DowntimeContext } from '../../../model/disruption/downtime.js';
@@ -16,6 +20,7 @@ import { listPodMembers } from '../tasks/pods.js';
 import { isOnLostNode } from '../tasks/task.js';
 import { gatherOrderInput } from '../volumes/task-order.js';
 
+/** One-off tasks of `swarm run` (`task.run`) have no clients. */
 export const isServingClients = (task: Task, view: StoreView): boolean =>
   isDesiredToRun(task) && isTaskUp(task) && !task.run && !isOnLostNode(task, view);
 
@@ -23,8 +28,8 @@ export const listServingTasks = (view: StoreView, service: Service): Task[] =>
   [...view.tasks.byService(service.id)].filter((task) => isServingClients(task, view));
 
 /**
- * Whether the service has clients. Jobs have none, and the clients of a database do not use its standby or its WAL
- * receiver.
+ * Whether the service has clients. Jobs have none, and the clients of a database do not use its standby or the service
+ * that archives its write-ahead log (WAL receiver).
  */
 export const hasClients = ({ spec }: Service): boolean =>
   !isJob(spec) && !isStandby(spec.labels) && !isWalReceiver(spec.labels);
@@ -61,8 +66,8 @@ const isReplacing = (action: DowntimeAction): action is ReplacingAction =>
   action === 'update' || action === 'rollback' || action === 'move';
 
 /**
- * Counts the members of the service's quorum group, and how many of them would be unavailable. Members that are already
- * down count only for actions that do not wait for them.
+ * Counts the members of the service's quorum group (a clustered store such as etcd), and how many of them would be
+ * unavailable. Members that are already down count only for actions that do not wait for them.
  */
 function countMembers(
   view: StoreView,
@@ -101,7 +106,7 @@ export function predictVolumeDowntimes(
   return addPodMemberDowntimes(view, downtimes);
 }
 
-/** Returns the downtimes from the restore of a backup set over these services. */
+/** Returns the downtimes from the restore of a whole stack's backup over these services. */
 export function predictRestoreDowntimes(view: StoreView, services: readonly Service[]): ServiceDowntime[] {
   const tasks = services.flatMap((service) => listServingTasks(view, service));
   const downtimes = services.flatMap((service) => predictDowntime(view, service, 'restore', tasks, { isForced: true }));

@@ -21,6 +21,10 @@ export function predictScheduledDowntime(view: StoreView, service: Service, befo
   return downtime && !isSameMessage(summarize(downtime), summarize(earlier)) ? [downtime] : [];
 }
 
+/**
+ * Forecasts the downtime from a backup that stops the service's tasks, if it has one. `exclusion` is the reason why no
+ * other task can serve meanwhile.
+ */
 function predictForSpec(view: StoreView, service: Service): ServiceDowntime | undefined {
   const findBackup = ({ spec }: Service): StoppingBackup | undefined =>
     findStoppingBackup(spec, (source) => [...view.volumes.byName(source)].length > 0);
@@ -28,6 +32,10 @@ function predictForSpec(view: StoreView, service: Service): ServiceDowntime | un
   if (!backup) return undefined;
   const tasks = service.spec.mode.replicated?.replicas ?? Math.max(1, listServingTasks(view, service).length);
   const affectedTasks = backup.stopsAll ? tasks : Math.min(1, tasks);
+  /**
+   * The services that form a clustered store (such as etcd) with this one. Its members stop together if the backup is
+   * that of the whole stack (`isOfSet`).
+   */
   const groupServices = listGroupServices(view, service);
   const stoppedTogether = backup.isOfSet ? groupServices.filter((each) => findBackup(each)?.isOfSet) : [];
   return forecastDowntime(service.spec, 'backup', {

@@ -72,7 +72,10 @@ function findNodeRange(node: Node, networkId: string): IpBlock | undefined {
   return parsed && toIpBlock(parsed);
 }
 
-/** Whether the container's addresses cannot belong to anything else, judging by the network alone. */
+/**
+ * Whether the container's addresses cannot belong to anything else, judging by the network alone. `hardwareAddress` is
+ * a validator, which returns a violation for an invalid address.
+ */
 function hasOwnAddresses({ mac, addresses }: AttachedContainer, { state }: Network): boolean {
   const ipv4 = addresses.find((address) => !address.includes(':'));
   if (ipv4 === undefined || hardwareAddress(mac, 'mac')) return false;

@@ -29,7 +29,8 @@ export function findContainer(view: StoreView, ref: string): TaskContainer | und
     ? listRunningTasks(view, service.id)
     : [...view.tasks.values()].filter((task) => matchesRef(view, task, ref));
   if (service && found.length > 1) return undefined;
-  // Tasks in a slot share their name. A node that is down may have last reported one of them as running.
+  // Tasks in a slot share their name. A node that is down may have last reported one of them as running. A canary (a
+  // task that tries a new version beside the old one) is the second choice.
   const running = found.filter(isRunning);
   const desired = running.filter(isDesiredToRun);
   const task = desired.findLast(({ canary }) => !canary) ?? desired.at(-1) ?? running.at(-1) ?? found.at(-1);

@@ -1,7 +1,8 @@
 /**
  * Decides which version of its files a writable project folder should have. A deploy sends each mounted folder of the
  * user's project as a fileset, identified by a digest. A writable folder is kept in a volume, so it has a single
- * desired version for all tasks: that of the stack's last deploy or rollback. Pure.
+ * desired version for all tasks: that of the stack's last deploy or rollback. Each deploy is stored as a revision. A
+ * "migration" is a service that must complete before others of its stack start. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { readStackLabel } from '../../../model/labels.js';
@@ -45,7 +46,8 @@ function computeDesiredFolder(
   lastRevision: StackRevision,
   stored: FolderVersion,
 ): Omit<DesiredFolder, 'stack'> {
-  // Retrying a migration resumes its release. On the old files, the migration would succeed without doing its work.
+  // A failed deploy has its folder reverted (`is_reverted`) to the former files. Retrying a migration resumes that
+  // deploy, and undoes the revert: on the old files, the migration would succeed without doing its work.
   const isResumed = ({ status }: Task): boolean => status.state !== 'complete' || status.timestamp > stored.since;
   if (stored.is_reverted && !listFolderMigrations(view, lastRevision, stored).some(isResumed))
     return { version: { ...stored, digest: stored.former_digest }, is_due: true };
@@ -128,7 +130,10 @@ export function listRevisionsWithFileset(view: StoreView, serviceId: string, dig
   return until.slice(until.findLastIndex((revision) => !mountsFileset(revision)) + 1);
 }
 
-/** Returns the versions of the project files that the tasks mount. */
+/**
+ * Returns the versions of the project files that the tasks mount: `folders` are the writable ones, and `copies` those
+ * that have no volume.
+ */
 export function computeProjectVersions(
   view: StoreView,
   tasks: readonly Task[],

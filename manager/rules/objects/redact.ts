@@ -36,6 +36,7 @@ export const redactBackupTarget = (target: BackupTarget): BackupTarget => ({
   recovery_keys: [],
 });
 
+/** A grant records a user's certificate or sign-in. */
 export const redactGrant = (grant: Grant): Grant => ({ ...grant, hash: '' });
 
 export const redactAlertChannel = (channel: AlertChannel): AlertChannel => ({
@@ -101,7 +102,9 @@ export const redactStackRevision = (revision: StackRevision): StackRevision => (
   former_logins: {},
 });
 
-/** Redacts the revision, and also removes the specifications, which make up most of its size. */
+/**
+ * Redacts the revision (the record of one deploy), and also removes the specifications, which make up most of its size.
+ */
 export const summarizeStackRevision = (revision: StackRevision): StackRevision => ({
   ...redactStackRevision(revision),
   services: [],

@@ -68,6 +68,7 @@ function resolveNamed<T extends Identified & { spec: { name: string } }>(
   return resolve(kind, ref, table.get(ref) ?? table.byName(ref), table.values(), ({ spec }) => spec.name);
 }
 
+/** Leaves out the internal secrets and configs that lists do not show. */
 function resolvePayload<T extends Secret | Config>(kind: string, table: NamedTable<T>, ref: string): T {
   const exact = [table.get(ref), table.byName(ref)].find((payload) => payload && isPayloadListed(payload));
   const candidates = exact ? [] : [...table.values()].filter(isPayloadListed);
@@ -84,7 +85,7 @@ export const resolveDnsZone = (view: StoreView, ref: string): DnsZone => resolve
 export const resolveBackupTarget = (view: StoreView, ref: string): BackupTarget =>
   resolveNamed('backup target', view.backupTargets, ref);
 
-/** Returns the grant with this id, or all grants with this name. */
+/** Returns the grant (the record of a user's certificate or sign-in) with this id, or all grants with this name. */
 export function resolveGrants(grants: readonly Grant[], ref: string, kind: string): Grant[] {
   const byId = grants.find(({ id }) => id === ref);
   const named = grants.filter(({ name }) => name === ref);
@@ -103,8 +104,8 @@ export function resolveNode(view: StoreView, ref: string): Node {
 
 /**
  * Finds a task. A name refers to the current task of its slot: the newest task that is desired to run, else the newest.
- * Earlier tasks of the slot can be found by id. The name of a task's container, its id, or at least 12 digits of that
- * id also refer to the task.
+ * Earlier tasks of the slot can be found by id, and so can one that an update has only prepared ahead of time. The name
+ * of a task's container, its id, or at least 12 digits of that id also refer to the task.
  */
 export function resolveTask(view: StoreView, ref: string): Task {
   const exact = view.tasks.get(ref) ?? [...view.tasks.values()].find((task) => matchesContainer(task, ref));

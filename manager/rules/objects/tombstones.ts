@@ -1,6 +1,7 @@
 /**
  * Decides which objects get a tombstone (a `RemovedObject` with a copy of the object) when a user removes them, so that
- * a rollback can bring their stack back. Pure.
+ * a rollback can bring their stack back. A stack's history is a list of revisions. One with `removal` records that a
+ * user has removed the stack, at the store index `removal.index`. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
@@ -15,9 +16,13 @@ import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 import { getClusterLevel } from './levels.js';
 
+/** The removed object. `ran_well` says that a service had been running stably. */
 type TombstoneContent = Partial<Pick<RemovedObject, 'service' | 'secret' | 'config' | 'network' | 'ran_well'>>;
 
-/** Returns the write of the tombstone that must accompany the object's removal, if it needs one. */
+/**
+ * Returns the write of the tombstone that must accompany the object's removal, if it needs one, and the cluster's
+ * feature level (version) supports tombstones.
+ */
 export function buildTombstoneWrites(view: StoreView, content: TombstoneContent): StoreChange[] {
   const { id, spec } = must(content.service ?? content.secret ?? content.config ?? content.network, 'a removed object');
   const stack = spec.labels[STACK_LABEL];

@@ -1,6 +1,8 @@
 /**
- * Reads and changes the stored variables of a stack. Each value is a hidden, versioned secret, and the stack's
- * `VariableSet` lists the current values. Pure.
+ * Reads and changes the stored variables of a stack: values that the cluster keeps for its stack file, in place of a
+ * `.env` file. Each value is a hidden, versioned secret, and the stack's `VariableSet` lists the current values. Users
+ * can read a "plain" value, while only tasks get a "sealed" one. A user can "import" an env file, which deploys then no
+ * longer read. Each deploy is stored as a revision, whose `deployed_values` say which values it used. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { PLAIN_VARIABLE_LABEL } from '../../../model/labels.js';
@@ -51,6 +53,7 @@ export interface VariableValue {
   author: string;
   /** Set if the value has replaced that of an imported file: the SHA-256 of that value, or "sealed". */
   importDigest: string;
+  /** For an imported value, the variables that its line in the env file has expanded. */
   derivedFrom: string[];
 }
 
@@ -171,8 +174,8 @@ export function buildVariablesRollback(
 }
 
 /**
- * Returns the write that restores the variables of a backup set, because its values match its data. Variables that the
- * set lacks are kept.
+ * Returns the write that restores the variables from the backup of a whole stack (a backup set), because its values
+ * match its data. Variables that the set lacks are kept.
  */
 export function buildVariablesRestore(
   view: StoreView,

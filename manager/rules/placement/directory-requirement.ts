@@ -1,6 +1,8 @@
 /**
  * The placement requirement that protects data directories (volumes and host folders). It keeps a task from becoming a
- * second server on a directory, and from starting on older data than its service last wrote. Pure.
+ * second server on a directory, and from starting on older data than its service last wrote. A "workload" describes a
+ * task's program and mounts, and a mount's `dataPath` is set if a known server keeps its data there. A node's "write
+ * records" say which services have run there with which writable directories. Pure.
  */
 import { isHostFolder, isSameDirectory, type DataDirectory } from '../../../model/directories/directory.js';
 import { compareByTime, findLatestWrite } from '../../../model/directories/older-data.js';
@@ -116,8 +118,8 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   /**
-   * Returns the task's `data_epoch`. It covers the node's write records that were checked here, so the node only
-   * rejects the task for records that the managers have not seen.
+   * Returns the task's `data_epoch`, the number by which write records are ordered. It covers the node's write records
+   * that were checked here, so the node only rejects the task for records that the managers have not seen.
    */
   computeEpoch(node: Node): number {
     const { service_id, service_name } = this.#task;
@@ -209,6 +211,7 @@ export class DirectoryRequirement implements PlacementRequirement {
     });
   }
 
+  /** Whether the service may get a task on the node again. */
   #mayReturn(service: Service, node: Node): boolean {
     const { replicas } = service.spec.mode.replicated ?? {};
     if (replicas === 0 || !fitsPlacement(node, service)) return false;
@@ -218,8 +221,8 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   /**
-   * Finds holders on the node with the true (authoritative) copy of each volume. The task waits for that copy, rather
-   * than starting with an empty volume on another node.
+   * Finds holders on the node with the true copy of each volume: the authoritative one, which tasks use. The task waits
+   * for that copy, rather than starting with an empty volume on another node.
    */
   #findOnTrueCopies(): DirectoryHolder[] {
     const view = this.#view;

@@ -8,6 +8,10 @@ import type { StoreMoment } from '../tasks/plan.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.js';
 
+/**
+ * If the volumes' tasks are members of a clustered store, returns another member that is unavailable and will not
+ * recover by itself. A move would have to wait for it.
+ */
 function findBrokenPeer(moment: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
   const { awaited } = decideStop(
     moment,
@@ -26,8 +30,8 @@ export function findMoveObstacle(moment: StoreMoment, volumes: readonly Volume[]
 }
 
 /**
- * Like `decideMove`, but may add a warning to the error. A drain shows the error and then suggests a deadline, so the
- * error says when that would risk the quorum.
+ * Decides how to move the volume, to the best node if `nodeId` is "". If the move is refused, this may add a warning to
+ * the error. A drain shows the error and then suggests a deadline, so the error says when that would risk the quorum.
  */
 export function decideRequestedMove(moment: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
   try {

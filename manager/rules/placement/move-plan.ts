@@ -1,6 +1,6 @@
 /**
  * Plans the move of a volume to another node: which other volumes must move with it, and whether their services can run
- * there. Pure.
+ * there. A service is "bound" to a local volume if its tasks must run where the data is. Pure.
  */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -154,6 +154,11 @@ function checkSource(view: StoreView, volume: Volume): void {
   if (why) throw createMoveError(name, why);
 }
 
+/**
+ * Returns why the volume cannot leave its node, or "". `missing` is 'present' while that node has the data. The
+ * `survey` asks the nodes which of them have the volume, and is 'after_recovery' if the managers were restored from a
+ * backup.
+ */
 function explainUnmovableSource(view: StoreView, volume: Volume): string {
   const { has_driver, survey, has_data, services, in_use, node_id } = volume;
   if (has_driver) return 'it has a driver or options, so its data does not belong to one node';

@@ -30,7 +30,7 @@ interface PodMember {
 
 /**
  * Returns what the pod's members require of the task's node. Returns undefined if the task owns no pod, or has no
- * choice of nodes.
+ * choice of nodes (slot 0 is that of a global service).
  */
 export function findPodRequirement(task: Task, view: StoreView): PodRequirement | undefined {
   const services = task.slot === 0 ? [] : listPodMembers(task.service_name, view);
@@ -74,7 +74,7 @@ export class PodRequirement implements PlacementRequirement {
   }
   /**
    * Whether a member waits for something temporary that may change the result, such as the search for a volume's copies
-   * or a volume hold.
+   * or a volume that is locked for a move or a backup. A wait with the reason `awaits_volume` does not count.
    */
   get isUnsettled(): boolean {
     return this.#members.some(({ volumes: { delay } }) => delay && delay.error.reason_code !== 'awaits_volume');

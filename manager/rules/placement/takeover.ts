@@ -57,8 +57,8 @@ export function explainTakeoverObstacle(view: StoreView, volume: Volume, nodeId:
 }
 
 /**
- * Returns the volume with a forced failover operation, which the leader then begins. Throws STANDBY_FAILED, and the
- * errors of `ensureVolumeAllows`.
+ * Returns the volume with a forced failover operation, which the leader then begins. This needs the primary's data (the
+ * "true copy") to be lost. Throws STANDBY_FAILED, and the errors of `ensureVolumeAllows`.
  */
 export function withForcedFailover(
   moment: StoreMoment,
@@ -70,6 +70,7 @@ export function withForcedFailover(
     swarmError('STANDBY_FAILED', { why: `cannot promote the standby of ${volume.name}: ${why}` });
   ensureVolumeAllows(view, volume, 'forced failover');
   if (volume.survey !== 'done') throw createError('not all nodes have said yet what they have. See "swarm status"');
+  /** The standby's copy. `asOf` is the time of its data, and Infinity if it has every confirmed commit. */
   const standby = findStandbyFallback(volume);
   if (!standby) throw createError('no standby has a copy of the database');
   if (!volume.in_use) throw createError('no service uses the volume. Deploy the database first');

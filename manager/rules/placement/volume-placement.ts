@@ -2,7 +2,8 @@
  * Decides how the records of a task's local volumes restrict its placement, and how its placement changes those
  * records. A record names the node with the "true copy" (the authoritative one). Other copies are stale (replaced),
  * split (diverged) or copied (by `volume cp`). A "hold" temporarily keeps all tasks off a volume, and a "mark" is a
- * random id that identifies the true copy on its node. Pure.
+ * random id that identifies the true copy on its node. A task is "bound" to a record if it follows the true copy. A
+ * "forked" copy is a split one that arose because a task was allowed to start away from its data. Pure.
  */
 import { MARKS_LEVEL } from '../../../model/features/table.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
@@ -294,6 +295,7 @@ export class VolumePlacement {
     const other = isStrict ? [...this.#view.volumes.byName(name)].find(isTaken) : undefined;
     return other && `its volume ${name} has the data of ${other.services.join(', ')}`;
   }
+  /** Whether the node's copy may become the true copy, so that the task can run there. */
   #mayTakeCopy(volume: Volume, nodeId: string): boolean {
     return this.#service !== undefined && mayTakeCopy(volume, nodeId, this.#service, this.#view);
   }
@@ -329,4 +331,5 @@ export class VolumePlacement {
   }
 }
 
+/** Returns a delay that puts no error into the task's status. */
 const createSilentDelay = (text: string): PlacementDelay => ({ text, error: NO_ERROR });

@@ -1,7 +1,7 @@
 /**
- * Finds the version that a rollback returns to: the last one that ran stably (outcome `well`). The revision history
- * records this even after the tasks are deleted. Where the history has no answer, as below feature level 3, the stored
- * tasks decide. Pure.
+ * Finds the version that a rollback returns to: the last one that ran stably (its outcome is `well`, and not `failed`
+ * or `untried`). The revision history records this even after the tasks are deleted. Where the history has no answer,
+ * as in a cluster of an older version, the stored tasks decide. Pure.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import {

@@ -15,7 +15,7 @@ type RevisionOutcome = ServiceRevision['outcome'];
 
 /**
  * Judges a version that gets no more time, because it is being replaced or its tasks are being stopped. Any running
- * task counts in its favor.
+ * task counts in its favor. `run_skipped` marks a job that had already completed in this version.
  */
 export function computeFinalOutcome(moment: StoreMoment, service: Service): RevisionOutcome {
   if (service.stopped && isUpdating(service)) return 'untried'; // its update was cut short
@@ -33,13 +33,14 @@ export function computeCurrentOutcome(
   if (isJobService(service)) return { outcome: computeFinalOutcome(moment, service) };
   const isUpdateAboutToStart = service.update_status === null && hasOutdatedTasks(moment, service);
   if (isUpdating(service) || isUpdateAboutToStart) return { outcome: 'untried' };
+  /** For each running task of this version, the time at which it has run long enough to count as stable ("proven"). */
   const provenTimes = [...view.tasks.byService(service.id)]
     .filter((task) => task.running_since !== '' && !hasTerminated(task) && !isTaskOutdated(task, service, view))
     .map((task) => computeProvenTime(task, service));
   const again = provenTimes.reduce((next, at) => (at > now ? Math.min(next, at) : next), Infinity);
   const outcome = computeFinalOutcome(moment, service);
   if (again === Infinity) return { outcome };
-  // All tasks must prove that a paused version has recovered. Otherwise, one proven task is enough.
+  // All tasks must prove that a version whose update was paused has recovered. Otherwise, one proven task is enough.
   return isUpdatePaused(service) || provenTimes.some((at) => at <= now)
     ? { outcome, again }
     : { outcome: 'untried', again };

@@ -48,7 +48,7 @@ export function computeRollbackTo(
   isAutomatic = false,
 ): SpecChange & Pick<Service, 'auto_update_status'> {
   const spec = withLatestCredentials(moment.view, stored, earlier);
-  // A second rollback must not put aborted canaries into all slots.
+  // A second rollback must not put the version of aborted canaries (trial tasks that await promotion) into all slots.
   const previous_spec =
     getVersionOutcome(moment, stored) === 'failed' || isAwaitingPromotion(stored) ? null : stored.spec;
   const message = isAutomatic ? 'automatic rollback of its stack' : 'manually requested rollback';
@@ -83,12 +83,13 @@ export function computeUpdate(moment: StoreMoment, stored: Service, requested: S
   const isPaused = isUpdatePaused(stored);
   const update_status = isPaused ? createUpdateStatus(moment, 'updating', 'update in progress') : null;
   if (differsOnlyInPolicies(stored.spec, spec)) {
-    // A change of volume policies is not a new version: a rollback keeps its target, and does not turn off the backups.
+    // A change of volume policies (such as backup settings) is not a new version: a rollback keeps its target, and does
+    // not turn off the backups.
     const previous_spec = stored.previous_spec && withCurrentPolicies(spec, stored.previous_spec);
     return { spec, previous_spec, update_status: isUpdating(stored) ? stored.update_status : update_status };
   }
-  // The first deploy after an upgrade records that the update order is unset. That must not replace the rollback
-  // target.
+  // The first deploy after an upgrade records that the user has not chosen an update order (`order_unset`). That must
+  // not replace the rollback target.
   if (differsOnlyInOrderUnset(stored.spec, spec))
     return {
       spec,

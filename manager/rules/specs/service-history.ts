@@ -84,8 +84,9 @@ export function buildRevisionedWrites(
 }
 
 /**
- * Raises the service's data epoch if its directories change, or if the user accepts older data. A new epoch tells the
- * scheduler that the directories were checked against all writes so far.
+ * Raises the service's data epoch if its directories change, or if the user accepts older data. The epoch is a rising
+ * number that orders the nodes' records of which volumes and host folders the service has written to. A new epoch tells
+ * the scheduler that the directories were checked against all writes so far.
  */
 function withDataEpoch(
   moment: StoreMoment,
@@ -99,7 +100,10 @@ function withDataEpoch(
   return needsNewEpoch ? { ...next, data_epoch: computeNextEpoch(moment, stored, acceptsOlderData ?? false) } : next;
 }
 
-/** Returns `desired` with the record of which of its settings come from a user with the role `deploy`. */
+/**
+ * Returns `desired` with the record of which of its settings come from a user with the role `deploy`.
+ * `unapproved_hosts` are host names in its routes that no administrator has asked for.
+ */
 export function withConfinement(
   view: StoreView,
   stored: Service | undefined,
@@ -119,7 +123,8 @@ type RevisionChange = StoreChange & { kind: 'service_revision' };
 
 /**
  * Returns the write that records the outcome and the confinement in the current revision, or undefined if neither has
- * changed. For a service without history, the write creates the first revision.
+ * changed. For a service without history, the write creates the first revision, with the cause `found`. The outcome
+ * `well` (has run stably) is final.
  */
 export function buildOutcomeWrite(
   service: Service,

@@ -28,12 +28,15 @@ import { buildRevisionedWrites, type ChangeOrigin } from './service-history.js';
 const BLANK_SERVICE = makeService({});
 const SKIPPED_RUN = { run_skipped: true, update_status: null };
 
-/** Who requests a change, and what they accept. */
+/**
+ * Who requests a change, and what they accept. `confinement` holds the restrictions on a user with the role `deploy`.
+ * `acceptsOlderData` lets the service start on a volume or folder with older data than it last wrote.
+ */
 type WriteOptions = Pick<ChangeOrigin, 'author' | 'stack_revision' | 'confinement' | 'acceptsOlderData'>;
 
 /**
- * `skipsRun`: the service is a job or migration that has already completed in this version, and must not run again.
- * `isAutomatic`: the leader rolls back without a user's request.
+ * `skipsRun`: the service is a job or migration (a service that must complete before others start) that has already
+ * completed in this version, and must not run again. `isAutomatic`: the leader rolls back without a user's request.
  */
 type RestoreOptions = WriteOptions & Pick<ChangeOrigin, 'restores'> & { skipsRun?: boolean; isAutomatic?: boolean };
 
@@ -155,6 +158,7 @@ function buildWrites(
   const auto_update_status = computeAutoUpdateStatus(stored, change.spec);
   const { run_skipped = stored.run_skipped && !shouldRunAgain(change.spec, stored.spec) } = change;
   const spec = stored.run_skipped && !run_skipped ? toNewRun(change.spec, stored.spec) : change.spec;
+  /** The routes from before a deploy, which are only kept while the routes do not change again. */
   const former_routes = isSameMessage(spec.routes, stored.spec.routes) ? stored.former_routes : null;
   const next = makeService({
     ...stored,

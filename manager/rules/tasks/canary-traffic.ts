@@ -1,13 +1,17 @@
 /**
- * Decides which tasks receive no connections during a canary release. The answer is derived from the stored service, so
- * a single commit switches the traffic of any number of tasks. Pure.
+ * Decides which tasks receive no connections during a canary release, in which tasks of a new version (canaries) run
+ * beside the old ones until they are promoted. The answer is derived from the stored service, so a single commit
+ * switches the traffic of any number of tasks. Pure.
  */
 import { isAwaitingPromotion, getCanaryPhase } from '../../../model/service/canary.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isTaskOutdated } from './task.js';
 
-/** Whether the task is left out of its service's virtual IPs, published ports and DNS names. */
+/**
+ * Whether the task is left out of its service's virtual IPs, published ports and DNS names. In the phase `switched`,
+ * only the canaries get connections. `traffic` is their share of the requests, in percent.
+ */
 export function isExcludedFromTraffic(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service) return task.canary;

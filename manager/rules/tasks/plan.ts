@@ -1,6 +1,7 @@
 /**
  * Defines the input of the leader's decisions, and `ReconcilePlan`, which collects the task and service changes of one
- * reconciliation of a service.
+ * reconciliation of a service. A "canary" is a task of a new version that runs beside the old ones until it is
+ * promoted. A task is "prepared ahead" if an update has created it before its slot's turn.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -221,7 +222,7 @@ export class ReconcilePlan implements ReconcileContext {
   activate(task: Task, settings: Partial<Task>): void {
     this.#update(task, { ...settings, prepared_ahead: false });
   }
-  /** Sets the ports on which an up-to-date task serves routes. */
+  /** Sets the ports on which an up-to-date task gets requests from the reverse proxy. */
   setRoutePorts(task: Task, route_ports: number[]): void {
     this.#update(task, { route_ports });
   }

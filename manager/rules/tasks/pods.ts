@@ -39,7 +39,8 @@ export function listPodPeerTasks(task: Task, view: StoreView): Task[] {
 /**
  * Returns the owner's task whose network namespace a member's task can join now: the task on the same node if the
  * member has a node, and otherwise the task in the same slot. A job or a one-off run falls back to any task of the
- * owner. `spec` is the specification of the member's service.
+ * owner. `spec` is the specification of the member's service. Slot 0 is that of a global service, and an `unconfirmed`
+ * task has not passed its engine's health check yet.
  */
 export function findOwnerTask(task: Task, spec: ServiceSpec, view: StoreView): Task | undefined {
   const owner = view.services.byName(task.spec.network_owner);
@@ -61,6 +62,10 @@ export function findOwnerTask(task: Task, spec: ServiceSpec, view: StoreView): T
 export const requiresHealthyOwner = ({ depends_on }: ServiceSpec, ownerName: string): boolean =>
   depends_on.some(({ service, condition }) => service === ownerName && condition === 'healthy');
 
+/**
+ * Whether others can join the task's network namespace. They cannot if it is unhealthy and being stopped (`withdrawn`),
+ * is on a down node (`unheard`), only tries a new version (`canary`), or is a member itself.
+ */
 function canShareNetwork(task: Task, view: StoreView): boolean {
   const { state, withdrawn, unheard } = task.status;
   const isUp = task.desired_state === 'running' && mayHaveContainer(task, view) && isAtLeast(state, 'starting');

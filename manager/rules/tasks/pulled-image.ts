@@ -1,3 +1,7 @@
+/**
+ * A node that cannot pull a task's image may get it from another node. That must not give a service access to an image
+ * that its own registry credentials could not pull.
+ */
 import { findPullRecord } from '../../../model/image/pulled.js';
 import type { PulledImage } from '../../../proto/gen/swarm/v1/PulledImage.js';
 import type { Task } from '../../../proto/types.js';

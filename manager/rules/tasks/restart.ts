@@ -39,7 +39,7 @@ function computeRestartDelay(task: Task, service: Service): Millis {
 /**
  * Whether the replacement of a failed task is only created after the restart delay. Usually it is created at once, so
  * that its node prepares it during the delay. But after a task that could not be prepared, that would request a missing
- * image in a tight loop.
+ * image in a tight loop. `start_after` is set if the task was itself a delayed restart.
  */
 export const isReplacedAfterDelay = (task: Task): boolean =>
   task.status.state === 'rejected' && task.start_after !== '';
@@ -60,8 +60,8 @@ export function countConsecutiveCrashes(task: Task | undefined, service: Service
 }
 
 /**
- * Whether the task failed before it ran, or soon after. This includes a task that was lost with its node or engine,
- * since the task may have caused that failure.
+ * Whether the task failed before it ran, or soon after. This includes a task that was lost with its node or engine
+ * (`unheard`), since the task may have caused that failure.
  */
 export function hasCrashed(task: Task): boolean {
   const { state, unheard } = task.status;
@@ -69,7 +69,10 @@ export function hasCrashed(task: Task): boolean {
   return computeConfirmedUptime(task) < STABLE_UPTIME_MS;
 }
 
-/** Whether the restart condition calls for replacing the exited task, provided that attempts are left. */
+/**
+ * Whether the restart condition calls for replacing the exited task, provided that attempts are left. A `final` status
+ * means that a replacement would be rejected in the same way.
+ */
 function matchesRestartCondition({ status, spec, job_iteration }: Task): boolean {
   const condition = spec.restart_policy?.condition ?? 'any';
   if (status.final || condition === 'none') return false;
@@ -81,7 +84,10 @@ function matchesRestartCondition({ status, spec, job_iteration }: Task): boolean
 export const hasAttemptLimit = (task: Task): boolean =>
   matchesRestartCondition(task) && (task.spec.restart_policy?.max_attempts ?? 0) > 0;
 
-/** Whether the task has used one of the restart attempts of its slot. */
+/**
+ * Whether the task has used one of the restart attempts of its slot. A failure is `excused` if a service that the task
+ * depends on was down.
+ */
 export const countsAsRestartAttempt = (task: Task): boolean => exitedOnItsOwn(task) && !task.excused;
 
 /**

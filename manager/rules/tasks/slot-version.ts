@@ -1,8 +1,9 @@
 /**
  * Decides which version of a service a slot (a replica's position) runs. Usually that is the current version. But while
- * an update is paused, waits for other services or tries canaries, the earlier version stays in use: its lost tasks are
- * replaced, and it can be moved and scaled. A version is represented as a copy of the service with that version's
- * specification. Pure.
+ * an update is paused, waits for other services or tries canaries (tasks of the new version beside the old ones), the
+ * earlier version stays in use: its lost tasks are replaced, and it can be moved and scaled. A version is represented
+ * as a copy of the service with that version's specification. Past versions are stored as revisions, whose outcome is
+ * `well` if they have run stably. Pure.
  */
 import { STACK_LABEL } from '../../../model/labels.js';
 import { getPublishedPorts } from '../../../model/network/needs.js';
@@ -22,12 +23,16 @@ import { mayContinueWith } from '../directories/older-data.js';
 import { hasTakenOverSlot } from './head-start.js';
 import { isTaskOutdated, isUnschedulable, isRunningAsDesired } from './task.js';
 
-/** The fields that identify the version from which a task was created. */
+/**
+ * The fields that identify the version from which a task was created. `route_ports` are the ports to which the reverse
+ * proxy sends requests, and `confinement` holds the restrictions of the user who deployed it.
+ */
 type TaskVersionSource = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'confinement'>;
 
 /**
  * Returns the service in the version that the slot with these tasks should run. Falls back to the current version if
- * the earlier one refers to a removed secret, config or network, or would start on older data.
+ * the earlier one refers to a removed secret, config or network, or would mount a volume or folder with older data than
+ * the service last wrote.
  * `service` must be the stored object, not a result of this function.
  */
 export function resolveSlotVersion(tasks: readonly Task[], service: Service, view: StoreView): Service {
@@ -152,8 +157,8 @@ function areReferencesStored(task_template: Task['spec'], view: StoreView): bool
 }
 
 /**
- * Returns the running task, or else the most recently updated task that has served. A successor with `ran_well` stands
- * in for its predecessor, which may already be deleted.
+ * Returns the running task, or else the most recently updated task that has served. A successor with `ran_well` (an
+ * earlier task of its version has run stably in the slot) stands in for its predecessor, which may already be deleted.
  */
 export function findLastServingTask(tasks: readonly Task[], view: StoreView): Task | undefined {
   const running = tasks.findLast((task) => isRunningAsDesired(task, view));

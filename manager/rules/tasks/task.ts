@@ -76,7 +76,8 @@ export function needsRollingMove(task: Task, service: Service): boolean {
 
 /**
  * Whether the task is on a node where it must not run: the node is removed, down (unless the task is stranded there) or
- * drained, or no longer meets the task's constraints.
+ * drained, or no longer meets the task's constraints. A task may stay on a drained node while it is being moved, or if
+ * its move has failed.
  */
 export function isMisplaced(task: Task, service: Service, view: StoreView, isStranded: boolean): boolean {
   if (task.node_id === '') return false;
@@ -176,6 +177,10 @@ export function createTask(
     prepared_ahead?: boolean;
   },
 ): Task {
+  /**
+   * The ports to which the reverse proxy sends the service's requests. With `checks_ports`, a task without a health
+   * check only counts as running once they accept connections.
+   */
   const route_ports = listRoutePorts(service.spec);
   const task = makeTask({
     id: newId(),

@@ -2,6 +2,9 @@
  * The track record of a version of a service, judged by the stored tasks that were created from it: `well` (the version
  * has run stably), `failed` or `untried`. Rollbacks return to the last version that is `well`. A later crash loop does
  * not turn a good version into a bad one.
+ *
+ * A task inherits `ran_well` and `crashes` from its predecessors in the slot. A new task may serve before its engine's
+ * first health check: it is then `unconfirmed`, and that time is its "head start".
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -51,7 +54,8 @@ export function judgeCurrentVersion({ view, now }: StoreMoment, service: Service
     service.update_status?.state === 'updating' && !isUpdateOnlyMonitoring(service) ? hasRunStably : hasRunSuccessfully;
   let record: TrackRecord = 'untried';
   for (const task of view.tasks.byService(service.id)) {
-    // A healthy canary proves nothing before its promotion. A failing canary pauses the update.
+    // A healthy canary (a task that tries the new version beside the old ones) proves nothing before its promotion. A
+    // failing canary pauses the update.
     if (task.canary || isTaskOutdated(task, service, view)) continue;
     if (task.ran_well || (!isFailingChecks(task) && isSuccessful(task, service, now))) return 'well';
     // The crashed tasks themselves may already be deleted.
@@ -110,7 +114,7 @@ export function buildStatusAfterRollback({ spec, auto_update_status: status }: S
 /**
  * Returns the `auto_update_status` after the rollback of an image that no node could pull. The pull is retried, since
  * the image itself is untested and the registry may recover soon, unless the registry is rate limiting. `err` is the
- * error of a rejected task.
+ * error of a rejected task, and `settled` is the scheduled time of that check for newer images.
  */
 export function buildStatusAfterFailedPull({ auto_update_status: status }: Service, err: string, now: Millis) {
   if (!status) return null;
@@ -167,7 +171,7 @@ function hasRunSuccessfully(task: Task, service: Service, now: Millis): boolean 
   return task.running_since !== '' && !exitedOnItsOwn(task) && task.crashes === 0;
 }
 
-/** Whether the task runs, but fails its readiness or health check. */
+/** Whether the task runs, but fails its readiness check (`not_ready`) or health check (`withdrawn`). */
 const isFailingChecks = ({ status }: Task): boolean =>
   status.state === 'running' && (status.not_ready || status.withdrawn);
 

@@ -1,3 +1,7 @@
+/**
+ * The checks of a service's specification that need the store, such as whether its secrets and networks exist, and
+ * whether its ports are free.
+ */
 import { FOREIGN_TEMPLATES } from '../../../model/features/table.js';
 import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { hasForeignTemplate } from '../../../model/template/template.js';
@@ -20,7 +24,10 @@ import { checkBackupTargets } from './volumes.js';
 export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =>
   withRouteSecretIds(view, withNetworkIds(view, spec));
 
-/** Throws unless the service's specification is compatible with the stored objects. */
+/**
+ * Throws unless the service's specification is compatible with the stored objects. Some templates in it also need a
+ * minimum feature level (version) of the cluster.
+ */
 export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {
   const { spec } = service;
   if (hasForeignTemplate(spec.task_template.container_spec))

@@ -101,6 +101,10 @@ function checkProjectMounts({ project_mounts: projectMounts, mounts }: Container
       if (source === volume && options?.subpath && !isRelativePath(options.subpath))
         throw fieldError('subpath', options.subpath, 'a plain relative path');
   }
+  /**
+   * Project files with a `target` are placed at that path. They are checked as if they were mounts, to find conflicting
+   * paths.
+   */
   const copies = projectMounts.flatMap(({ target }) => (target === '' ? [] : makeMount({ type: 'tmpfs', target })));
   if (copies.length > 0) validateMountPaths([...mounts, ...copies], { hasTemplates: true });
 }

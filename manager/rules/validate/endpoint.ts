@@ -1,3 +1,4 @@
+/** Validates a service's endpoint mode and published ports. A `sticky` service sends each client to the same task. */
 import { isIP } from 'node:net';
 import { swarmError } from '../../../lib/errors.js';
 import { isWildcardAddress } from '../../../lib/ip.js';

@@ -16,7 +16,10 @@ const LIMITED_PERCENT_MAX = 80;
 /** Values from here on are negative numbers that were stored as unsigned integers. */
 const WRAPPED_NEGATIVE_MIN = 2 ** 63;
 
-/** Checks the number of tasks, and rejects settings that jobs cannot have. */
+/**
+ * Checks the number of tasks, and rejects settings that jobs cannot have. Computing the next scheduled time throws for
+ * an invalid schedule.
+ */
 export function checkMode(spec: ServiceSpec): void {
   const { replicated, replicated_job: job } = spec.mode;
   if (replicated) checkTaskCount(replicated.replicas, 'Number of replicas must be non-negative', 'replicas');

@@ -164,6 +164,10 @@ export function checkNetworkFree(
       throw specError(
         `Pool overlaps with other one on this address space: subnet ${text} and network ${clash.name} (${clash.subnet})`,
       );
+    /**
+     * An extension (a network that adds addresses to the ingress network) must differ from it in more than the first
+     * byte, since nodes identify each other by the other three.
+     */
     const lookalike = spec.extension
       ? findSubnetOverlap(block, networks.filter((one) => one.spec.ingress).map(computeLookalikeClaim))
       : undefined;

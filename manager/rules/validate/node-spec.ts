@@ -35,7 +35,10 @@ export function validateNodeSpec(spec: NodeSpec): void {
   }
 }
 
-/** Rejects the reader label with another value or letter case, which would silently grant nothing. */
+/**
+ * Rejects the label that gives a worker read access to the swarm, if it has another value or letter case, which would
+ * silently grant nothing.
+ */
 function checkReaderLabel(labels: NodeSpec['labels']): void {
   for (const [name, value] of Object.entries(labels)) {
     if (name.toLowerCase() !== READER_LABEL || allowsReads({ [name]: value })) continue;

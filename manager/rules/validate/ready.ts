@@ -1,3 +1,7 @@
+/**
+ * Validates a service's readiness check (`x-ready`), whose failure keeps traffic away from a task without replacing it.
+ * A check without a port may take one from the published ports or the reverse proxy's routes.
+ */
 import { getPublishedPorts } from '../../../model/network/needs.js';
 import { listRoutePorts } from '../../../model/route/ports.js';
 import { isJob } from '../../../model/service/mode.js';

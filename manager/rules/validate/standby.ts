@@ -45,6 +45,10 @@ export function checkStandby(spec: ServiceSpec): void {
   }
 }
 
+/**
+ * A writable bind mount ties the service to its node, unless a label declares that any node's folder will do. The
+ * standby could then never take over.
+ */
 function findHostFolderProblem(spec: ServiceSpec): string | undefined {
   const [folder] = listUnsharedFolders(spec);
   return (

@@ -1,7 +1,7 @@
 /**
  * Rejects changes after which one backup target password would protect both the backups of the managers' state and the
  * volumes of workers. Workers get the password of their volumes' target, and must not be able to read the managers'
- * backups.
+ * backups. A target's `password_known_to` is 'managers', 'workers', or 'unrecorded' in a cluster of an older version.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { PASSWORDS_LEVEL } from '../../../model/features/table.js';

@@ -1,4 +1,8 @@
-/** Checks the values that a user gives to a stack's variables, and computes what the stack has afterwards. Pure. */
+/**
+ * Checks the values that a user gives to a stack's variables, and computes what the stack has afterwards. The cluster
+ * stores these variables in place of a `.env` file. Users can read a "plain" value, while only tasks get a "sealed"
+ * one. A request with `imported_file` imports an env file, which deploys then no longer read. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';

@@ -1,4 +1,8 @@
-/** Ensures that a service only uses stored variables of its own stack. */
+/**
+ * Ensures that a service only uses stored variables of its own stack. A stored variable is a value that the cluster
+ * keeps for a stack, as a hidden secret. A secret or config may contain a placeholder for one, which the node fills in
+ * if the service refers to the variable with `in_files`.
+ */
 import { readStackLabel } from '../../../model/labels.js';
 import { listRouteSecrets } from '../../../model/route/secrets.js';
 import { isVariableSecret, parseVariableSecretName } from '../../../model/variables/names.js';

@@ -1,4 +1,8 @@
-/** Validates a service's volume policies: what happens when a volume's node is lost, and how it is backed up. */
+/**
+ * Validates a service's volume policies: what happens when a volume's node is lost, and how it is backed up. `on_loss`
+ * is 'wait' for the node, 'restore' from a backup, or start 'empty' elsewhere. `stack_backup` is the policy for backing
+ * up the whole stack.
+ */
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { suggestName } from '../../../lib/suggestion.js';
@@ -73,6 +77,7 @@ function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | un
     return on_loss === 'restore' && !isCoveredByStackBackup(spec, source)
       ? `"restore" needs backups: ${ADD_STACK_BACKUP_ADVICE}`
       : undefined;
+  /** Set if the managers do not track where this volume's data is. */
   const why = findUntrackedReason(spec, source);
   if (why !== undefined) return `it cannot be backed up: ${why}`;
   checkKnownEnum('method', backup.method);

@@ -31,7 +31,10 @@ export const markAllStored = (status: ArchiveStatus): Partial<ArchiveStatus> => 
 export const withDatabaseAccepted = (volume: Volume): Volume =>
   volume.backup_status.archive ? withArchive(volume, { replaced_at: '', replaced_system: '' }) : volume;
 
-/** Returns the volume after a user has put other data into it. Whatever database that is, it starts a new chain. */
+/**
+ * Returns the volume after a user has put other data into it. Whatever database that is, it starts a new chain, since
+ * the recorded `identity` of the database is cleared.
+ */
 export const withChainEnded = (volume: Volume, reason: string): Volume =>
   volume.backup_status.archive
     ? withArchive(volume, { identity: '', facts: {}, has_base: false, began_because: reason })
@@ -44,7 +47,10 @@ export function withBaseBackup(volume: Volume, base: BaseBackup | undefined): Vo
   return withArchive(volume, { has_base: true, gap_since: '', restorable_from: from || base.ended });
 }
 
-/** A move changes the volume's generation but not its data, so the chain continues. */
+/**
+ * A chain normally ends when the volume's `generation` rises, since that means other data. A move raises it without
+ * changing the data, so the chain continues.
+ */
 export const withSameChain = (before: Volume, moved: Volume): Volume =>
   before.backup_status.archive?.generation === before.generation
     ? withArchive(moved, { generation: moved.generation })
@@ -52,7 +58,7 @@ export const withSameChain = (before: Volume, moved: Volume): Volume =>
 
 /**
  * Returns the changed fields for when the receiver leaves its node. The WAL position is cleared, since the next
- * receiver does not have that WAL.
+ * receiver does not have that WAL. `left_nodes` lists the nodes that still have the volume of an earlier receiver.
  */
 export const markReceiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<ArchiveStatus> => ({
   node_id: '',

@@ -5,15 +5,16 @@ import { resolveStableVolumeName } from '../../../model/volume/names.js';
 import type { Mount, Volume } from '../../../proto/types.js';
 import type { VolumeConsumer } from './policy.js';
 
+/** Returns a service's mounts of the volume. `sample` is one of its tasks. */
 const listMounts = ({ sample }: VolumeConsumer, name: string): Mount[] =>
   sample.spec.container_spec.mounts.filter(
     ({ type, source }) => type === 'volume' && resolveStableVolumeName(source, sample) === name,
   );
 
 /**
- * Returns the stack whose file defines the volume, or "". This counts until a node reports the volume's stack label, so
- * permanently if Compose or a user has created the volume. The volume must be named after the stack, or a user with the
- * role `deploy` could claim a volume that is only shared with their stack.
+ * Returns the stack whose file defines the volume, or "". That stack counts as the creator until a node reports a stack
+ * label on the volume, which never happens if Compose or a user has created it. The volume must be named after the
+ * stack. Otherwise a restricted user (role `deploy`) could claim a volume that is only shared with their stack.
  */
 export function findCreatorStack(users: readonly VolumeConsumer[], name: string): string {
   const stacks = users.flatMap((user) => {
@@ -27,8 +28,9 @@ export function findCreatorStack(users: readonly VolumeConsumer[], name: string)
 }
 
 /**
- * Whether the service may mount the volume. If nodes would reject its tasks, the service must not reach the data
- * through backups and restore tests either, nor delete backups.
+ * Whether the service may mount the volume. One that a restricted user has deployed (it has a `confinement`) may not
+ * mount the volumes of other stacks. If nodes would reject its tasks, the service must not reach the data through
+ * backups and restore tests either, nor delete backups.
  */
 export const mayMount = (user: VolumeConsumer, { name, creator }: Pick<Volume, 'name' | 'creator'>): boolean =>
   !listMounts(user, name).some(({ source }) =>

@@ -38,7 +38,8 @@ function usesCurrentVolume(task: Task, service: Service): boolean {
 
 /**
  * Returns until when the slot's next task must wait, or undefined if it need not. It waits if the node with its data is
- * down and will probably return, because on another node it would start with an empty volume.
+ * down and will probably return, because on another node it would start with an empty volume. This does not apply if
+ * the stored `Volume` objects already decide where the task must run.
  */
 export function computeDataWaitDeadline(
   tasks: readonly Task[],

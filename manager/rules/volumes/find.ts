@@ -1,6 +1,7 @@
 /**
- * Finds volume records, and the tasks that use them. A record names the node with the "true copy", the authoritative
- * copy of a local volume. One volume name can have several records if services keep separate data under it.
+ * Finds volume records (the `Volume` objects in the store), and the tasks that use them. A record names the node with
+ * the "true copy", the authoritative copy of a local volume. One volume name can have several records if services keep
+ * separate data under it.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';

@@ -1,6 +1,8 @@
 /**
  * Decides how a task's bind mounts restrict its placement: each source path must exist on the node, and a task follows
- * the data that was written to a path. manager/data/host-paths/README.md has the full rules. Pure.
+ * the data that was written to a path. A path is `shared` if it is on a network file system, a bind `creates` its path
+ * if that is missing, and "sharers" are other services that mount the same path. manager/data/host-paths/README.md has
+ * the full rules. Pure.
  */
 import { formatShortList } from '../../../lib/short-list.js';
 import { HOST_PATHS_LEVEL } from '../../../model/features/table.js';
@@ -35,6 +37,10 @@ export interface PathRequirement extends HostBind {
   homes: readonly Node[];
 }
 
+/**
+ * Why a node does not meet the requirement `term`: it lacks the path (`missing`), the data is on other nodes
+ * (`elsewhere`), or it has only the empty mount point of a network file system (`unmounted`).
+ */
 export interface PathRejection {
   term: PathRequirement;
   cause: 'missing' | 'elsewhere' | 'unmounted';
@@ -68,7 +74,10 @@ export function getTriggeringVersion({ spec_version, replaces }: Task, view: Sto
   return Math.max(spec_version.index, vacatedNode?.spec_version?.index ?? 0);
 }
 
-/** Returns the nodes whose paths matter to the task, or to its successor. */
+/**
+ * Returns the nodes whose paths matter to the task, or to its successor. A task of a global service (slot 0) has only
+ * its own node.
+ */
 export const listCandidateNodes = ({ slot, node_id }: Task, view: StoreView): Node[] =>
   slot === 0 && node_id !== '' ? [view.nodes.get(node_id) ?? []].flat() : [...view.nodes.values()];
 

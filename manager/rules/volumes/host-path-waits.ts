@@ -1,4 +1,8 @@
-/** Builds the error of a task that waits for a bind-mounted host path, with advice on how to end the wait. Pure. */
+/**
+ * Builds the error of a task that waits for a bind-mounted host path, with advice on how to end the wait. Each bind
+ * mount is one requirement (`term`). Its `homes` are the nodes with the path's data, and with `needs: 'home'` the task
+ * must run on one of them. Pure.
+ */
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { pathExists, getHostPathState, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
@@ -101,6 +105,7 @@ interface MissingPath extends PathRejection {
   lacking: readonly Node[];
   /** The path requirement that pins the task to those nodes, if any. */
   home: PathRequirement | undefined;
+  /** Returns the reasons against a node that have nothing to do with paths. */
   othersOn: (node: Node) => string[];
 }
 

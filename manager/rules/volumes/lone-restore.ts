@@ -14,6 +14,7 @@ import {
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
+/** Returns the clustered store to whose member the volume belongs, if restoring that member alone is refused. */
 export function findProtectedMembership(view: StoreView, volume: Volume): StoreMembership | undefined {
   const membership = findMembership(volume, view.services);
   return membership && isMemberRestoreRefused(membership, view.cluster()) ? membership : undefined;

@@ -45,9 +45,13 @@ export function listVolumeNeeds(task: MountingTask, service: Service, view: Stor
   }));
 }
 
-/** Whether the store knows where the volume is. */
+/** Whether the store knows where the volume is: the nodes have reported which of them have it (`survey`). */
 export const isVolumeLocated = (need: VolumeNeed): need is LocatedVolumeNeed => need.volume?.survey === 'done';
 
+/**
+ * Whether the task must wait for the true copy. Only `x-on-loss: empty` lets it start without that, and 'inherit' means
+ * the cluster's setting.
+ */
 function requiresTrueCopy(
   { name, volume }: VolumeBinding,
   task: MountingTask,
@@ -120,8 +124,8 @@ export const findHeldVolume = (view: StoreView, name: string, nodeId: string): V
   [...view.volumes.byName(name)].find(({ hold, node_id }) => hold && nodeId !== '' && node_id === nodeId);
 
 /**
- * Whether the task runs on a copy that the record has replaced, or does not know. A forked copy, on which a task
- * started under `x-on-loss: empty`, may be used.
+ * Whether the task runs on a copy that the record has replaced, or does not know. A copy on which a task was allowed to
+ * start away from its data (`x-on-loss: empty`) may be used.
  */
 export function isOnWrongCopy(task: Task, { volume }: LocatedVolumeNeed): boolean {
   if (task.node_id === '' || task.node_id === volume.node_id) return false;

@@ -34,8 +34,8 @@ export function listOperationVolumes(view: StoreView, { id, operation }: Volume)
 export const getAttemptMark = ({ id, attempts }: VolumeOperation): string => `${id}-${attempts}`;
 
 /**
- * Returns the volume ready for `request`: its current operation is ended if the request preempts it. Throws the errors
- * of `ensureVolumeAllows`.
+ * Returns the volume ready for `request`, the kind of work that is asked for: its current operation is ended if the
+ * request preempts it. Throws the errors of `ensureVolumeAllows`.
  */
 export function withPreemption({ view, now }: StoreMoment, volume: Volume, request: DataRequest): Volume {
   ensureVolumeAllows(view, volume, request);

@@ -1,4 +1,7 @@
-/** Computes the policy of a volume's record from the policies of its services and their stacks. Pure. */
+/**
+ * Computes the policy of a local volume (its backups, its standby, and what happens when its node is lost) from the
+ * policies of the services that mount it, and of their stacks. Pure.
+ */
 import { STACK_LABEL } from '../../../model/labels.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -14,7 +17,10 @@ export interface VolumeConsumer {
   sample: MountingTask;
 }
 
-/** The safest choice first. */
+/**
+ * What a task does when its data is unavailable, the safest choice first: wait for it, restore a backup, or start with
+ * an empty volume. 'inherit' leaves the choice to the cluster's setting.
+ */
 const ON_LOSS_BY_SAFETY: readonly OnLoss[] = ['wait', 'restore', 'empty'];
 
 /**
@@ -47,7 +53,7 @@ export function mergeVolumePolicies(users: readonly VolumeConsumer[], name: stri
   });
 }
 
-/** Returns the stacks whose backup sets include the volume. */
+/** Returns the stacks whose whole-stack backups (backup sets) include the volume. */
 export const listBackupSetStacks = (users: readonly VolumeConsumer[], name: string): string[] =>
   [...new Set(listCoveringSpecs(users, name).flatMap(({ labels }) => labels[STACK_LABEL] ?? []))].sort();
 

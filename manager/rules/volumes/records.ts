@@ -2,7 +2,8 @@
  * Reconciles the records of one volume name with the services and tasks that mount it. Each record stands for one body
  * of data, and names the node with its "true copy" (the authoritative one). A service is "bound" to a record if its
  * tasks must go to that copy. A service with several tasks is unbound, and each of its nodes gets a record of its own.
- * A "split" copy has diverged from the true copy. Pure.
+ * A "split" copy has diverged from the true copy. A `survey` asks the nodes which of them have the volume, and
+ * `generation` counts how often the record has got other data. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
@@ -344,7 +345,10 @@ function findTasksDataNode(tasks: readonly Task[]): string | undefined {
   return task?.node_id;
 }
 
-/** Returns the record, updated from the current state of its services and tasks. */
+/**
+ * Returns the record, updated from the current state of its services and tasks. `bypassed` means that all tasks of a
+ * formerly bound service are on other nodes.
+ */
 function refreshRecord(view: StoreView, volume: Volume, allUsers: readonly MountingService[]): Volume {
   const isHere = ({ node_id }: Task): boolean => node_id !== '' && node_id === volume.node_id;
   const spread_services = volume.node_id === '' ? [] : volume.spread_services;

@@ -1,6 +1,7 @@
 /**
  * Applies the volume records to tasks that already have a node. The scheduler handles the other tasks. A record names
- * the node with the "true copy", the authoritative copy of a local volume. Pure.
+ * the node with the "true copy", the authoritative copy of a local volume. A task's need for it `isStrict` if the task
+ * must not start without that copy. Pure.
  */
 import { toWorkload, findMountOverlaps, isConflict } from '../../../model/directories/sharing.js';
 import type { DisruptionReason } from '../../../model/disruption/order.js';
@@ -90,6 +91,10 @@ export function rankByData(slot: number, tasks: readonly Task[], service: Servic
   const task = tasks.findLast(isDesiredToRun);
   if (!task || task.spec.container_spec.mounts.length === 0) return Infinity;
   const { name } = service.spec;
+  /**
+   * The service's volumes. It is in `spread_services` if it has followed the true copy before, and now runs several
+   * tasks.
+   */
   const records = listStableVolumeNames(task)
     .flatMap((each) => [...view.volumes.byName(each)])
     .filter((volume) => volume.services.includes(name) || volume.spread_services.includes(name));

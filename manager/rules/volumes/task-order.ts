@@ -18,7 +18,11 @@ import { isInPod } from '../tasks/pods.js';
 import { mayHaveContainer } from '../tasks/task.js';
 import { findWriteConflict } from './slot-volumes.js';
 
-/** `service` has the specification of the replacement of `old`. */
+/**
+ * Returns the input of `decideTaskOrder`. `service` has the specification of the replacement of `old`. `exclusion` is a
+ * reason why the two tasks cannot run at once. `isUnwritten` says whether a volume still has only the files that a
+ * deploy has uploaded.
+ */
 export function gatherOrderInput(
   old: Task,
   service: Service,
@@ -33,7 +37,10 @@ export function gatherOrderInput(
   };
 }
 
-/** Returns why `old` must terminate before the next task of its slot starts, whatever order the service asks for. */
+/**
+ * Returns why `old` must terminate before the next task of its slot starts, whatever order the service asks for: it
+ * shares a network namespace with other services (a pod), or both tasks would write to the same data.
+ */
 export const findStopFirstReason = (old: Task, service: Service, view: StoreView): DisruptionReason | undefined =>
   isInPod(service, view) ? { code: 'pod' } : findWriteConflict(old, service, view);
 

@@ -113,7 +113,11 @@ export function describeNodeProblem(node: Node | undefined, rejections: readonly
   return `cannot take the task (${rejections.join('; ')})`;
 }
 
-/** Returns the error that keeps the task off all nodes while the location of its data is uncertain. */
+/**
+ * Returns the error that keeps the task off all nodes while the location of its data is uncertain: some nodes have not
+ * said yet whether they have the volume (`unanswered`), or its node no longer has it (`missing`). The latter only
+ * counts with `isStrict`, which means that the task must not start without the data.
+ */
 export function findUncertainLocationError(view: StoreView, volume: Volume, isStrict: boolean): TaskError | undefined {
   const doubt = listVolumeDoubts(volume, view).find(
     ({ kind }) => kind === 'unanswered' || (kind === 'missing' && isStrict),
@@ -149,6 +153,7 @@ export function createVolumesApartError(
 export function createOtherCopyError(view: StoreView, volume: Volume, nodeId: string): TaskError {
   const node = formatNodeName(view, nodeId);
   const use = `swarm volume use ${shellQuote(formatStoredVolumeRef(view, volume))} ${shellQuote(node)}`;
+  /** Removing a copy needs --force, unless it is known to be outdated (stale). */
   const force = findCopyOnNode(volume, nodeId)?.state === 'stale' && volume.has_data ? '' : '--force ';
   const remove = `swarm volume rm ${force}${shellQuote(`${node}:${volume.name}`)}`;
   return {

@@ -78,6 +78,10 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     if (settled === undefined) return this.#writeStatus(service, {}, now);
     const { problem = '', retry_at = '' } = service.auto_update_status ?? {};
     const retryTime = retry_at === '' ? Infinity : parseTime(retry_at);
+    /**
+     * If no check is due yet, `lookAgain` is when to evaluate the schedule again. Otherwise `due` is the check's
+     * scheduled time, or undefined if that was missed.
+     */
     const scheduled = computeNextDue(schedule, settled, now);
     const next = Math.min(scheduled.lookAgain ?? now, retryTime);
     if (next > now) return this.enqueueAfter(id, next - now);
@@ -97,6 +101,10 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     const { name, auto_update: schedule, task_template: task } = service.spec;
     const tag = getServiceTag(service);
     const currentDigest = getImageDigest(task.container_spec.image);
+    /**
+     * The current image, and the image of the last automatic update. If the latter is not the current one, it was
+     * rolled back.
+     */
     const knownDigests = [currentDigest, getImageDigest(service.auto_update_status?.image ?? '')];
     // A registry may take a minute to respond. A stopping manager does not wait for that.
     const result = await this.jobs.run((signal) =>
@@ -133,8 +141,8 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   }
 
   /**
-   * Marks the scheduled checks up to `settled` as done, and sets the newer image in the same write. Writes nothing if a
-   * user has changed the service meanwhile.
+   * Marks the scheduled checks up to `checkedUpTo` as done, and sets the newer image in the same write. Writes nothing
+   * if a user has changed the service meanwhile.
    */
   async #writeStatus(
     { id, version }: Service,

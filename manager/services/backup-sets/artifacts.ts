@@ -1,7 +1,8 @@
 /**
  * Copies the artifacts of a backup set (the backup of a whole stack) between the set's tar file and this manager's
  * disk. Artifacts are filesets (the project files that a deploy has uploaded), and the layers of images that come from
- * no registry.
+ * no registry. The set's manifest lists its services and images. `cache` is this manager's image cache, and
+ * `cache.supply` transfers layers between it and the nodes' engines.
  */
 import type { TarEntry } from '../../../engine/archives/tar-entries.js';
 import type { AddFile } from '../../../engine/archives/write-tar.js';
@@ -148,6 +149,7 @@ export async function loadImages(
       continue;
     }
     for (const config of configs) cache.supply.assemble([{ name }], config, { isTrusted: true });
+    /** One build for each platform of the image. */
     const builds = cache.listComplete(name).map(({ build }) => build);
     await mapConcurrently(nodes, limits.image_copies_max, async ({ id, description }) => {
       const build = choosePlatformImage(builds, getHostPlatform(description))?.build;

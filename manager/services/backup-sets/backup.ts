@@ -2,6 +2,10 @@
  * Creates a backup set, which is the backup of a whole stack as of one moment. The stored operation goes through the
  * phases `preparing`, `copying` (the volumes are backed up) and `storing` (the set's own snapshot is written). That
  * snapshot comes last, so an incomplete set is never listed.
+ *
+ * Snapshots are stored with restic in a backup target (S3, SFTP or a folder). A set is `suspect` if a volume's data has
+ * shrunk or was replaced: it is stored, but does not count as a good backup. `run.advance` commits one transaction that
+ * updates the operation.
  */
 import { createTextFile, writeTar } from '../../../engine/archives/write-tar.js';
 import { must } from '../../../lib/assert.js';
@@ -55,6 +59,10 @@ export async function backUpStack(run: StackOperationRun): Promise<string> {
   for (let attempt = 1; !run.isInPhase('storing'); attempt++) {
     if (run.isInPhase('preparing')) await startVolumeBackups(run);
     const results = await run.waitForVolumeResults();
+    /**
+     * A volume that began as a copy of the project's files joins the set only once a task's first write to it is
+     * recorded.
+     */
     const nodeWarnings = await recordFirstWrites(run, listStackServices(run.view, run.stack));
     const reason = findInconsistency(run, results);
     if (reason === undefined) await collectResults(run, results, nodeWarnings);
@@ -69,10 +77,16 @@ export async function backUpStack(run: StackOperationRun): Promise<string> {
   return `stored the backup set ${set.id} in ${set.target}, with ${formatDockerBytes(set.bytes)} in ${formatCount(volumes.length, 'volume')}${suspectNote}`;
 }
 
+/**
+ * Waits until no deploy is in progress and no other operation blocks the volumes, then starts the backups of all
+ * volumes in one transaction. 'urgent backup' is the priority with which they compete with other operations on a
+ * volume.
+ */
 async function startVolumeBackups(run: StackOperationRun): Promise<void> {
   const { view, stack, record } = run;
   const { id, automatic, accept } = run.operation;
   const policy = requireStackPolicy(view, stack);
+  /** `ancestors` and `fork_times` say from which clusters' sets the stack's data was once restored. */
   const set = makeBackupSet({
     id,
     stack,
@@ -162,6 +176,10 @@ async function collectResults(
   await run.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
 }
 
+/**
+ * Writes the set's own snapshot: a tar file with the encrypted manifest (services, networks, secrets, configs), project
+ * files and images.
+ */
 async function storeSet(run: StackOperationRun, progress: SetImageProgress): Promise<void> {
   const { view, stack } = run;
   const { callNode, clock, nodeId } = run.options;

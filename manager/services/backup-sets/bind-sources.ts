@@ -1,6 +1,6 @@
 /**
- * Checks on the nodes that the sources of a backup set's bind mounts exist, so that a restore does not replace a
- * running stack by one that cannot start.
+ * Before a backup set (the backup of a whole stack) is restored, checks on the nodes that the sources of its bind
+ * mounts exist, so that the restore does not replace a running stack by one that cannot start.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -20,9 +20,11 @@ export async function checkBindSources(
   { stack, services }: { stack: string; services: readonly Service[] },
   signal: AbortSignal,
 ): Promise<void> {
+  /** The bind mounts of the services that will start tasks. A job with `run_skipped` does not run again. */
   const binds = services
     .filter((service) => !shouldHaveNoTasks(service) && !service.run_skipped)
     .flatMap(({ spec }) => listHostBinds(buildFirstSlotTask(spec)));
+  /** Leaves out sources that the mount itself creates, and system paths. */
   const paths = [...new Set(binds.flatMap(({ path, creates }) => (creates ? [] : path)))].filter(isUserPath);
   if (paths.length === 0) return;
   const found = await findHostPaths(options, { paths }, signal);

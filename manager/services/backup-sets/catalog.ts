@@ -1,6 +1,10 @@
 /**
  * Lists backup sets (backups of whole stacks). The cluster does not store them: each set is a restic snapshot in a
- * backup target, and the snapshot's tags describe the set.
+ * backup target, and the snapshot's tags describe the set. A target is a place off the nodes (S3, SFTP or a folder),
+ * which is read through a call to a node.
+ *
+ * In a set, `release` is the name of the stack's revision, and `suspect` means that data had shrunk or was replaced.
+ * `ancestors` are the clusters from whose sets the stack was once restored, and `fork_times` the times of those sets.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -15,6 +19,7 @@ import type { RepositoryCaller } from '../../data/backups/repository.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import type { StoreView } from '../../store/types.js';
 
+/** Repositories are addressed by cluster and volume id. A stack's sets use a special id in place of a volume's. */
 export const getSetRepository = (view: StoreView, { target, cluster_id, stack }: BackupSet): ResticRepository => ({
   target: resolveBackupTarget(view, target).spec,
   clusterId: cluster_id,
@@ -104,8 +109,8 @@ export async function listBackupSets(
 }
 
 /**
- * Returns the targets to search: the requested one, that of the stack's policy, or else all that may have sets. Throws
- * NOT_FOUND, MISSING_FIELD.
+ * Returns the targets to search: the requested one, that of the stack's policy, or else all that may have sets, since
+ * they have a recovery key to encrypt them. Throws NOT_FOUND, MISSING_FIELD.
  */
 export function selectTargets(view: StoreView, { stack, target }: ListBackupSetsRequest): BackupTarget[] {
   const targetName = target || findStackBackupPolicy(view.services.byStack(stack))?.target;

@@ -1,7 +1,8 @@
 /**
- * Chooses the backup set that a restore request refers to. A target can have sets of one stack from several clusters,
- * for example after a move to a new cluster, or after a drill (a trial restore in another cluster). A set is suspect if
- * its data had shrunk or was replaced. Pure.
+ * Chooses the backup set (the backup of a whole stack) that a restore request refers to. A backup target can have sets
+ * of one stack from several clusters, for example after a move to a new cluster, or after a drill (a test restore in
+ * another cluster). A set's `ancestors` are the clusters from which its data was restored. An ancestor that kept making
+ * sets afterwards is a fork. A set is suspect if its data had shrunk or was replaced. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -1,6 +1,6 @@
 /**
- * Determines what the backup set of a stack contains: its volumes, its services, and the objects that they refer to.
- * Pure.
+ * Determines what the backup set of a stack (its backup as a whole, as of one moment) contains: its volumes, its
+ * services, and the objects that they refer to. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -31,6 +31,7 @@ export function requireStackPolicy(view: StoreView, stack: string): StackBackupP
   throw createBackupError(stack, 'add "x-backup: {to: TARGET}" at the top of its stack file, and deploy');
 }
 
+/** Returns the stack's local volumes that have data. Volumes with a driver are not backed up. */
 export const listSetVolumes = (view: StoreView, stack: string): Volume[] =>
   [...view.volumes.values()].filter(
     ({ stacks, has_data, has_driver }) => stacks.includes(stack) && has_data && !has_driver,
@@ -44,7 +45,10 @@ export const toSetVolume = (view: StoreView, { id, name, services, policy, node_
   bytes: 0,
 });
 
-/** Throws BACKUP_IMPOSSIBLE, STACK_BACKUP_IMPOSSIBLE. */
+/**
+ * Checks that each volume can be backed up, and that its node's version supports backup sets. Throws BACKUP_IMPOSSIBLE,
+ * STACK_BACKUP_IMPOSSIBLE.
+ */
 export function checkSetVolumes(view: StoreView, stack: string, volumes: readonly Volume[]): void {
   if (volumes.length > limits.set_volumes_max)
     throw createBackupError(
@@ -69,6 +73,10 @@ export function checkSetVolumes(view: StoreView, stack: string, volumes: readonl
 export function findCodeChange(view: StoreView, stack: string, since: string): string | undefined {
   const changed = listStackServices(view, stack).find((service) => hasChangedSince(view, service, since));
   if (changed) return `${changed.spec.name} was deployed meanwhile`;
+  /**
+   * A volume that deploys fill with the project's files, and whose files have changed since then. One with `is_data`
+   * gets no such files.
+   */
   const folder = listDesiredFolderVersions(view, stack).find((version) => !version.is_data && version.since > since);
   return folder && `the project's files in ${folder.volume} have changed meanwhile`;
 }
@@ -99,7 +107,8 @@ export function collectObjects(
 }
 
 function hasChangedSince(view: StoreView, { id, spec }: Service, moment: string): boolean {
-  // A migration that completed later counts as a change even if its deploy is older, since the data lacks its result.
+  // A migration (a service that others wait for to complete) that completed later counts as a change even if its deploy
+  // is older, since the data lacks its result.
   const hasCompletedSince = ({ status, updated_at }: Task): boolean =>
     status.state === 'complete' && updated_at > moment;
   const specs = listStackServices(view, spec.labels[STACK_LABEL] ?? '').map((service) => service.spec);

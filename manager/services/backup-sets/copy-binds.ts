@@ -18,7 +18,8 @@ export const getBindMounts = ({ task_template }: ServiceSpec): Mount[] =>
 
 /**
  * Returns why the copy of the service may not mount `source`, or undefined if it may. `services` are all services of
- * the original stack.
+ * the original stack. Of the system's paths (those that fail `isUserPath`), only non-sockets under /etc and /usr are
+ * allowed.
  */
 export function findWithholdReason(
   source: string,

@@ -1,6 +1,8 @@
 /**
- * Rewrites the manifest of a backup set so that it restores as an isolated copy under another stack name (`stack
- * restore --as` or `--test`). The copy shares nothing with the original stack but its images. Pure.
+ * Rewrites the manifest of a backup set (the list of services, networks, secrets, configs and volumes in the backup of
+ * a whole stack), so that it restores as an isolated copy under another stack name (`stack restore --as` or `--test`).
+ * The copy shares nothing with the original stack but its images. It has no published ports, HTTP routes, schedules or
+ * backups. Pure.
  */
 import { COPY_LABEL, PRE_DEPLOY_LABEL, ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { getPublishedPorts, listClusterNetworks } from '../../../model/network/needs.js';
@@ -36,6 +38,9 @@ const FALLBACK_NETWORK = 'isolated';
 const omitKeys = (labels: Labels, isDropped: (key: string) => boolean): Labels =>
   Object.fromEntries(Object.entries(labels).filter(([key]) => !isDropped(key)));
 
+/**
+ * `name` is the copy's stack name. `binds` says what the nodes have at the source of each bind mount, such as a socket.
+ */
 export function toCopyManifest(
   manifest: SetManifest,
   name: string,
@@ -116,6 +121,7 @@ class ManifestCopier {
     };
   }
 
+  /** A scheduled job gets `run_skipped`, so that it does not run once when it loses its schedule. */
   #copyService({ spec, ...service }: Service): Service {
     const isInSet = (name: string): boolean => this.#original.services.some((other) => other.spec.name === name);
     const copyPolicy = ({ source, shared_by_tasks }: VolumePolicy): VolumePolicy => ({
@@ -141,6 +147,10 @@ class ManifestCopier {
     };
   }
 
+  /**
+   * `network_owner` is the service whose network namespace the task joins. The readiness check (`ready`) gets its port
+   * explicitly, since the default comes from the ports and routes that the copy loses.
+   */
   #copyTask(spec: ServiceSpec): TaskSpec {
     const { container_spec: container, ready, network_owner } = spec.task_template;
     const ports = listCandidatePorts(getPublishedPorts(spec), spec.routes.map(({ port }) => port).filter(Boolean));

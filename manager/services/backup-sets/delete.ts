@@ -1,6 +1,7 @@
 /**
- * Deletes the backup sets of a removed stack, and the backups of its volumes. No progress is stored: after an
- * interruption, a repeated request finds what is left.
+ * Deletes the backup sets (backups of the whole stack) of a removed stack, and the backups of its volumes. The sets and
+ * each volume have their own restic repository in a backup target, and a PostgreSQL volume may also have a WAL archive.
+ * No progress is stored: after an interruption, a repeated request finds what is left.
  */
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -33,13 +34,13 @@ import { findRecordsUsingSets, writeStackRecord } from './record.js';
 
 interface FoundRepository {
   repository: ResticRepository;
-  /** The repository's entry in the response. */
+  /** The repository's entry in the response. Its `volume` is "" for the repository of the sets. */
   shown: DeleteStackBackupsResponse['repositories'][number];
 }
 
 /**
- * Lists the stack's repositories, and deletes those that the request has `confirmed`. Throws BACKUPS_IN_USE,
- * STACK_BUSY, VOLUME_BUSY, and the errors of the targets.
+ * Lists the stack's repositories, and deletes those whose addresses are in the request's `confirmed`. If that is empty,
+ * this is a dry run. Throws BACKUPS_IN_USE, STACK_BUSY, VOLUME_BUSY, and the errors of the targets.
  */
 export async function deleteStackBackups(
   store: Store,
@@ -78,6 +79,10 @@ export async function deleteStackBackups(
   return { repositories: chosen.map(({ shown }) => shown), kept: keptNotes };
 }
 
+/**
+ * Returns the stack's repositories in one target (`found`), and notes about repositories that may be the stack's but
+ * are not deleted (`kept`).
+ */
 async function searchTarget(
   view: StoreView,
   { callNode, nodeId, signal }: RepositoryCaller,
@@ -126,6 +131,10 @@ async function searchTarget(
 
 const createInUseError = (stack: string, why: string): Error => swarmError('BACKUPS_IN_USE', { stack, why });
 
+/**
+ * Throws if the stack or its volumes are still in use. Running operations block this deletion by the same rule as they
+ * block the removal of a volume's authoritative data ('removal of the true copy').
+ */
 function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[]): void {
   if (hasStack(view, stack))
     throw createInUseError(stack, `it still exists. First run "swarm stack rm ${shellQuote(stack)}"`);

@@ -1,6 +1,7 @@
 /**
- * Checks the plan of a stack's restore against the two rules for data directories, before any service stops: no second
- * server may start on a directory, and no service may get older data without the user's consent.
+ * Checks the plan for restoring a stack from a backup set, before any service stops. Two rules protect data directories
+ * (volumes or host folders in which a database keeps its files): no second database server may start on a directory,
+ * and no service may switch to a directory with older data without the user's consent.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { runInSlices } from '../../../lib/slices.js';
@@ -22,6 +23,7 @@ export async function checkRestoreDirectories(
   signal: AbortSignal,
 ): Promise<string[]> {
   const specs = services.map(({ spec }) => spec);
+  /** The store, with what the nodes report now about the host paths of these services. */
   const view = await withFreshPaths(options, options.store.view, specs, signal);
   const remove_services = listStackServices(view, stack).map(({ spec }) => spec.name);
   const sharingProblems = await runInSlices(

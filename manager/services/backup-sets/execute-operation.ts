@@ -1,4 +1,8 @@
-/** Runs a stack's operation (a backup, a restore or a restore test) from its stored phase to its end. */
+/**
+ * Runs a stack's operation (a backup, a restore or a restore test) from its stored phase to its end. A restore test
+ * restores a temporary copy of the stack, and removes it in the phase `removing`. `run.advance` commits one transaction
+ * that updates the operation.
+ */
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { buildPreemptedResult } from '../../../model/volume/arbiter.js';
@@ -44,7 +48,11 @@ export async function executeStackOperation(options: BackupSetOptions, assignmen
 const AFTER_RECOVERY_HINT =
   'The restore may have got further than the managers know: check the data, and start the stack or restore again';
 
-/** Runs the backup or restore, and returns its result. Throws only if it was interrupted and can be resumed. */
+/**
+ * Runs the backup or restore, and returns its result. Throws only if it was interrupted and can be resumed. An
+ * operation that was requested before the managers were recovered from a backup (`recovered_at`) was cancelled by that
+ * recovery.
+ */
 async function runProcedure(run: StackOperationRun): Promise<StackOperationResult> {
   const { kind, cancelled, requested_at } = run.operation;
   if (cancelled && (run.view.cluster()?.recovered_at ?? '') >= requested_at) {

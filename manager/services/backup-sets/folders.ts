@@ -1,7 +1,8 @@
 /**
- * Handles project folders in backup sets. A project folder is a volume that a deploy fills with the project's files.
- * Until a task writes to it, it has no volume record, and a set contains only those files. The store learns of a first
- * write with a delay, so a backup or restore first asks the nodes.
+ * Handles project folders in backup sets (backups of whole stacks). A project folder is a volume that a deploy fills
+ * with the project's files. Until a task writes to it, it has no volume record, and a set contains only those files.
+ * The store learns of a first write with a delay, so a backup or restore first asks the nodes. A volume record lists
+ * the `services` that are bound to it. If it lists none, it is the copy that one replica has on its node.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -52,6 +53,7 @@ function listWritableFolders(services: readonly Service[]): string[] {
  */
 export async function recordFirstWrites(run: StackOperationRun, services: readonly Service[]): Promise<string[]> {
   const { view } = run;
+  /** `survey` is `done` once the leader has asked the nodes which of them have a volume of this name. */
   const isRecorded = (name: string, nodeId: string): boolean =>
     [...view.volumes.byName(name)].some(
       (volume) =>

@@ -1,6 +1,6 @@
 /**
- * Stores the progress of copying images into a backup set, for display. Images may take much longer than the set's
- * volumes.
+ * Stores the progress of copying images into a backup set (the backup of a whole stack) in the running operation, for
+ * display. Images may take much longer than the set's volumes.
  */
 import type { Cancel } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';

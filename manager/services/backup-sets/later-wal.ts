@@ -1,6 +1,6 @@
 /**
- * Warns if a lost cluster has archived PostgreSQL WAL after the backup set that is being restored. That WAL may hold a
- * whole day of commits.
+ * Warns if a lost cluster has archived PostgreSQL WAL after the time of the backup set (the backup of a whole stack)
+ * that is being restored. That WAL may hold a whole day of commits.
  */
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
@@ -21,6 +21,7 @@ export async function listLaterWalWarnings(
   { callNode, nodeId, signal }: RepositoryCaller,
   volumes: readonly RestoredVolumePlacement[],
 ): Promise<string[]> {
+  /** Only the backup of a database with a WAL archive has `at`, the point in time to which it is recovered. */
   const databases = volumes.filter(
     ({ source: { backup } }) => backup.at !== '' && backup.cluster_id !== getClusterId(view),
   );

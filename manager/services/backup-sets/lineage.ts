@@ -1,6 +1,7 @@
 /**
- * Tracks how the backup sets of several clusters descend from each other. A set's `ancestors` are the clusters from
- * which its data was restored, and `fork_times` has the time of the restored set for each of them. Pure.
+ * Tracks how the backup sets (backups of a whole stack) of several clusters descend from each other. A set's
+ * `ancestors` are the clusters from which its data was restored, and `fork_times` has the time of the restored set for
+ * each of them. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
@@ -35,7 +36,7 @@ export const listLatestPerCluster = (sets: readonly BackupSet[]): BackupSet[] =>
 
 /**
  * Returns the latest set of each ancestor cluster that may have kept running after the restore, as production does
- * after a trial restore elsewhere.
+ * after a test restore elsewhere.
  */
 export const findForks = (set: BackupSet, sets: readonly BackupSet[]): BackupSet[] =>
   listLatestPerCluster(sets).filter((last) => set.ancestors.includes(last.cluster_id) && !descendsFrom(set, last));

@@ -1,6 +1,6 @@
 /**
- * Decides whether the backups of a volume belong to a removed stack, and are deleted with its backup sets. In doubt,
- * they are kept. Pure.
+ * Decides whether the backups of a volume belong to a removed stack, and are deleted with its backup sets (the backups
+ * of the whole stack). If that is unclear, they are kept. Pure.
  */
 import { isRemoval } from '../../../model/revision/stack-history.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
@@ -44,6 +44,7 @@ export function decideOwnership(
   const others = claimants.filter((other) => other !== stack);
   const sharingStack = others.find((other) => taggedStacks.includes(other) && withSets.includes(other));
   if (sharingStack !== undefined) return { staysSince: `the sets of the stack ${sharingStack} include it` };
+  /** Whether the other stack's removal can still be undone. */
   const isRecoverable = (other: string): boolean => revisions.some((one) => one.stack === other && isRemoval(one));
   const otherUser = others.find((other) => hasStack(view, other) || isRecoverable(other));
   if (otherUser !== undefined && !named.includes(name))

@@ -1,6 +1,7 @@
 /**
- * Plans the networks, secrets, configs and variables that the services of a backup set need in this cluster. Matching
- * objects are reused and missing ones are created; an existing object is never changed. Pure.
+ * Plans the networks, secrets, configs and variables that the services of a backup set (the backup of a whole stack)
+ * need when it is restored in this cluster. Matching objects are reused and missing ones are created; an existing
+ * object is never changed. Each value of a stack's variable is stored as a secret. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -82,7 +83,10 @@ export class RestoreObjectPlan {
     this.successors.set(source.id, { kind, id: object.id, name });
   }
 
-  /** A copy of a stack gets its own values, since a service may not refer to the values of another stack. */
+  /**
+   * A stack that is restored under another name (a copy) gets its own values, since a service may not refer to the
+   * values of another stack.
+   */
   #planVariables({ secrets, variables }: SetObjects): SetManifest['variables'] {
     const stack = this.#stack;
     const storedValues = listStoredValues(this.view, stack);
@@ -128,7 +132,7 @@ export class RestoreObjectPlan {
 
   /**
    * Returns the secret or config to use. If its name now has other content, the set's content becomes a new version
-   * that belongs to the stack.
+   * that belongs to the stack, with a name such as `shop_key.v2`.
    */
   #planPayload(kind: PayloadObjectKind, { spec }: Payload): Payload {
     const stack = this.#stack;

@@ -1,4 +1,8 @@
-/** Chooses a volume record and a node in this cluster for each volume of a backup set that is being restored. Pure. */
+/**
+ * Chooses a volume record and a node in this cluster for each volume of a backup set (the backup of a whole stack) that
+ * is being restored. A volume lists the `services` that are bound to it. If it lists none, it is the copy that one
+ * replica had on its node. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { looksClustered } from '../../../model/disruption/members.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
@@ -25,6 +29,10 @@ export interface RestoredVolumePlacement {
 export const isSchedulable = (node: Node): boolean =>
   node.status.state === 'ready' && node.spec.availability === 'active';
 
+/**
+ * A pod is a service with the sidecars that join its network namespace (their `network_owner`). It has the name of that
+ * service.
+ */
 const getPodName = ({ spec }: Service): string => spec.task_template.network_owner || spec.name;
 
 /** Volumes that must be on the same node, and the slots that mount them together, each as "SLOT POD". */
@@ -64,6 +72,10 @@ export function placeRestoredVolumes(
           placed.some(({ source, nodeId }) => source.name === name && nodeId === id) ||
           [...view.volumes.byName(name)].some((other) => other !== stored && other.node_id === id),
       );
+    /**
+     * The replicated data stores, such as etcd, to which these services belong. Their members (`peers`) should get
+     * different nodes.
+     */
     const clusteredStores = mountingServices
       .filter(({ spec }) => looksClustered(spec))
       .map(({ spec }) => getStoreName(spec));

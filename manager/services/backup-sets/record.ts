@@ -1,6 +1,7 @@
 /**
  * Begins and ends operations (backup, restore, restore test) in a stack's `StackBackup` record, and in the records of
- * its volumes. Pure: the functions return the changes to commit.
+ * its volumes. A backup stores a set, which is the backup of the whole stack. A restore test restores a set as a
+ * temporary copy of the stack. Pure: the functions return the changes to commit.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -39,7 +40,10 @@ export const withBackupStatus = (record: StackBackup, status: Partial<BackupStat
   status: { ...record.status, ...status },
 });
 
-/** Begins an operation, and ends the operation that it preempts, if any. Throws the errors of `ensureStackAllows`. */
+/**
+ * Begins an operation, and ends the operation that it preempts, if any. `request` is the kind of request, which decides
+ * whether it may preempt. Throws the errors of `ensureStackAllows`.
+ */
 export function beginStackOperation(
   moment: StoreMoment,
   record: StackBackup,

@@ -1,6 +1,7 @@
 /**
- * Removes the temporary copy of a stack that a restore test has created, including its data. Touches only objects that
- * belong to the copy, and is idempotent.
+ * Removes the temporary copy of a stack that a restore test has created, including its data. The copy's objects have
+ * COPY_LABEL, and `run.advance` commits one transaction of the test's operation. Touches only objects that belong to
+ * the copy, and is idempotent.
  */
 import { sleep, SECOND } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';
@@ -21,6 +22,7 @@ type Labelled = { id: string; spec: { name: string; labels: Record<string, strin
 
 export async function removeTestCopy(run: StackOperationRun): Promise<void> {
   const { view, stack, options } = run;
+  /** An empty name marks a secret or config that is already removed. */
   const listCopyObjects = <Stored extends Labelled>(table: ReadonlyTable<Stored>): Stored[] =>
     [...table.values()].filter(
       ({ spec: { name, labels } }) => name !== '' && labels[STACK_LABEL] === stack && COPY_LABEL in labels,
@@ -34,7 +36,8 @@ export async function removeTestCopy(run: StackOperationRun): Promise<void> {
   const listTaskLocations = () =>
     names.flatMap((name) => [...view.tasks.byVolume(name)].map(({ node_id: nodeId }) => ({ name, nodeId })));
   const listRecords = () => names.flatMap((name) => [...view.volumes.byName(name)]);
-  // Include the locations of tasks, since a volume that has only the project's files has no record.
+  // Include the locations of tasks, since a volume that no task has written to since a deploy filled it with the
+  // project's files has no record in the store.
   const locations = [...listTaskLocations(), ...listRecords().flatMap(listKnownCopies)].filter(
     ({ nodeId }) => nodeId !== '',
   );

@@ -53,7 +53,9 @@ type RequestContext = Pick<ClusterCall, 'author' | 'signal'>;
 
 /**
  * Serves the users' requests to create, list, restore and delete backup sets (backups of whole stacks). A backup or
- * restore is only stored as an operation here; the leader's loop runs it.
+ * restore is only stored as an operation here; the leader's loop runs it. The sets are in a backup target (S3, SFTP or
+ * a folder). A restore can also write an isolated copy of the stack under another name; a restore test (rehearsal)
+ * makes such a copy and removes it again.
  */
 export class BackupSetApi {
   readonly #options: Options;
@@ -79,6 +81,7 @@ export class BackupSetApi {
     );
   }
 
+  /** With `accept`, the backup counts as good however much the data has shrunk. */
   async backUp({ stack, accept }: BackupStackRequest, { author = '' }: RequestContext): Promise<StackBackup> {
     const { store, clock, random } = this.#options;
     const input = { id: generateOperationId(random), kind: 'backup', accept, author } as const;
@@ -96,6 +99,10 @@ export class BackupSetApi {
     return buildBackupPreview(view, requireStackPolicy(view, stack).target, listSetVolumes(view, stack));
   }
 
+  /**
+   * Returns the plan, and starts the restore unless it is a dry run, or it `replaces` existing services or data without
+   * the user's consent.
+   */
   async restore(request: RestoreStackRequest, { author = '', signal }: RequestContext): Promise<RestoreStackResponse> {
     const { store, clock, random } = this.#options;
     const { view } = store;

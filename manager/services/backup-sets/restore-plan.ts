@@ -1,6 +1,7 @@
 /**
  * Plans everything that the restore of a backup set (the backup of a whole stack) does. Both the plan that the user
- * sees and the leader's procedure come from here. Pure.
+ * sees and the leader's procedure come from here. The set's manifest lists its services, volumes and images. A restore
+ * test (rehearsal) restores an isolated copy under a reserved name, and then removes it. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';
@@ -141,7 +142,10 @@ function checkOnlyCopies(view: StoreView, stack: string, { set, services }: SetM
       throw createRestoreError(set.stack, `its copy would get the volume ${name}, which ${user} uses`);
 }
 
-/** Returns the service's volumes that the set does not restore. */
+/**
+ * Returns the service's volumes that the set does not restore, and that cannot be filled from the project's files
+ * either.
+ */
 const listMissingVolumes = (spec: ServiceSpec, { volumes }: SetManifest): string[] =>
   listMountedVolumeNames(spec).filter(
     (name) =>
@@ -149,8 +153,8 @@ const listMissingVolumes = (spec: ServiceSpec, { volumes }: SetManifest): string
   );
 
 /**
- * A job that has already run is skipped, since the restored data contains its result, unless it writes to a volume that
- * is not in the set.
+ * Returns `run_skipped` for the restored service. A job that has already run is skipped, since the restored data
+ * contains its result, unless it writes to a volume that is not in the set.
  */
 function shouldSkipRun({ id, spec, run_skipped }: Service, manifest: SetManifest, original: SetManifest): boolean {
   const wasScheduled = original.services.some((service) => service.id === id && service.spec.schedule !== '');

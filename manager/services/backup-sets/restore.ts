@@ -1,7 +1,8 @@
 /**
  * Restores a backup set (the backup of a whole stack). The stored operation goes through the phases `preparing`,
  * `copying` (the data is staged beside the volumes), `replacing` and `starting`. No service stops before all data is
- * staged, and none starts before all data is in place.
+ * staged, and none starts before all data is in place. A restore test does the same with a temporary copy of the stack.
+ * `run.advance` commits one transaction that updates the operation.
  */
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -50,6 +51,7 @@ export async function restoreStack(run: StackOperationRun): Promise<string> {
 
 async function prepare(run: StackOperationRun): Promise<void> {
   const { view, stack, operation } = run;
+  /** A scheduled test names only the stack and the backup target, and takes the latest set. */
   const set = operation.set.id === '' ? await findLatestSet(run, operation.set) : operation.set;
   const planOptions = { ...operation, stack };
   const manifest = await readSet(view, run.caller, set, async (manifest, entries) => {
@@ -94,6 +96,10 @@ async function findLatestSet({ view, caller }: StackOperationRun, location: Back
   ).set;
 }
 
+/**
+ * Begins a restore operation on each volume. `spread_services` now run several tasks at a time, so they are not bound
+ * to the volume again.
+ */
 function startVolumeRestores(
   { view, stack, operation: { id }, context }: StackOperationRun,
   placements: readonly RestoredVolumePlacement[],
@@ -103,7 +109,8 @@ function startVolumeRestores(
     const services = [...new Set([...record.services, ...source.services])].filter(
       (name) => !record.spread_services.includes(name),
     );
-    // The volume may be created before any service mounts it, and then needs the label of its creator.
+    // The volume may be created before any service mounts it, and then needs the label that names the stack which
+    // created it.
     const belongsToStack = getClusterLevel(view) >= OWNERS_LEVEL && hasStackPrefix(record.name, stack);
     const creator = record.creator || (belongsToStack ? stack : '');
     const input = {
@@ -154,8 +161,8 @@ async function keepStopped(run: StackOperationRun): Promise<VolumeOperation[]> {
 }
 
 /**
- * Resets the project folders that have been written to since the set was made. Runs after the services have stopped,
- * when no task can write to another folder.
+ * Resets the project folders (volumes that a deploy fills with the project's files) that have been written to since the
+ * set was made. Runs after the services have stopped, when no task can write to another folder.
  */
 async function startFolderResets(run: StackOperationRun): Promise<void> {
   const { view, stack } = run;
@@ -253,6 +260,7 @@ function createRestoreDeploy(
   return changes.map((change) => (change.object === requested ? writeRevision('create', revision) : change));
 }
 
+/** A deploy ends as `untried` if all its services are stopped. That is enough for a restore, but not for a test. */
 async function waitForServices(run: StackOperationRun): Promise<void> {
   const { id, kind } = run.operation;
   const listOwnRevisions = (): StackRevision[] =>

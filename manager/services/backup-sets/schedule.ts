@@ -1,5 +1,7 @@
 /**
- * Decides when a stack's scheduled backup and restore test are due, and when its `StackBackup` record is deleted. Pure.
+ * Decides when a stack's scheduled backup and restore test are due, and when its `StackBackup` record is deleted. A
+ * restore test restores the latest backup as a temporary copy of the stack (the rehearsal stack), and runs in that
+ * copy's record. In a record's status, `last_turn` and `test_turn` are when each schedule was last handled. Pure.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

@@ -1,7 +1,8 @@
 /**
- * Encrypts and authenticates (seals) the manifest of a backup set with the target's recovery key, which no worker gets.
- * Workers can read and write the target, so this hides the secrets from them, and prevents them from forging services
- * that a restore would start.
+ * Encrypts and authenticates (seals) the manifest of a backup set, which has the services, secrets and configs of a
+ * stack's backup. It uses the recovery key, a second password of the backup target that no worker gets. Workers can
+ * read and write the target, so this hides the secrets from them, and prevents them from forging services that a
+ * restore would start.
  */
 import { randomBytes, scrypt } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';

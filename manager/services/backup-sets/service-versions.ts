@@ -1,7 +1,10 @@
 /**
- * Chooses which version of each service a backup set stores. After a failed release, the current specifications name
- * versions that do not run, and a restore creates services without a history to roll back to. So the set prefers the
- * last working version. A version with the outcome `well` has run stably. Pure.
+ * Chooses which version of each service a backup set (the backup of a whole stack) stores. After a failed deploy, the
+ * current specifications name versions that do not run, and a restore creates services without a history to roll back
+ * to. So the set prefers the last working version.
+ *
+ * A stack revision is one deploy (release), and a service revision is one version. A version's outcome is `well` once
+ * it has run stably, and `untried` until that is known. A job with `run_skipped` does not run again. Pure.
  */
 import { assessJob } from '../../../model/convergence/job.js';
 import { findFolderMount, withFolderVersions } from '../../../model/project/mounts.js';
@@ -48,7 +51,7 @@ interface SelectionContext {
 }
 
 /**
- * `current` stores the current version, `earlier` stores an earlier one, and `omitted` leaves the service out.
+ * `present` stores the current version, `earlier` stores an earlier one, and `omitted` leaves the service out.
  * `unproven` stores the current version with a warning.
  */
 type VersionChoice = { service: Service } & (
@@ -181,6 +184,10 @@ function findRestoreObstacle(
   return hasOtherData ? 'its last working version has its data in another place' : undefined;
 }
 
+/**
+ * Returns the service as the set stores it. Its `confinement` is the restrictions that apply if a user with the role
+ * `deploy` has deployed it.
+ */
 function buildService(context: SelectionContext, choice: VersionChoice): Service {
   const { service } = choice;
   const { id, stopped } = service;
@@ -203,8 +210,9 @@ function buildService(context: SelectionContext, choice: VersionChoice): Service
 }
 
 /**
- * Chooses the version of each project folder. A folder whose new files still wait for their release gets its former
- * files, if a service that mounts it gets an earlier version.
+ * Chooses the version of each project folder (a volume that deploys fill with the project's files). A folder whose new
+ * files still wait for their release (not `is_due`) gets its former files, if a service that mounts it gets an earlier
+ * version.
  */
 function chooseFolders(view: StoreView, stack: string, choices: readonly VersionChoice[]): FolderVersion[] {
   const isBehind = ({ volume }: FolderVersion): boolean =>

@@ -1,5 +1,6 @@
 /**
- * Reads the tar file of a backup set from its target. The manifest is the first entry, so planning a restore need not
+ * Reads the tar file of a backup set (the backup of a whole stack) from its backup target, through a call to a node.
+ * The encrypted (sealed) manifest, which describes the stack, is the first entry. So planning a restore need not
  * download the images.
  */
 import { once } from 'node:events';
@@ -35,7 +36,7 @@ export async function readSet<Result>(
     if (first.done || first.value.name !== MANIFEST_FILE || first.value.size > limits.set_manifest_bytes_max)
       throw createRestoreError(`the backup set ${set.id} has no manifest`);
     const manifest = await openManifest(await buffer(first.value.content), set, resolveBackupTarget(view, set.target));
-    // This version would silently drop options that it does not know.
+    // A higher feature level means a newer version. This version would silently drop options that it does not know.
     if (manifest.feature_level > getClusterLevel(view))
       throw createRestoreError(
         `a newer version of swarm-ts has made the backup set ${set.id}. Upgrade this cluster first`,

@@ -1,6 +1,6 @@
 /**
- * Asks the nodes whether the bind mounts in a backup set contain sockets, before an isolated copy of the stack mounts
- * them. A socket could give the copy access to the original.
+ * Asks the nodes whether the bind mounts in a backup set (the backup of a whole stack) contain sockets, before the set
+ * is restored as an isolated copy under another stack name. A socket could give the copy access to the original.
  */
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -35,6 +35,7 @@ export async function classifyBindSources(
   const kindsByNode = await mapConcurrently(findings, limits.host_path_nodes_at_once_max, ([nodeId, found]) =>
     classifyOnNode(options, nodeId, found, signal),
   );
+  /** BIND_KINDS lists the most dangerous kind first. */
   const findWorstKind = (path: string): BindKind =>
     BIND_KINDS.find((kind) => kindsByNode.some((kinds) => kinds.get(path) === kind)) ?? 'unknown';
   return new Map(paths.map((path) => [path, findWorstKind(path)]));

@@ -19,6 +19,7 @@ import { getStackRecord, listBusyVolumes, writeStackRecord } from './record.js';
 export interface BackupSetOptions extends LoopOptions {
   callNode: CallNode;
   cache: ImageCache;
+  /** The manager's store of the project files that deploys upload. */
   filesets: Pick<FilesetReplicator, 'disk' | 'fetch' | 'replicate'>;
   /** The id of this manager's node. */
   nodeId: string;
@@ -54,6 +55,7 @@ export class StackOperationRun {
     this.#id = id;
   }
 
+  /** The stack's `StackBackup` record, which has its running operation and its backup status. */
   get record(): StackBackup {
     return getStackRecord(this.view, this.stack);
   }

@@ -63,6 +63,7 @@ export class PayloadRemover extends KeyedLoop {
   }
 }
 
+/** Returns the secret or config if a user has removed it, and it is only kept without a name. */
 function findRemovedPayload(view: StoreView, kind: PayloadObjectKind, id: string): Secret | Config | undefined {
   const payload = getPayloadTable(view, kind).get(id);
   return payload && isPayloadRemoved(payload) ? payload : undefined;

@@ -1,6 +1,7 @@
 /**
  * Deletes the earlier values of stored variables (values that the cluster keeps for a stack). Each value is stored as a
- * secret.
+ * secret, whose name contains the stack. The loop's keys are stack names. Revisions (the history of stacks and
+ * services) and removed services are kept for rollbacks, and so keep their values.
  *
  * - Owns: which values are kept.
  * - Watches: the variables of stacks; removals of services, tasks and revisions that refer to values; restores.
@@ -54,7 +55,8 @@ export class VariableValueRemover extends KeyedLoop {
 }
 
 function listUnusedValues(view: StoreView, stack: string): Secret[] {
-  // A restore stores its values long before anything refers to them.
+  // Keep everything while a backup operation of the stack runs: a restore stores its values long before anything refers
+  // to them.
   if (getStackActivity(view.stackBackups.get(stack))) return [];
   const services = [...view.services.byStack(stack)];
   const specs = [

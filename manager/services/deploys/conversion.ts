@@ -1,7 +1,8 @@
 /**
  * The store's side of a conversion: a deploy (`--convert-folders`) that copies folders of hosts (the originals) into
  * volumes, and mounts the volumes instead. The services that use the originals are paused for the last pass of the
- * copy, which `converter.ts` runs. Pure.
+ * copy, which `converter.ts` runs. A deploy is stored as a revision of the stack, which is `applying` until its steps
+ * (one for each service) are written. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -109,7 +110,7 @@ const setServiceStopped = (service: Service, stopped: boolean): StoreChange => (
 
 /**
  * Returns the records of the new volumes, which the deploy's first step commits. They keep tasks and plans on the node
- * with the data.
+ * with the data. `survey: 'due'` makes the leader ask the nodes for other volumes of that name.
  */
 export function commitConversion(view: StoreView, revision: StackRevision): StoreChange[] {
   if (!revision.conversion || revision.steps_done > 0) return [];

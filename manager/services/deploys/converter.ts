@@ -1,7 +1,7 @@
 /**
  * Runs the copying for a deploy that converts folders of hosts to volumes (`--convert-folders`). The nodes copy each
- * folder into a staging volume in several passes, and the folder's services are paused for the last pass. A new leader
- * starts over.
+ * folder into a staging volume in several passes, and the folder's services are paused for the last pass. The staging
+ * volume then becomes the real one. A deploy is stored as a revision of its stack. A new leader starts over.
  *
  * - Writes: the phase of the conversion, its pause, and the failure of the revision.
  * - Never: switches a service to its new volumes, which the deploy's steps do.
@@ -35,8 +35,9 @@ import {
 import { endRevision, writeRevision } from './revision.js';
 
 /**
- * Tells the node that a data folder has already been filled with the project's files. Otherwise an empty folder would
- * get another owner, and a folder that tasks have emptied would get the stale files of the original.
+ * A seed records which of the project's files a node has put into a volume. This one is for a data folder, which gets
+ * no files from the project, and tells the node that the volume needs no filling. Otherwise an empty folder would get
+ * another owner, and a folder that tasks have emptied would get the stale files of the original.
  */
 const NO_PROJECT_FILES: MovedSeed = {
   digest: 'none',
@@ -126,6 +127,9 @@ export class FolderConverter {
     }
   }
 
+  /**
+   * Runs one pass of the copy for all folders. `last` is true for the final pass, during which the services are paused.
+   */
   async #copy(last: boolean, signal: AbortSignal): Promise<void> {
     for (const { node_id, ...folder } of this.#folders) {
       const file = this.#findProjectMount(folder.volume)?.file ?? '';

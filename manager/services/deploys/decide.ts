@@ -1,7 +1,8 @@
 /**
  * Decides the deployer's next write for a stack. A deploy is a stored revision that goes from `applying` (its steps are
  * being written) through `converging` (its tasks are starting) to an end state. Between deploys, this also prunes the
- * history, and watches the last release for faults. Pure.
+ * history, and watches the last deployed version (the release) for faults: crashes, or more HTTP errors on the
+ * services' routes than before the deploy (the baseline). Pure.
  */
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -35,7 +36,7 @@ export interface DeployDecision {
   again?: Millis | undefined;
   /** The ids of the services for which the proxies' latest request counts may let the deploy end early. */
   servicesToQuery?: string[] | undefined;
-  /** The revision whose folders must be copied now. */
+  /** The revision whose host folders must be copied into volumes now (`--convert-folders`). */
   revisionToConvert?: StackRevision;
 }
 
@@ -47,6 +48,7 @@ export function decideDeploy(
 ): DeployDecision {
   const history = context.view.stackRevisions.byStack(stack);
   const last = history.at(-1);
+  /** Starts services again that were paused while their host folders were copied into volumes. */
   const resumed = history.map((revision) => resumeFolderUsers(context.view, revision)).find(({ length }) => length > 0);
   if (resumed) return { changes: resumed };
   const removalRecord = recordMissedRemoval(context, stack);
@@ -54,11 +56,13 @@ export function decideDeploy(
   const { surplus, again } = findSurplusRevisions(context, history);
   if (surplus.length > 0) return { changes: surplus.map((revision) => writeRevision('remove', revision)) };
   if (!last) return { changes: [] };
+  /** Switches the HTTP routes that have waited for the new tasks. */
   const moves = planRouteMoves(context.view, last);
   if (moves.length > 0) return { changes: [...moves], again: context.now };
   const lateFailureWrite = recordLateFailure(context.view, history);
   if (lateFailureWrite) return { changes: [lateFailureWrite] };
   if (!isRevisionInProgress(last)) {
+    /** After a failed deploy, volumes with the project's files get their former files back. */
     const reverted = withRevertedFolders(context, last);
     if (reverted) return { changes: [writeRevision('update', reverted)] };
     const watched = watchRelease(context, history);
@@ -94,8 +98,9 @@ export function decideDeploy(
 }
 
 /**
- * Decides while all tasks run. The deploy ends when the responses of its routes are conclusive, or when the wait for
- * them times out.
+ * Decides while all tasks run, which they do since `settled_at`. The deploy ends when the responses of its routes are
+ * conclusive, or when the wait for them times out. The verdict is a fault, null for none, or `open` if it is too early
+ * to tell.
  */
 function decideSettling(
   evidence: ReleaseEvidence,

@@ -1,6 +1,7 @@
 /**
  * Runs the deploys of stacks on the leader, so that they do not depend on the command that began them. A deploy is
- * stored as a revision of its stack.
+ * stored as a revision of its stack. Once its tasks run (the release), crashes or HTTP errors are recorded as its
+ * fault. A folder conversion is a deploy that copies host folders into volumes.
  *
  * - Owns: the state, fault and folders of each stack's last revision; which revisions of stacks are kept.
  * - Watches: revisions of stacks; services, tasks and nodes while a revision is in progress; removals in stacks;
@@ -39,7 +40,10 @@ const hasFinishedUpdate = (service: Service): boolean =>
 export interface DeployerOptions extends LoopOptions {
   /** The request and error counts of the services' routes. Without them, a release is judged by its tasks alone. */
   answers?: RouteResponseStats | undefined;
-  /** Queries the proxies for their latest counts. Without this, a deploy waits for the nodes' next samples. */
+  /**
+   * Queries the proxies for their latest counts. Without this, a deploy waits for the nodes' next periodic reports
+   * (samples).
+   */
   askProxies?: QueryProxies | undefined;
   /** Without this, a deploy that converts folders does not begin. */
   callNode?: CallNode | undefined;
@@ -54,7 +58,8 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   /** Keyed by stack. Only in memory, like the request counts to which it applies. */
   readonly #externalCauses = new Map<string, ExternalCauses>();
   /**
-   * The stacks whose services have `former_routes`. Their release may still become healthy after its deploy has failed.
+   * The stacks whose services still have the HTTP routes from before a deploy (`former_routes`), until the new tasks
+   * work. That may happen even after the deploy has failed.
    */
   readonly #stacksMovingRoutes = new Set<string>();
 
@@ -115,7 +120,10 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     });
   }
 
-  /** Records and returns when the stack's errors last had a cause other than its release. */
+  /**
+   * Records and returns when the stack's errors last had a cause other than its release, such as a lost node or a
+   * stopped service.
+   */
   #trackExternalCauses(stack: string): ExternalCauses | undefined {
     const [view, now] = [this.options.store.view, this.options.clock.now()];
     const last = view.stackRevisions.byStack(stack).at(-1);

@@ -1,7 +1,8 @@
 /**
- * Finds faults of a release whose tasks have all started: tasks that crash, or routes that return more errors than
- * before the deploy. "Answers" are the request and error counts of a service's routes, which the nodes report in
- * periodic samples. Pure, apart from reading those samples.
+ * Finds faults of a release (a deploy of a stack, stored as a revision) whose tasks have all started: tasks that crash,
+ * or routes that return more errors than before the deploy. "Answers" are the request and error counts of a service's
+ * routes, which the nodes report in periodic samples. The counts from before the deploy are the baseline, and a
+ * revision's `settled_at` is when all its tasks ran. Pure, apart from reading those samples.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -69,7 +70,8 @@ export function withErrorBaseline(evidence: ReleaseEvidence, revision: StackRevi
   if (!answers || routed.length === 0 || revision.answers_before.length > 0) return revision;
   const createdAt = parseTime(revision.created_at);
   if (answers.getCompleteUntil() < createdAt) return undefined;
-  // The errors of a release that was rolled back must not excuse the errors of the next release.
+  // The errors of a release that was rolled back must not excuse the errors of the next release. A revision with the
+  // cause `found` is no deploy, but records changes made outside of one.
   const previous = evidence.view.stackRevisions
     .byStack(revision.stack)
     .findLast(({ cause, number }) => number < revision.number && cause !== 'found');
@@ -119,8 +121,8 @@ export function listServicesToQuery(moment: StoreMoment, revision: StackRevision
 }
 
 /**
- * Whether the proxies' latest counts raise no doubt. They can only end the wait; a fault needs the samples. The samples
- * must already cover the time before the deploy, since that is the baseline for later checks.
+ * Whether the proxies' latest counts show no sign of errors. They can only end the wait; a fault needs the samples. The
+ * samples must already cover the time before the deploy, since that is the baseline for later checks.
  */
 function isHealthyByLatestCounts(evidence: ReleaseEvidence, revision: StackRevision): boolean {
   const { answers, latest } = evidence;
@@ -211,6 +213,7 @@ function findBaseline(
   return good?.services.some((spec) => spec.name === name && spec.routes.length > 0) ? NO_REQUESTS : undefined;
 }
 
+/** Only the verdicts that are faults have `figures`, the counts as text. */
 function findWorstFault({ now }: StoreMoment, verdicts: readonly ServiceVerdict[]): ReleaseFault | undefined {
   const bad = verdicts.filter((verdict) => 'figures' in verdict);
   const worst = bad.find(({ kind }) => kind === 'answers_worse') ?? bad[0];

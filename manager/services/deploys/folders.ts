@@ -1,7 +1,10 @@
 /**
- * Decides which version of the project's files each writable project folder gets in a revision of a stack. A project
- * folder is a volume that a deploy fills with files from the user's project; a digest identifies each version. If a
- * release fails, its folders are reverted to the former files. Pure.
+ * Decides which version of the project's files each writable project folder gets in a revision (one deploy, or release)
+ * of a stack. A project folder is a volume that a deploy fills with files from the user's project; a digest identifies
+ * each version. If a release fails, its folders are reverted to the former files.
+ *
+ * In a folder's version, `is_data` means that it gets no files from the project, and `former_digest` is what a failure
+ * reverts to. A migration is a job that other services wait for. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -29,7 +32,10 @@ import { getStepSpec } from './steps.js';
 interface FolderOrigin {
   /** The revision to which a rollback returns. */
   target?: StackRevision | undefined;
-  /** The `lost_folders` of the DeployStackRequest. */
+  /**
+   * The volumes whose deployed files no manager could provide when the deploy was planned. They start without an
+   * earlier version.
+   */
   lost?: readonly string[];
 }
 
@@ -90,7 +96,7 @@ function withForcedRestarts(view: StoreView, revision: StackRevision): StackRevi
 }
 
 /**
- * For a failed or superseded revision, reverts each folder whose services have not adopted the new files. The folders
+ * For a failed or superseded revision, reverts each folder whose services have not run with the new files. The folders
  * of other services keep the new files, since their migrations have run. A reverted folder gets the new files again if
  * a retry of its migration succeeds. Returns undefined if no folder changes.
  */

@@ -1,6 +1,7 @@
 /**
- * A stack's services may have been changed outside of a deploy, so that no revision describes them. Before the next
- * deploy, such a state is stored as a revision with the cause `found`, so that a rollback can return to it. Pure.
+ * A stack's services may have been changed outside of a deploy, so that no revision (the stored record of a deploy)
+ * describes them. Before the next deploy, such a state is stored as a revision with the cause `found`, so that a
+ * rollback can return to it. Pure.
  */
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { evaluateConvergence } from '../../../model/convergence/converge.js';
@@ -37,6 +38,10 @@ export function captureFoundState(
   const services = liveServices.map(({ spec }) => withLogin(spec, ''));
   const [last, good] = [history.at(-1), findLastGoodStackRevision(history)];
   if ((!last && liveServices.length === 0) || (good && isSameStack(good.services, services))) return undefined;
+  /**
+   * The services that are not known to work: their version is not in the last good revision, and they are not stable
+   * now.
+   */
   const unproven = liveServices
     .filter((service) => !hasVersion(good?.services ?? [], service.spec) && !isStable(service))
     .map(({ spec }) => spec.name);
@@ -68,6 +73,10 @@ function isExplainedByRevisions(revisions: readonly StackRevision[], specs: read
   );
 }
 
+/**
+ * Whether the service has converged, and none of its current tasks has failed recently. A stopped service is stable if
+ * its version has run well before.
+ */
 export function isServiceStable({ view, now }: StoreMoment, { id, spec, stopped }: Service): boolean {
   if (spec.schedule !== '') return true;
   if (stopped) return view.serviceRevisions.byService(id).at(-1)?.outcome === 'well';

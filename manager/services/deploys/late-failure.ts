@@ -1,7 +1,7 @@
 /**
- * A deploy may succeed while the updates of its services are still monitoring their new tasks (`watched_services`). If
- * such an update is then paused or rolled back, the deploy has failed after all, and no rollback may return to it.
- * Pure.
+ * A deploy (stored as a revision of its stack) may succeed while the updates of its services are still monitoring their
+ * new tasks (`watched_services`). If such an update is then paused or rolled back, the deploy has failed after all, and
+ * no rollback may return to it. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -19,8 +19,8 @@ import { findStackService } from './stack.js';
  */
 export function recordLateFailure(view: StoreView, history: readonly StackRevision[]): StoreChange | undefined {
   const last = history.at(-1);
-  // The target of this deploy's automatic rollback was authorized for the requesting user's role, so it must not change
-  // now.
+  // A deploy with `confinements` may come from a user with a restricted role. The target of its automatic rollback was
+  // authorized for that role, so it must not change now.
   if (last && isRevisionInProgress(last) && last.rollback_on_failure && Object.keys(last.confinements).length > 0)
     return undefined;
   for (const revision of history) {
@@ -36,7 +36,8 @@ export function recordLateFailure(view: StoreView, history: readonly StackRevisi
 function describeUpdateFailure(view: StoreView, revision: StackRevision, name: string): string | undefined {
   const service = findStackService(view, revision.stack, name);
   if (!service) return undefined;
-  // A version that has completed its update keeps the outcome `well` permanently.
+  // The service's version at the end of the deploy. If its update has completed, its outcome is `well` permanently, and
+  // never `failed`.
   const version = view.serviceRevisions
     .byService(service.id)
     .findLast((candidate) => candidate.created_at <= revision.ended_at);

@@ -1,7 +1,7 @@
 /**
- * Observes the services that a stack's revision has changed so far, to determine the result of its deploy. The observer
- * remembers since when they have been steady, and when they last made progress. A new leader restarts both timers,
- * which only delays the result.
+ * Observes the services that a deploy has changed so far, to determine its result. A deploy is stored as a revision of
+ * its stack, with one step for each service. The observer remembers since when they have been steady, and when they
+ * last made progress. A new leader restarts both timers, which only delays the result.
  */
 import { millisToNanos, parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -44,8 +44,13 @@ export class DeployObserver {
   readonly #clock: Clock;
   readonly #revision: Pick<StackRevision, 'id' | 'steps_done'>;
   #judge: ConvergenceChecker | undefined;
+  /**
+   * The monotonic time at which the services will have been steady for long enough. Undefined while they are not
+   * steady.
+   */
   #steadyAt: Millis | undefined;
   readonly #removedFailures: Task[] = [];
+  /** The highest number of running tasks so far, and when the deploy last made progress. */
   #progress: { tasks: number; at: Millis; wasPausing?: boolean };
 
   constructor(clock: Clock, revision: StackRevision) {
@@ -80,6 +85,7 @@ export class DeployObserver {
       deployed: revision.services,
       endsEarly: canFinishEarly(revision),
     });
+    /** The checker's input. Its result has `holdMs` once all services are steady: how long they must stay so. */
     const seen = buildObservedState(view, serviceIds, revision.created_at, this.#removedFailures.splice(0));
     const { verdicts, holdMs, againMs = 0 } = this.#judge.evaluate(seen);
     const now = this.#clock.monotonic();
@@ -171,7 +177,10 @@ function findFailure(judged: readonly ServiceVerdict[], revision: StackRevision)
   );
 }
 
-/** Omits the verdict's advice, which would soon be outdated. */
+/**
+ * Describes a failure by the most specific cause: a restart loop, a missing host path, or else the verdict's message.
+ * Omits the verdict's advice, which would soon be outdated.
+ */
 function describeCause({ service, verdict }: ServiceVerdict, revision: StackRevision): string {
   const status = service.update_status?.message ?? '';
   if (wasRolledBack(service, revision)) return `it was rolled back (${status})`;

@@ -1,6 +1,6 @@
 /**
  * Queries the nodes' reverse proxies for their latest request and error counts, so that a healthy deploy need not wait
- * for the nodes' next samples.
+ * for the nodes' next periodic reports.
  */
 import { limits } from '../../../lib/limits.js';
 import { runsProxy } from '../../../model/route/settings.js';

@@ -1,6 +1,7 @@
 /**
- * Watches a release for faults (crashes or HTTP errors) in the minutes after its deploy, and rolls it back if
- * `--rollback-within` asks for that. A release with a fault is watched until it recovers. Pure.
+ * Watches a release (the latest deploy of a stack, stored as a revision) for faults (crashes or HTTP errors) in the
+ * minutes after its deploy, and rolls it back if `--rollback-within` asks for that. A release with a fault is watched
+ * until it recovers. Pure.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { FAULTS_LEVEL } from '../../../model/features/table.js';
@@ -41,7 +42,8 @@ export function watchRelease(evidence: ReleaseEvidence, history: History): { cha
 
 /**
  * Only a rollback to the last good release was authorized for the requesting user's role. A stack's first release is
- * never rolled back here.
+ * never rolled back here. Nor is a fault of the kind `still_fails`: most requests fail, but a rollback is not known to
+ * help.
  */
 function shouldRollBack(
   history: History,

@@ -1,6 +1,7 @@
 /**
  * Records the removal of a stack as a revision without services, so that a rollback can undo it. Clients remove a stack
  * service by service, so each removed service is kept as a `RemovedObject`, and the last removal writes the revision.
+ * Revisions are the stack's history of deploys. One with the cause `found` records a state that no deploy has made.
  * Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
@@ -78,7 +79,9 @@ function recordStackRemoval(
     removed.some(({ service, ran_well }) => service === candidate && ran_well),
   );
   const found = state ? [createStackRevision(stack, next, state)] : [];
+  /** The last deploy has only stopped services (`untried`), and none was started since. */
   const awaitsStart = last?.state === 'untried' && services.every(({ stopped }) => stopped);
+  /** The revision to which an undo of the removal returns. */
   const target =
     found[0] ??
     (awaitsStart ? last : undefined) ??

@@ -1,4 +1,8 @@
-/** Turns a deploy request into a revision of the stack. Once that is stored, the leader runs the deploy. Pure. */
+/**
+ * Turns a deploy request into a revision of the stack, the stored record that the leader then carries out. In the
+ * request, `restores` is the number of the revision to which a rollback returns, or 0. `follows` is the id of the last
+ * request that the client's plan has seen. Pure.
+ */
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -50,7 +54,7 @@ export interface AcceptedDeploy {
 
 interface Requester {
   author: string;
-  /** The user's grant. Undefined for an administrator without a named grant. */
+  /** The requesting user's name and role. Undefined for an administrator without a named certificate or sign-in. */
   holder?: GrantHolder | undefined;
 }
 
@@ -66,6 +70,7 @@ export function acceptDeploy(
   const moment = { ...initialMoment, view };
   const { stack, id, restores, rollback_on_failure, rollback_within, timeout, convert_folders: folders } = request;
   const stored = view.stackRevisions.byStack(stack);
+  /** The revisions of an earlier stack of this name, whose removal cannot be undone. */
   const orphaned = listOrphanedRevisions(view, stored);
   const history = stored.filter((revision) => !orphaned.includes(revision));
   checkRequest(request, history);
@@ -76,11 +81,19 @@ export function acceptDeploy(
     { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services },
     moment.now,
   );
+  /**
+   * Changes that were made outside of a deploy get a revision of their own first, so that a rollback can return to
+   * them.
+   */
   const foundContent = captureFoundState(moment, listRevisionsSinceRemoval(history), liveServices);
   const next = (stored.at(-1)?.number ?? 0) + 1;
   const found = foundContent ? [withFolders(moment, createStackRevision(stack, next, foundContent))] : [];
   const content = buildRevisionContent(work, liveServices, restores === 0 ? 'deployed' : 'rolled_back');
   const restored = history.find(({ number }) => number === restores);
+  /**
+   * The restrictions on each service if a user with the role `deploy` requests it, or had requested the version that is
+   * restored.
+   */
   const confinements = work.changed.flatMap(({ spec }) => {
     const { name } = spec;
     const current = view.services.byName(name);
@@ -89,6 +102,11 @@ export function acceptDeploy(
       createConfinement(view, holder, current) ?? (former && allowAddedRoutes(former, current?.spec, spec));
     return confinement ? [[name, confinement] as const] : [];
   });
+  /**
+   * `sources` are the files that the deploy has read, and `deployed_values` the variables' values. `routes_await` names
+   * the services that must run before HTTP routes switch. A field stays empty while the cluster's feature level is too
+   * low for it.
+   */
   const drafted = createStackRevision(stack, next + found.length, {
     ...content,
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },

@@ -1,4 +1,8 @@
-/** Decides which revisions of a stack are kept, and which are deleted. Pure. */
+/**
+ * Decides which revisions of a stack are kept, and which are deleted. Revisions are the stack's history of deploys, to
+ * which a rollback can return. The removal of a stack is recorded as a revision too, whose `target` is the revision
+ * that an undo restores. Pure.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { listConvertedFolders } from '../../../model/host-paths/conversion.js';
@@ -20,8 +24,8 @@ type History = readonly StackRevision[];
 const RESULT_RETENTION_MS = 60_000;
 
 /**
- * Returns the revisions of a stack that was removed without a removal record, which happens below feature level 17 and
- * for the copy of a restore test.
+ * Returns the revisions of a stack that was removed without a removal record, which happens while the cluster has older
+ * versions (below feature level 17), and for the temporary stack of a restore test.
  */
 export const listOrphanedRevisions = (view: StoreView, history: History): History =>
   isRemovedWithoutRecord(view, history) ? history.slice(history.findLastIndex(isRemoval) + 1) : [];
@@ -49,10 +53,10 @@ export function findSurplusRevisions(
   // Keep the first and the last removal: a script that deploys and removes in a loop must neither push out the original
   // stack, nor fill the store.
   const removals = [history.find(isRemoval), history.findLast(isRemoval)].filter((removal) => removal !== undefined);
-  // A revision that is still watched for faults may yet fail, so the good revision before it is kept.
+  // A revision that is still watched for crashes and HTTP errors may yet fail, so the good revision before it is kept.
   const good = findLastGoodStackRevision(now < getWatchEnd(last) ? history.slice(0, -1) : history);
-  // A later conversion of folders forbids a rollback to the good revision, so the revision with that conversion is kept
-  // too.
+  // A later deploy that converted host folders to volumes forbids a rollback to the good revision, so the revision with
+  // that conversion is kept too.
   const blocksRollback = (revision: StackRevision): boolean =>
     good !== undefined && revision.number > good.number && listConvertedFolders(revision).length > 0;
   const isNeeded = (revision: StackRevision): boolean =>

@@ -28,6 +28,10 @@ export function buildRevisionContent(
   liveServices: readonly Service[],
   cause: 'deployed' | 'rolled_back',
 ): Pick<StackRevision, 'cause' | 'state' | 'services' | 'steps' | 'confinements'> {
+  /**
+   * `forces` restarts the tasks even without a change. `keeps_replicas` leaves their number to the autoscaler.
+   * `dependents` are removed services whose tasks must stop first. `run_skipped` keeps a job from running again.
+   */
   const stepDefaults = {
     removes: false,
     forces: false,
@@ -76,12 +80,19 @@ export function buildRevisionContent(
 export const collectConfinements = (services: readonly Service[]): StackRevision['confinements'] =>
   Object.fromEntries(services.flatMap(({ spec, confinement }) => (confinement ? [[spec.name, confinement]] : [])));
 
-/** The result of a deploy. */
+/**
+ * The result of a deploy. It is `untried` if all its services were stopped. `fault` describes crashes or HTTP errors
+ * after the tasks started, and `watched_services` are those whose updates are still monitored.
+ */
 export interface DeployEnd extends Partial<Pick<StackRevision, 'fault' | 'watched_services'>> {
   state: 'succeeded' | 'failed' | 'superseded' | 'untried';
   message: string;
 }
 
+/**
+ * Drops the registry logins. Those from before the deploy (`former_logins`) stay while an automatic rollback may still
+ * follow.
+ */
 export const endRevision = ({ now }: StoreMoment, revision: StackRevision, end: DeployEnd): StackRevision => ({
   ...revision,
   ...end,
@@ -91,7 +102,10 @@ export const endRevision = ({ now }: StoreMoment, revision: StackRevision, end: 
   former_logins: end.state === 'succeeded' && revision.rollback_within > 0 ? revision.former_logins : {},
 });
 
-/** Returns the time until which a failure still counts against a revision that has succeeded. */
+/**
+ * Returns the time until which a failure still counts against a revision that has succeeded. One with the cause `found`
+ * is no deploy, and is not watched.
+ */
 export function getWatchEnd({ state, cause, ended_at, rollback_within }: StackRevision): Millis {
   if (state !== 'succeeded' || cause === 'found') return -Infinity;
   return parseTime(ended_at) + Math.max(limits.release_watch_ms, nanosToMillis(rollback_within));

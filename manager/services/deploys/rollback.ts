@@ -1,4 +1,8 @@
-/** Creates the revision that automatically rolls back a failed deploy. Pure. */
+/**
+ * Creates the revision that automatically rolls back a failed deploy. A revision is the stored record of one deploy of
+ * a stack, with a step for each service. A rollback is a new revision that `restores` the specifications of an earlier
+ * one (the target). Pure.
+ */
 import { SwarmError } from '../../../lib/errors.js';
 import { findRollbackTarget } from '../../../model/revision/stack-history.js';
 import { withCurrentRegistryLogin } from '../../../model/revision/version.js';

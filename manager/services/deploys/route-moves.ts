@@ -1,7 +1,8 @@
 /**
- * Delays route changes until a release works. If a deploy takes an address (a host and path) away from a service, the
- * stack's services keep serving their `former_routes` until the new tasks run, and then all routes switch together. So
- * a failed release leaves the site as it was. Pure.
+ * Delays changes of HTTP routes until a release (the new version that a deploy brings, stored as a revision of the
+ * stack) works. If a deploy takes an address (a host and path) away from a service, the stack's services keep serving
+ * their `former_routes` until the new tasks run, and then all routes switch together. So a failed release leaves the
+ * site as it was. Pure.
  */
 import { hasDefault } from '../../../model/defaults.js';
 import { FORMER_ROUTES_LEVEL } from '../../../model/features/table.js';
@@ -39,8 +40,8 @@ export function listServicesAwaitedByRoutes(
     ({ current, spec }) =>
       current && !current.stopped && getServedRoutes(current).some((route) => !findSameAddressRoute(route, spec)),
   );
-  // A service that takes over the proxies' ports cannot start until the last route is gone, so the routes must not wait
-  // for it.
+  // A service that takes over the ports of the nodes' reverse proxies cannot start until the last route is gone, so the
+  // routes must not wait for it.
   if (!takesAddress || changed.some(({ spec }) => spec.endpoint_spec?.ports.some(isProxyPort))) return [];
   return changed
     .filter(({ current, spec, forces }) => {
@@ -93,6 +94,10 @@ export function planRouteMoves(view: StoreView, last: StackRevision): readonly S
 const hasFailedUpdate = (service: Service): boolean =>
   isUpdatePaused(service) || isRollingBack(service) || service.update_status?.state === 'rollback_completed';
 
+/**
+ * Whether a task of the service's new version is ready, or has completed if it is a job or migration. True for a
+ * service that is to start no task now.
+ */
 function isRunningRelease(view: StoreView, { services }: StackRevision, service: Service): boolean {
   const { id, spec, run_skipped } = service;
   if (spec.schedule !== '' || spec.mode.replicated?.replicas === 0 || run_skipped) return true;

@@ -17,7 +17,10 @@ import type { RevisionStep } from './revision.js';
 import { applyStep, isChangingStep } from './steps.js';
 import { planVariableUpdate } from './variables.js';
 
-/** Serves the users' requests for stacks. A deploy is only stored as a revision here; the leader's deployer runs it. */
+/**
+ * Serves the users' requests for stacks. A deploy is only stored as a revision (an entry in the stack's history, with a
+ * step for each service) here; the leader's deployer runs it.
+ */
 export class StackApi {
   readonly #store: Store;
   readonly #random: Random;
@@ -62,8 +65,9 @@ export class StackApi {
 
   /**
    * For a deploy that changes no service, stores new registry logins, confinements (the restrictions of the role
-   * `deploy`) and consent to older data. These appear in no plan, so only the managers can tell whether they have
-   * changed.
+   * `deploy`) and the user's consent that a service switches to a directory with older data. It also approves the host
+   * names that only a restricted user had asked for (`unapproved_hosts`). None of this appears in the client's plan, so
+   * only the managers can tell whether they have changed.
    */
   async #storeUnplannedChanges(requested: StackRevision): Promise<void> {
     const isNew = ({ service }: RevisionStep): boolean => {
@@ -80,7 +84,7 @@ export class StackApi {
   }
 }
 
-/** Throws FEATURE_UNAVAILABLE. */
+/** Throws FEATURE_UNAVAILABLE if the cluster has versions that are too old to store revisions. */
 function getStackHistory(view: StoreView, stack: string): StackRevision[] {
   checkFeaturesAvailable(knownFeatures, view, 'Change', { stack_revision: {} });
   return view.stackRevisions.byStack(stack);

@@ -14,7 +14,8 @@ export function findStackService(view: StoreView, stack: string, name: string): 
 
 /**
  * Returns the state that a command would have observed if it had watched these services from the time `since`. This is
- * the input for judging their convergence.
+ * the input for judging their convergence. `removed` are tasks that have been deleted from the store, but should still
+ * count.
  */
 export function buildObservedState(
   view: StoreView,

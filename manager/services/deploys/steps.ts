@@ -1,6 +1,7 @@
 /**
- * Applies the steps of a stack's revision, each of which removes, creates or updates one service. Uses as few
- * transactions as the waits between steps allow. Pure.
+ * Applies the steps of a stack's revision (the stored record of a deploy), each of which removes, creates or updates
+ * one service. Uses as few transactions as the waits between steps allow. A rollback is a revision that `restores` an
+ * earlier one. A confinement is the restrictions on a service that a user with the role `deploy` has deployed. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, type Millis } from '../../../lib/clock.js';
@@ -40,7 +41,7 @@ export interface StepContext extends StoreMoment {
 /**
  * Returns the next transaction for a revision in the state `applying`. It also writes the revision, so it is rejected
  * if another deploy has superseded this one. `unsettled` names the services whose update may still be rolled back; a
- * step that takes a port from one of them waits. Throws if a service is invalid.
+ * step that takes a port from one of them (its `port_givers`) waits. Throws if a service is invalid.
  */
 export function planNextSteps(
   context: StepContext,
@@ -108,6 +109,7 @@ export function applyStep(context: StepContext, revision: StackRevision, step: R
   if (step.removes) return live ? [{ action: 'remove', kind: 'service', object: live }] : [];
   const confinement = revision.confinements[step.service] ?? null;
   const changes = planServiceWrites(context, revision, step, confinement);
+  /** The HTTP routes that the service keeps serving until the new tasks work. */
   const former_routes = computeFormerRoutes(revision, live, getStepSpec(revision, step));
   if (changes.length > 0 || !live)
     return changes.map((change) =>
@@ -138,6 +140,7 @@ function planServiceWrites(
   const history = view.stackRevisions.byStack(revision.stack);
   const target = history.find(({ number }) => number === revision.restores);
   const hasRun = step.run_skipped || (target !== undefined && hasVersionSucceeded(spec, target, history));
+  /** A rollback does not repeat a job or migration whose version has already succeeded. */
   const skipsRun = hasRun && canSkipOnRollback(revision.services, spec, getClusterLevel(view));
   const restoreOptions = { ...attribution, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live)
@@ -203,8 +206,8 @@ function computeDesiredSpec(live: Service, spec: ServiceSpec, { keeps_replicas, 
 }
 
 /**
- * Marks the stack's removal as undone, in the last step of a rollback. Until then, another attempt may need the
- * removal's record.
+ * If a rollback brings back a removed stack, marks that removal as undone in the last step. Until then, another attempt
+ * may need the removal's record.
  */
 function markRemovalUndone(view: StoreView, { stack, restores }: StackRevision): StoreChange[] {
   const record = findRemovalAfter(view.stackRevisions.byStack(stack), restores);

@@ -1,7 +1,7 @@
 /**
- * Handles the stored variables that a deploy sets (`--set-env`). Each value is a secret, which is stored in the same
- * transaction as the revision. A revision lists these values in `deployed_values`, so that a rollback can restore them.
- * Pure.
+ * Handles the stored variables (values that the cluster keeps for a stack's files) that a deploy sets (`--set-env`).
+ * Each value is a secret, which is stored in the same transaction as the revision, which is the deploy's entry in the
+ * stack's history. A revision lists these values in `deployed_values`, so that a rollback can restore them. Pure.
  */
 import type { Random } from '../../../lib/random.js';
 import { validateStackName } from '../../../model/stack/name.js';
@@ -101,9 +101,13 @@ export function recordDeployedValues(
   const referenced = new Set(services.flatMap(listValueIds));
   return [...new Set([...lastValues.keys(), ...names])].map((name) => {
     const [last, current] = [lastValues.get(name), values.get(name)];
-    // A staged value is stored but not deployed yet: without stack files, a new value cannot reach a key such as
-    // `image`.
+    // A staged value is stored but not deployed yet: in a deploy without stack files (no `sources`), a new value cannot
+    // reach a key such as `image`.
     const isStaged = !sources && !names.includes(name) && current?.spec.data.length && !referenced.has(current.id);
+    /**
+     * `former_secret_id` is the value from before the first deploy that set the variable. It is needed while a kept
+     * revision does not list the variable.
+     */
     const needsFormer =
       !last ||
       history.some((revision) => isEmpty(revision) || !revision.deployed_values.some((entry) => entry.name === name));

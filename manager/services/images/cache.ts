@@ -1,6 +1,7 @@
 /**
  * This manager's cache of complete images: their configurations are in its catalog, and their layers in its layer
- * store. Pruning an engine does not affect the cache.
+ * store. Pruning an engine does not affect the cache. `supply` transfers layers between the cache and the nodes'
+ * engines. Layers are stored separately for each stack, and a build is the variant of an image for one platform.
  */
 import { listPlatformImages, type PlatformImage } from '../../../engine/images/platforms.js';
 import { computeImageIds } from '../../../engine/images/layered-archive.js';

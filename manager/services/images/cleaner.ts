@@ -29,8 +29,8 @@ const getImageName = ({ container_spec }: TaskSpec): string => withoutDigest(con
 const isBuilt = (spec: TaskSpec): boolean => parseBuiltImageStack(getImageName(spec)) !== undefined;
 
 /**
- * Returns the built images, and the local copies of pulled images, that a task uses or may use after a rollback. Any
- * node may need them later.
+ * Returns the built images, and the local copies of pulled images (a second tag, which is named like a built image),
+ * that a task uses or may use after a rollback. Any node may need them later.
  */
 export function listNeededBuilds(view: StoreView): string[] {
   const services = [

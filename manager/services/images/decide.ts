@@ -58,6 +58,10 @@ export interface ImageCopy {
   to: string;
 }
 
+/**
+ * `obstacle` says why tasks with the image may not run on the node, or is "" if they may. `presence` says whether the
+ * image is there, is arriving, or cannot be obtained.
+ */
 export interface NodeImageDecision extends Pick<NodeImage, 'obstacle' | 'presence'> {
   /** Whether to query the node again periodically, since a user may load the image there. */
   shouldRecheck: boolean;
@@ -92,7 +96,10 @@ export function listImageNeeds(view: StoreView): Map<string, ImageNeed> {
   return needs;
 }
 
-/** Returns the images that are never pulled, and that only retained revisions need. */
+/**
+ * Returns the images that are never pulled, and that only retained revisions (earlier versions of stacks and services,
+ * kept for rollbacks) need.
+ */
 export function listRevisionImages(view: StoreView): string[] {
   const specs = [
     ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
@@ -149,7 +156,7 @@ export function decideImageDistribution(
     const offer = findBestOffer(sources, host) ?? findBestOffer(rotatedWorkers, host);
     // An image with a digest cannot be copied, since an archive does not preserve the registry's digest.
     const copy = offer && getImageDigest(image) === '' ? { image, ...offer, to: node.id } : undefined;
-    // A local build that the node can only `perhaps` run is usable too: in doubt, tasks may try.
+    // A local build is usable even if it is unknown whether the node's platform can run it, so that tasks may try.
     if (localBuild && (!mayBeBroken(localBuild) || !copy || attempt === 'succeeded')) return USABLE;
 
     if (!copy) {
@@ -182,8 +189,8 @@ export function decideImageDistribution(
 const NO_SOURCE_MESSAGE = 'the node does not have the image, and no manager can supply it';
 
 /**
- * Returns the first native build, or else the first emulated build. A build that the node can only `perhaps` run is
- * never copied to it.
+ * Returns the first native build, or else the first emulated build. A build is never copied to a node that is not known
+ * to be able to run it.
  */
 function findBestOffer(
   sources: readonly ImageSource[],

@@ -40,7 +40,10 @@ type DecisionsByImage = ReadonlyMap<string, ReadonlyMap<string, NodeImageDecisio
 
 export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEngines }> {
   readonly name = 'image-distributor';
-  /** Keyed by image. */
+  /**
+   * Keyed by image: what each node has reported about it (findings), and how the last copy to each node ended
+   * (attempts).
+   */
   readonly #knowledge = new Map<string, ImageKnowledge>();
   /** The nodes whose findings may be out of date. */
   readonly #staleNodes = new Set<string>();
@@ -155,6 +158,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     this.#staleNodes.clear();
   }
 
+  /** Asks the node which of the images it has. An older agent without `tunnels` cannot be asked. */
   async #inspectNode(node: Node, needed: readonly string[]): Promise<void> {
     const { engines, log } = this.options;
     const images = needed.filter((image) => !this.#getKnowledge(image).findings.has(node.id));
@@ -187,7 +191,10 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     return commitBatches(store, changed, (view, batch) => batch.flatMap(({ id }) => planChange(view.nodes.get(id))));
   }
 
-  /** Clears `expects_image` of tasks that wait for an unobtainable image, so that their nodes reject them. */
+  /**
+   * A task with `expects_image` waits on its node for a copy of its image. Clears that flag if no source has the image
+   * (`unobtainable`), so that the node rejects the task.
+   */
   #endHopelessWaits(decisions: DecisionsByImage): Promise<void> {
     const { store } = this.options;
     const isWaitHopeless = (task: Task | undefined): task is Task =>

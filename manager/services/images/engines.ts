@@ -11,7 +11,7 @@ import type { CachedImageInfo, ImageCopy, ImageFinding } from './decide.js';
 
 /** The promises reject with any error of a node or of the connection to it, and when `signal` is aborted. */
 export interface ImageEngines {
-  /** Returns a finding for each image, in the same order. */
+  /** Returns for each image, in the same order, its creation time and platforms, or `missing`. */
   inspect(nodeId: string, images: readonly string[], signal: AbortSignal): Promise<ImageFinding[]>;
   copy(copy: ImageCopy, signal: AbortSignal): Promise<void>;
   getCached(image: string): CachedImageInfo;
@@ -24,6 +24,11 @@ export interface ImageEngines {
 const WHOLE_COPY_ERRORS = ['LAYERS_NO_ROOM', 'LAYER_MISSING', 'ARCHIVE_UNREADABLE'] as const;
 export const requiresWholeCopy = (error: unknown): boolean => WHOLE_COPY_ERRORS.some((code) => hasCode(error, code));
 
+/**
+ * `cache` is this manager's image cache, and its `supply` transfers layers between it and the nodes. A copy's `kind`
+ * says whether the source is that cache, a manager or a worker, and its `build` is the image's variant for one
+ * platform.
+ */
 export function createImageEngines(cache: ImageCache, onCopied: TaskContainerAccess['recordImageLoad']): ImageEngines {
   const { supply } = cache;
 

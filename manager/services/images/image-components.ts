@@ -1,6 +1,7 @@
 /**
  * Creates the components for images that run on every manager, whether it is the leader or not: the image cache, the
- * loop that fills it, and lookups in registries.
+ * loop that fills it, and lookups in registries. The cache consists of a store of layers and a catalog of image
+ * configurations; `LayerSupply` transfers layers between it and the nodes.
  */
 import { fetchHubDigest } from './docker-hub.js';
 import { RegistryLookup } from './lookup.js';

@@ -1,6 +1,8 @@
 /**
  * The loop that keeps images which are never pulled (`--pull never`) in this manager's cache, for all services and
- * retained revisions. It runs on every manager, since any of them may become the leader after the engines were pruned.
+ * retained revisions (earlier versions, kept for rollbacks). The cache consists of a catalog of image configurations
+ * and a store of layers, and `cache.supply` transfers images between it and engines. It runs on every manager, since
+ * any of them may become the leader after the engines were pruned.
  *
  * - Watches: services with such images.
  * - Writes: the cache, and this manager's engine if the leader finds no source for an image.
@@ -73,6 +75,9 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
     }
   }
 
+  /**
+   * Tells the layer store which layers are needed. Those of running services have a higher rank, and are evicted last.
+   */
   #pinLayers(images: readonly string[], serviceImages: ReadonlySet<string>): void {
     const { catalog, layers } = this.options.cache.supply.options;
     layers.pin(
@@ -86,6 +91,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
     );
   }
 
+  /** Returns the images for which the leader has found no source. */
   #listLostImages(): Set<string> {
     const { view } = this.options.store;
     const records = [...view.nodes.values()].flatMap(({ status, images }) => (status.state === 'ready' ? images : []));

@@ -19,6 +19,10 @@ import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { trackSpentBuffer } from '../../../lib/spent-buffers.js';
 
+/**
+ * A layer has up to three digests: `bytes` of its uncompressed tar, which is its id, `digest` of the gzipped blob, and
+ * `files` of the files in it.
+ */
 export interface StoredLayer extends LayerBlob, LayerDigests {
   /** The file's name in the folder. It contains all digests, so that a single rename stores a layer. */
   file: string;
@@ -33,7 +37,10 @@ export interface LayerStoreOptions {
   space?: () => DiskSpace;
 }
 
-/** The eviction priority of a layer, by what needs it. The layers of services are evicted last. */
+/**
+ * The eviction priority of a layer, by what needs it. The layers of services are evicted last, after those that only a
+ * revision (kept for rollbacks) needs.
+ */
 export const LAYER_RANKS = { nothing: 0, revision: 1, service: 2 } as const;
 
 export interface NeededLayer {
@@ -148,7 +155,10 @@ export class LayerStore {
     }
   }
 
-  /** If the file is missing or corrupt, removes the layer and throws LAYER_MISSING. */
+  /**
+   * If the file is missing or corrupt, removes the layer and throws LAYER_MISSING. The last chunk is held back until
+   * the digest is verified.
+   */
   async *read(layer: StoredLayer): AsyncGenerator<Buffer> {
     const blob = createHash('sha256');
     try {

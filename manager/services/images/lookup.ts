@@ -29,6 +29,9 @@ export class RegistryLookup implements ImageRegistry {
     this.#options = options;
   }
 
+  /**
+   * Returns the image's digest and platforms, like the engine's `/distribution` call. A dry run may get no platforms.
+   */
   async distribution(
     image: string,
     login: string,

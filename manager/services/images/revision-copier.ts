@@ -1,7 +1,7 @@
 /**
- * The leader's loop that copies the images of retained revisions to a new or returning manager, so that a rollback
- * still works after all managers were replaced. It also recovers from workers the images that no manager has. This
- * concerns only images that are never pulled, and no deploy waits for it.
+ * The leader's loop that copies the images of retained revisions (earlier versions of stacks and services) to a new or
+ * returning manager, so that a rollback still works after all managers were replaced. It also recovers from workers the
+ * images that no manager has. This concerns only images that are never pulled, and no deploy waits for it.
  *
  * - Watches: managers, and services with images that are never pulled.
  * - Writes: `Cluster.lost_images`.
@@ -32,15 +32,19 @@ const ONLY_KEY = '';
 /** Lets the images of running services be copied first. */
 const DEBOUNCE: Millis = 10_000;
 const RECHECK_INTERVAL: Millis = 600_000;
+/** With this need, `decideImageDistribution` copies an image only to managers. */
 const ONLY_MANAGERS: ImageNeed = { services: new Set(), isAwaited: false };
 
+/** An older agent without `tunnels` gives managers no access to its images. */
 const isReachable = (node: Node): boolean => node.status.state === 'ready' && node.description?.tunnels === true;
 const isReachableManager = (node: Node): boolean => isTrustedManager(node) && isReachable(node);
 
+/** A finding is what a node has reported about an image: its details, or `missing` or `no answer`. */
 const isFound = (finding: ImageFinding): boolean => typeof finding === 'object';
 
 interface Options extends LoopOptions {
   engines: ImageEngines;
+  /** The nodes' latest measurements, for their free disk space. */
   measured: Pick<RecentUsage, 'getHostSample'>;
 }
 

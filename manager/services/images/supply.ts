@@ -1,6 +1,7 @@
 /**
  * Transfers image layers between this manager's layer store and the engines of nodes. Used by uploads and by the image
- * distributor.
+ * distributor. The layer store is a disk cache of layers, kept separately for each stack; a stored layer's `bytes` is
+ * its id, the digest of its uncompressed tar. The catalog stores the images' configurations.
  */
 import type { UrlQuery } from '../../../engine/client.js';
 import { pipeline } from 'node:stream';
@@ -32,6 +33,10 @@ export interface SupplyOptions extends NodeAccess {
 }
 
 export type StoredImage = LayeredImage<StoredLayer>;
+/**
+ * A node's answer: how many of an image's lowest layers it has (`present`), and the names of partial images that can be
+ * removed after the load (`partial`).
+ */
 type PresentLayers = NodeCallResult<'image-layers'>;
 
 interface ReadOptions {
@@ -114,8 +119,9 @@ export class LayerSupply {
   }
 
   /**
-   * Builds the image from stored layers, and adds it to the catalog. Its names are verified against digests that this
-   * manager has computed itself. Throws ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
+   * Builds the image from stored layers, and adds it to the catalog. The name of a built image contains a digest of its
+   * content, so the names are verified against digests that this manager has computed itself. Throws
+   * ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
    */
   assemble(names: readonly ImageName[], config: string, { isTrusted }: { isTrusted: boolean }): StoredImage {
     const layers = this.requireLayers(getImageStack(names[0]?.name ?? ''), config);

@@ -21,7 +21,9 @@ import { buildPartialImageConfig, formatPartialImageName } from '../../../model/
 import { getImageStack, type LayerSupply } from './supply.js';
 
 interface Options {
+  /** Transfers layers between this manager's layer store and the engines of nodes. */
   supply: LayerSupply;
+  /** Checks what a restricted user may do. A holder is the user behind a certificate or sign-in. */
   holders: () => Pick<AccessChecker, 'checkImageName'>;
   clock: Clock;
   random: Random;
@@ -36,6 +38,10 @@ export class LayerUploads implements ImageUploads {
     this.#options = options;
   }
 
+  /**
+   * Returns the layers that the client must send. First copies into the store those that this manager's own engine
+   * already has.
+   */
   async listMissing({ image, layers }: MissingLayersRequest, call: ClusterCall): Promise<string[]> {
     const { supply } = this.#options;
     const { nodeId, log } = supply.options;
@@ -66,6 +72,7 @@ export class LayerUploads implements ImageUploads {
     if (found !== id) throw swarmError('LAYER_NOT_AS_NAMED', { layer: id, found });
   }
 
+  /** Loads the lowest `count` layers on the nodes as a temporary image, while the client still uploads the others. */
   async preload(
     { image, config, count, nodes }: PreloadLayersRequest,
     call: ClusterCall,

@@ -1,6 +1,7 @@
 /**
- * Canary analysis: compares the HTTP responses ("answers") of a routed service's canaries with those of its stable
- * tasks, to allow a promotion or abort the update. Pure, apart from reading the nodes' samples.
+ * Canary analysis: compares the HTTP responses (`answers`) of a service's canaries with those of its stable tasks, to
+ * allow a promotion or abort the update. The counts come from the nodes' reverse proxies in periodic reports (samples),
+ * so only services with routes have them. Pure, apart from reading those samples.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { listRoutePorts } from '../../../model/route/ports.js';
@@ -28,13 +29,16 @@ export function analyzeCanaries(plan: ReconcilePlan, service: Service): CanaryAn
   return { ...evaluateCanaries(answers.getPeriodsSinceUpdate(service)), knownUntil: answers.getCompleteUntil() };
 }
 
-/** Whether the samples cover the time up to the end of the canaries' hold, and raise no doubt. */
+/**
+ * Whether the samples cover the time up to `holdEnd`, when the canaries are due for promotion, and do not suggest that
+ * the canaries might be worse (`doubtful`).
+ */
 export const allowsPromotion = (analysis: CanaryAnalysis | undefined, holdEnd: Millis): boolean =>
   !analysis || (analysis.kind !== 'doubtful' && analysis.knownUntil >= holdEnd);
 
 /**
- * Pauses or rolls back the update, and stops the canaries. Their status keeps the figures, for `service ps` and the
- * alert.
+ * Pauses or rolls back the update, and stops the canaries. Their status keeps `figures` (the compared counts as text),
+ * for `service ps` and the alert.
  */
 export function abortFailedCanaries(
   plan: ReconcilePlan,

@@ -6,6 +6,9 @@
  * The canaries of a slot (a replica's number) are reconciled like a separate slot that runs the new version, while the
  * slot's other tasks keep the stable version (slot-version.ts). So each side is restarted and moved by the usual rules,
  * and neither is ever stopped for the other. The phase is stored, so a new leader continues it.
+ *
+ * `plan` collects the writes of one transaction, until it `isFull`. `plan.waits` is set while new tasks must wait for
+ * `depends_on`.
  */
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -92,8 +95,9 @@ export function hasMissedCanaries(service: Service, view: StoreView): boolean {
 }
 
 /**
- * Ends the hold of a stopped service, so that its timer restarts when the service is started. In the phase `switched`,
- * promotes the canaries, since no old tasks are left to return to. Returns whether it changed the service.
+ * Takes a stopped service from `holding` back to `starting`, so that its timer restarts when the service is started. In
+ * the phase `switched`, promotes the canaries, since no old tasks are left to return to. Returns whether it changed the
+ * service.
  */
 export function suspendCanaries(plan: ReconcilePlan, service: Service): boolean {
   const phase = getCanaryPhase(service);
@@ -143,6 +147,7 @@ export function reconcileCanaries(plan: ReconcilePlan, service: Service, stable:
     return retireStable(plan, trial);
   for (const slot of trial.canaries) if (!plan.isFull) reconcileCanarySlot(plan, service, slot);
   if (plan.changes.length > 0) return;
+  /** The slots that count against the parallelism of updates and moves. */
   const countBusy = (): number =>
     countTurnsTaken(plan, findStableVersion(service, plan.view) ?? service, stable) +
     countTurnsTaken(plan, service, trial.canaries);
@@ -152,7 +157,8 @@ export function reconcileCanaries(plan: ReconcilePlan, service: Service, stable:
 
 /**
  * Returns the canaries by slot, with an empty slot where a canary is missing, and removes surplus canaries. Slots that
- * already have a canary are preferred, so that scaling replaces as few as possible.
+ * already have a canary are preferred, so that scaling replaces as few as possible. `tasks` is the configured number of
+ * canaries, where 0 means one for each slot.
  */
 function selectCanarySlots(
   plan: ReconcilePlan,
@@ -189,6 +195,7 @@ const listDesiredTasks = (slots: readonly TaskSlot[]): Task[] =>
 const hasUnhealthyCanary = (slots: readonly TaskSlot[]): boolean =>
   listDesiredTasks(slots).some((task) => exitedOnItsOwn(task) || isRunningButNotReady(task));
 
+/** Creates or restarts the slot's canary. The `true` lets `reconcileSlot` replace tasks. */
 function reconcileCanarySlot(plan: ReconcilePlan, service: Service, slot: TaskSlot): void {
   if (slot.tasks.some(isDesiredToRun)) return reconcileSlot(plan, service, slot, true);
   if (slot.tasks.length === 0) {
@@ -243,7 +250,7 @@ function hasElapsed(plan: ReconcilePlan, { since }: { since: string }, duration:
   return until <= plan.now;
 }
 
-/** Begins the hold when all canaries serve, and promotes them when `promote_after` has passed. */
+/** Enters the phase `holding` when all canaries serve, and promotes them when `promote_after` has passed. */
 function reconcileHold(
   plan: ReconcilePlan,
   { service, config, status, canaries }: CanaryTrial,

@@ -3,6 +3,10 @@
  * "depends_on"). Until it may, its tasks stay in the state `new` and show what they wait for, and its rolling update
  * does not begin. Once one task of the version has left the state `new`, only restarts may wait again (outage.ts). A
  * rollback to a version that has run before never waits.
+ *
+ * A migration is a job that others wait for to complete. Revisions are the stored versions of a service, or the deploys
+ * of a stack. `plan` collects the writes of one transaction; `plan.waits` is the result of `findDependencyBlocker`, and
+ * changes of `plan.watchedServices` trigger another reconciliation.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -82,6 +86,9 @@ export function admitNewTasks(plan: ReconcilePlan, service: Service): void {
       isTaskOutdated(task, resolveSlotVersion(filterSameSide(task, listSlotTasks(view, task)), service, view), view)
     )
       continue;
+    /**
+     * A task that joins the network namespace of another service (`network_owner`) also waits for that service's task.
+     */
     const pod = task.spec.network_owner === '' ? undefined : admitToPod(task, service, view);
     const blocker =
       (isOutdated ? undefined : plan.waits) ??
@@ -155,7 +162,7 @@ function hasAdmittedTask({ id }: Service, view: StoreView, isOfVersion: (task: T
 
 /**
  * Whether this task, or a predecessor of the same version, has left the state `new`. The predecessor may already be
- * deleted.
+ * deleted; `ran_well` and `crashes` record how it did.
  */
 export const hasLeftStateNew = ({ status, ran_well, crashes }: Task): boolean =>
   isAfter(status.state, 'new') || ran_well || crashes > 0;
@@ -167,6 +174,7 @@ interface UnmetDependency {
   hasFailed?: boolean;
 }
 
+/** A dependency with `run_skipped` is a job that a rollback has restored. It does not run again, and counts as met. */
 function findUnmetDependency(
   dependency: ServiceDependency,
   dependent: Service,
@@ -262,6 +270,10 @@ function countRequiredSlots(condition: ServiceDependency['condition'], { spec }:
   return condition === 'completed' ? completions : Math.min(concurrent, completions);
 }
 
+/**
+ * A task is `unheard` if its node is down, so that its status is only the last known one. It is `unconfirmed` until its
+ * engine's own health check has passed.
+ */
 function meetsCondition(
   condition: ServiceDependency['condition'],
   task: Task,

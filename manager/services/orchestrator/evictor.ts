@@ -76,6 +76,7 @@ const getCapacityFields = ({ spec, description }: Node) => ({
 /**
  * Given all tasks of the node in any order, returns those that must stop: the youngest, and no more than necessary. A
  * node that is not active keeps its tasks (as in swarmkit), and so does a node that has not reported its resources yet.
+ * A task that `follows` another starts after that one has stopped.
  */
 export function findTasksToEvict({ spec, description }: Node, tasks: Iterable<Task>): Task[] {
   if (spec.availability !== 'active' || !description) return [];

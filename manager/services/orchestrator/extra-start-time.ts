@@ -1,7 +1,7 @@
 /**
  * Computes how much extra time a new task gets to become healthy, beyond what its health check allows. A task that is
  * killed during a slow start would be killed at the same point again and again, so each attempt gets more time. Once a
- * task has become healthy, later tasks get only what that task needed, with a margin. So a bad release is detected
+ * task has become healthy, later tasks get only what that task needed, with a margin. So a bad version is detected
  * about as fast as without extra time.
  */
 import { millisToNanos, type Nanos } from '../../../lib/clock.js';
@@ -16,7 +16,10 @@ const GROWTH_FACTOR = 4;
 /** The next start may be slower than the last one. */
 const SAFETY_FACTOR = 2;
 
-/** `slotTasks` are the earlier tasks of the new task's slot, oldest first. */
+/**
+ * `slotTasks` are the earlier tasks of the new task's slot, oldest first. A task's `start_overrun` is how much of its
+ * extra time it needed.
+ */
 export function computeExtraStartTime(plan: ReconcilePlan, slotTasks: readonly Task[], service: Service): Nanos {
   const { view } = plan;
   const versionTasks = slotTasks.filter((task) => !isTaskOutdated(task, service, view));

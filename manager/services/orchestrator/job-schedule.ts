@@ -1,6 +1,8 @@
 /**
- * Starts the runs of jobs that have a cron schedule. `schedule_status.settled` is the time up to which the schedule has
- * been handled.
+ * Starts the runs of jobs that have a cron schedule. A run is identified by its job iteration. In `schedule_status`,
+ * `settled` is the time up to which the schedule has been handled, and `skipped` says why the last scheduled run did
+ * not start. `ended_run` is the last run that is over, and `overlapped_run` a run that was still active on some nodes
+ * when the next one started (0 if none). `plan` collects the writes of one transaction.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -86,7 +88,7 @@ export function carryOverTasks(plan: ReconcilePlan, job: Service): boolean {
 
 /**
  * Marks the run as ended if it has no work left. After that, it gets no more tasks when a node joins or the job is
- * scaled.
+ * scaled. Tasks on nodes that are down (`withLost`) still count as work.
  */
 export function endScheduledRun(plan: ReconcilePlan, job: Service): void {
   const { schedule_status: status } = job;
@@ -115,7 +117,10 @@ export function suspendSchedule(plan: ReconcilePlan, job: Service): boolean {
 export const isBetweenRuns = (job: Service): boolean =>
   (job.schedule_status?.ended_run ?? 0) === getCurrentIteration(job);
 
-/** Starts a new run, as `service update --force` does. */
+/**
+ * Starts a new run, as `service update --force` does. `versions_before_runs` records the replaced version, so that a
+ * user's concurrent change that is based on it is still accepted.
+ */
 function withNewRun(job: Service): Service {
   const task_template = { ...job.spec.task_template, force_update: job.spec.task_template.force_update + 1 };
   const versions_before_runs = [...job.versions_before_runs, job.spec_version.index].slice(

@@ -1,6 +1,6 @@
 /**
  * Marks the tasks of nodes that have left the cluster as terminated. Such a node removes its containers, but sends no
- * more status reports.
+ * more status reports. `plan` collects the writes of one transaction, until it `isFull`.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { isAtLeast } from '../../../model/task/state.js';
@@ -29,6 +29,7 @@ export function endTasksOfLeftNodes(plan: ReconcilePlan, tasks: Iterable<Task>):
   }
 }
 
+/** Clears `unheard`, which marks a status as only the last known one of a node that is down. */
 function toShutdownStatus(status: TaskStatus, now: Millis): TaskStatus {
   return {
     ...status,

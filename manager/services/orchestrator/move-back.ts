@@ -1,7 +1,8 @@
 /**
  * Undoes the move of a task to another node when the old task has already stopped, as with stop-first or the move of a
  * volume. If the replacements cannot run, the slot gets a task on the old node again, even if that node is drained.
- * That task has `move_failure` set. Pure.
+ * That task has the reason in `move_failure`. A task moves because its node is drained, or because it has a request to
+ * move (`relocation`). `plan` collects the writes of one transaction. Pure.
  */
 import { describeTaskFailure, CRASH_LOOP_MIN } from '../../../model/health/tasks.js';
 import { getDrainDeadline } from '../../../model/node/drain.js';
@@ -39,6 +40,10 @@ export function moveBack(plan: ReconcilePlan, service: Service, { place, tasks }
   if (replacement.running_since === '') plan.watchesOwnTasks = true;
   const move_failure = findMoveFailure(plan, origin, replacement, tasks);
   if (move_failure === undefined) return false;
+  /**
+   * `ran_well` says that this version has worked in the slot. Quick checks are health checks ahead of their interval,
+   * and `false` says that no old task has to stop first.
+   */
   const task = createTask(
     plan,
     service,
@@ -75,7 +80,8 @@ export function findMoveOrigin(tasks: readonly Task[], service: Service, view: S
 
 /**
  * Returns why the move has failed, if it has. A single crash does not count, since a database that the task needs may
- * be moving too.
+ * be moving too. A replacement that finds no node counts only if an earlier one had a node, or if the old task was
+ * stopped for a volume's move (`volume_held`) or to free its resources (`stopped_first`).
  */
 function findMoveFailure(
   { view, now }: ReconcilePlan,

@@ -1,22 +1,22 @@
 /**
  * The orchestrator: creates the tasks that services need, and stops those that are not wanted any more.
  *
- * - Owns: which tasks of services and jobs exist, and their desired state; the step from `new` to `pending`,
- *   unless a task waits only for its addresses;
- *   `update_status` of a service, and its spec during a rollback; `schedule_status` of a job, and its `force_update`
- *   when a run is due; `zone_warning`.
+ * - Owns: which tasks of services and jobs exist, and their desired state; the step from `new` to `pending`, unless a
+ *   task waits only for its addresses; `update_status` of a service, and its spec during a rollback; `schedule_status`
+ *   of a job, and its `force_update` when a run is due; `zone_warning` (about a schedule's time zone).
  * - Watches: services; tasks that get their addresses, end, become unwanted, stop or begin to serve or, during an
- *   update, start; every task of a service that another one waits for or shares a network with;
- *   nodes whose availability, state, address, labels
- *   or description change; records of volumes.
+ *   update, start; every task of a service that another one waits for or shares a network with; nodes whose
+ *   availability, state, address, labels or description change; records of volumes.
  * - Writes: new tasks (`pending`, or `new` while they wait for addresses or for other services), `desired_state`,
- *   `update_status`; in the status of tasks that stay on a node that is down, the mark `unheard` and its reason; `awaited_member`;
- *   the end of tasks whose node has left the cluster.
+ *   `update_status`; in the status of tasks that stay on a node that is down, the flag `unheard` (this is only the last
+ *   known status) and its reason; `awaited_member` (which other member of a quorum group, such as an etcd cluster, a
+ *   task's stop waits for); the end of tasks whose node has left the cluster.
  * - Never: places a replicated task (the scheduler does), reports a task's progress (agents do), deletes a task (the
  *   task reaper does), waits inside a decision.
  *
- * `reconcile` makes all decisions. It is a pure function of the stored state, the time and the answers of canaries.
- * This loop enqueues the services that an event concerns, commits the decisions, and repeats them until no change is left.
+ * `reconcile` makes all decisions. It is a pure function of the stored state, the time and the HTTP response counts of
+ * canaries (`answers`). This loop enqueues the services that an event concerns, commits the decisions, and repeats them
+ * until no change is left.
  */
 import { generateId } from '../../../lib/id.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
@@ -38,6 +38,7 @@ export const DEBOUNCE_MS = 10;
 /** A lost node concerns hundreds of services, and their decisions share the rounds of raft. */
 const CONCURRENT_SERVICES = 64;
 
+/** The flags in a task's status that say whether it is healthy and gets traffic. */
 const HEALTH_FIELDS = ['not_ready', 'withdrawn', 'unconfirmed', 'passed_quick_checks'] as const;
 
 export type OrchestratorOptions = LoopOptions & Pick<ReconcileContext, 'answers'>;
@@ -46,8 +47,8 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';
   protected override readonly minInterval = DEBOUNCE_MS;
   /**
-   * A reconciliation changes only its own service and that service's tasks. For quorum groups, see
-   * `StopDecision.locks`.
+   * A reconciliation changes only its own service and that service's tasks. The exception is the stop of a member of a
+   * quorum group, which also writes other tasks unchanged as locks (`StopDecision.locks`).
    */
   protected override readonly concurrency = CONCURRENT_SERVICES;
   /** The services whose last reconciliation waits for a state change of one of their own tasks. */
@@ -108,6 +109,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     service: ({ action, object }) => {
       this.#enqueueWaiting(object.spec.name);
       this.#enqueueService(object);
+      /** The service whose network namespace this one joins. */
       const owner = this.options.store.view.services.byName(object.spec.task_template.network_owner);
       if (owner) this.enqueue(owner.id);
       if (action === 'remove') this.#globalServices.delete(object.id);
@@ -193,6 +195,7 @@ function isAboutToTakeOver({ desired_state, status: { state } }: Task, hasNewErr
   return desired_state === 'ready' && (hasNewError || state === 'assigned' || state === 'ready');
 }
 
+/** `on_loss` is the cluster's default for what happens to a volume whose node is lost. */
 const changesOnLoss = (old: Cluster, cluster: Cluster): boolean => old.spec.on_loss !== cluster.spec.on_loss;
 
 /**

@@ -111,7 +111,10 @@ function hasCompletedWork(tasks: readonly Task[]): boolean {
   return last?.status.state === 'complete' && !last.status.unheard;
 }
 
-/** Whether the task's status is up to date. After a power failure, the store still has the status from before. */
+/**
+ * Whether the task's status is up to date. After a power failure, the store still has the status from before. `unheard`
+ * marks the last known status of a task whose node is down.
+ */
 const hasCurrentStatus = ({ node_id, status }: Task, view: StoreView): boolean =>
   !status.unheard && view.nodes.get(node_id)?.status.state === 'ready';
 

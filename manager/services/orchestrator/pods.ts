@@ -1,7 +1,8 @@
 /**
  * Reconciles the tasks of a pod: services that share a network namespace (`network_mode: service:NAME`). The named
  * service is the owner, and the services that join its namespace are members. Their tasks are paired by slot, and are
- * placed, moved and stopped together. Pure.
+ * placed, moved and stopped together. A member's `network_owner` names the owner, and its task's `owner_task` the task
+ * that it has joined. Tasks of global services have slot 0. Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import type { TaskError } from '../../../model/reasons.js';
@@ -90,7 +91,10 @@ function findUnplacedMember({ service_id, service_name, slot }: Task, view: Stor
   return member && [...view.tasks.bySlot(service_id, slot)].filter(isDesiredToRun).length === 1 ? member : undefined;
 }
 
-/** Whether the node of an owner's task does not suit the pod's members, while another node suits the whole pod. */
+/**
+ * Whether the node of an owner's task does not suit the pod's members, while another node suits the whole pod. False
+ * while the members' requirements are not known yet (`isUnsettled`).
+ */
 export function mustFollowMembers(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service) return false;

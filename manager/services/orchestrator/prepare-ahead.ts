@@ -94,6 +94,7 @@ export function prepareNextBatch(plan: ReconcilePlan, service: Service, waiting:
     const old = findServingOldTask(slot.tasks, service, view);
     if (!old || findPreparedTask(slot, service, view)) continue;
     if (remaining-- <= 0 || plan.isFull) return;
+    /** With stop-first, the new task names the old task that must stop before it starts. */
     const follows = startsBesideOld(slot.tasks, service, view) ? '' : old.id;
     plan.createTask(createTask(plan, service, slot.place, { desired_state: 'ready', prepared_ahead: true, follows }));
   }

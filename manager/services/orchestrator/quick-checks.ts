@@ -24,6 +24,7 @@ export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFi
   const { update_config, rollback_config, task_template } = service.spec;
   if (getClusterLevel(view) < QUICK_CHECKS_LEVEL || isJobService(service)) return 'never';
   if (!allowsQuickChecks(task_template, isRollingBack(service) ? rollback_config : update_config)) return 'never';
+  /** A slot may be restarted in an earlier version, which has run before. */
   const isEarlier = service.spec_version.index !== view.services.get(service.id)?.spec_version.index;
   if (isEarlier || isRollingBack(service)) return 'from_start';
   const stopping = stopsFirst ? getUpdateRules(service).parallelism : 0;
@@ -32,6 +33,7 @@ export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFi
 
 /**
  * Returns how many tasks of other versions are serving, or 0 once a task of the current version has run long enough.
+ * The time in which only quick checks vouched for a task (while it was `unconfirmed`, its head start) does not count.
  */
 function countSaferTasks({ view, now }: StoreMoment, service: Service): number {
   const serving = [...view.tasks.byService(service.id)].filter(

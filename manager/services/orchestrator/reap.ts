@@ -29,7 +29,10 @@ export function toSlotRef(task: Task): SlotRef {
 
 export const toSlotKey = ({ service_id, slot, node_id }: SlotRef): string => `${service_id}/${slot}/${node_id}`;
 
-/** Returns the tasks of a slot to delete. */
+/**
+ * Returns the tasks of a slot to delete. Tasks that an update has created before reaching the slot (`prepared_ahead`)
+ * do not count as history.
+ */
 export function findTasksToReap(view: StoreView, ref: SlotRef): Task[] {
   const all = listSlotTasks(view, ref);
   const disposable = all.filter((task) => isDisposable(task, view));
@@ -66,6 +69,7 @@ function listNeededTasks(
       ...findUpdateEvidence(filterSameSide(newest, tasks), service, view),
     ];
   };
+  /** The task that was stopped for a move to another node. It is needed to move back if that fails. */
   const origin = findMoveOrigin(remaining, service, view);
   return [
     ...listForSide(false),

@@ -7,12 +7,14 @@ import { acceptsServiceTasks } from '../../rules/tasks/task.js';
 import { closeSlot, stopTask, fillSlot, getSlotState, reconcileSlot } from './slot.js';
 
 /**
- * Keeps one task on each node that meets the constraints and is not drained; for a job, only until the task has
- * completed. A node keeps its task but gets no new one while it is paused or down, or has not reported since the leader
- * changed. Returns the slots that may be updated.
+ * Reconciles a global service or job: keeps one task on each node that meets the constraints and is not drained; for a
+ * job, only until the task has completed. A node keeps its task but gets no new one while it is paused or down, or has
+ * not reported since the leader changed. Returns the slots (one for each node) that may be updated. `plan` collects the
+ * writes of one transaction, until it `isFull`.
  */
 export function reconcileGlobal(plan: ReconcilePlan, service: Service): TaskSlot[] {
   const { view, now } = plan;
+  /** Leaves out the tasks that an update has created before reaching their node. */
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.prepared_ahead);
   const tasksByNode = groupBy(tasks, (task) => task.node_id);
   const updatableSlots: TaskSlot[] = [];

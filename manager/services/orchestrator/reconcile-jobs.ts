@@ -6,6 +6,9 @@
  *
  * The desired state of a job's task is `ready` or `running`, as for any other task, and `complete` after it has
  * completed.
+ *
+ * A slot is `occupied` if it has a task that is desired to run, `empty` if it needs one, and `finished` if it is done
+ * or given up. `plan` collects the writes of one transaction, until it `isFull`.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { isGlobal, isInCurrentRun } from '../../../model/service/job-runs.js';
@@ -30,6 +33,7 @@ export function endTasksOfRemovedNodes(plan: ReconcilePlan, job: Service): void 
     if (!plan.isFull && isDesiredToRun(task) && task.node_id !== '' && !nodes.get(task.node_id)) stopTask(plan, task);
 }
 
+/** The `true` lets `reconcileSlot` replace the tasks of the active slots. */
 export function reconcileReplicatedJob(plan: ReconcilePlan, job: Service): void {
   const { concurrent, completions } = getJobSize(job.spec);
   const active: NumberedSlot[] = [];

@@ -10,7 +10,10 @@ import { findLastTaskWithData } from '../../rules/volumes/data-node.js';
 import { rankByData } from '../../rules/volumes/slot-volumes.js';
 import { fillSlot, getSlotState, reconcileSlot } from './slot.js';
 
-/** Keeps as many slots (replica numbers) active as the service has replicas. Returns the slots that are kept. */
+/**
+ * Keeps as many slots (replica numbers) active as the service has replicas. Returns the slots that are kept. `plan`
+ * collects the writes of one transaction, until it `isFull`. The `true` lets `reconcileSlot` replace a slot's tasks.
+ */
 export function reconcileReplicated(plan: ReconcilePlan, service: Service, replicas: number): TaskSlot[] {
   const active: NumberedSlot[] = [];
   const empty = new Map<number, NumberedSlot>();
@@ -107,7 +110,8 @@ function removeSlot(plan: ReconcilePlan, service: Service, { place, tasks }: Num
 /**
  * Removes the tasks of a slot, except the task that shows where the slot's data is, since the service may be scaled up
  * again. Two kinds of task are never kept: one that exited on its own, which would mean that the slot has finished, and
- * one that was stopped first, which would mean that its successor is about to start.
+ * one that was stopped to make room for its successor (`stopped_first`), which would mean that its successor is about
+ * to start.
  */
 export function clearSlot(plan: ReconcilePlan, service: Service, tasks: readonly Task[]): void {
   const last = findLastTaskWithData(tasks, service);

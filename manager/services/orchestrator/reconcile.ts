@@ -44,7 +44,8 @@ import { syncZoneWarning, type GetZoneWarning } from './time-zone-check.js';
 
 /**
  * Returns a plan with the next changes, which may be only a part. Call it again after each commit, until the plan is
- * empty.
+ * empty. A plan holds the writes of one transaction. `plan.waits` is set while new tasks must wait for `depends_on`,
+ * and changes of `plan.watchedServices` trigger another reconciliation.
  */
 export function reconcileServiceById(
   context: ReconcileContext,
@@ -66,7 +67,8 @@ export function reconcileServiceById(
     return plan;
   }
   if (service.run_skipped && !isJobService(service)) {
-    // The tasks are stopped but not removed, since their logs show why a release has failed.
+    // A rollback has restored this migration, and it must not run again. Its tasks are stopped but not removed, since
+    // their logs show why a deploy has failed.
     for (const task of view.tasks.byService(serviceId)) if (isDesiredToRun(task) && !plan.isFull) stopTask(plan, task);
     return plan;
   }
@@ -76,8 +78,8 @@ export function reconcileServiceById(
     plan.watchedServices.push(
       ...new Set([...service.spec.depends_on.map((dependency) => dependency.service), ...plan.waits.services]),
     );
-  // If any member of the quorum group is waiting, this service may start before its dependencies: see
-  // `isDependencyDeadlock`.
+  // If any member of its quorum group (a clustered store such as etcd) is waiting, this service may start before its
+  // dependencies: see `isDependencyDeadlock`.
   if (plan.waits) plan.watchedServices.push(...listGroupServices(view, service).map(({ spec }) => spec.name));
   plan.watchedServices.push(...listPodServiceNames(service, view));
   if (isJobService(service)) reconcileJob(plan, service);
@@ -121,8 +123,9 @@ function reconcileLongRunning(plan: ReconcilePlan, service: Service): void {
 }
 
 /**
- * Keeps `route_ports` of up-to-date tasks current, since routes change without a restart. A task must know its last
- * ports when a later version changes them. Returns whether it changed any task.
+ * Keeps `route_ports` (the container ports to which the service's HTTP routes lead) of up-to-date tasks current, since
+ * routes change without a restart. A task must know its last ports when a later version changes them. Returns whether
+ * it changed any task.
  */
 function syncRoutePorts(plan: ReconcilePlan, service: Service): boolean {
   const ports = listRoutePorts(service.spec);

@@ -9,6 +9,9 @@
  * node's `drain_deadline`. Any other move is cancelled. move-back.ts handles a failure after the old task has stopped.
  * All input is stored, so a new leader continues the moves. If a node becomes active again, it keeps the tasks that
  * have not moved yet. A drained task whose volume is being moved runs until that move stops it, or until the deadline.
+ *
+ * `plan` collects the writes of one transaction. `stopVoluntarily` stops a task unless its quorum group (a clustered
+ * store such as etcd) cannot spare it. A task's port is overdue if the port for its HTTP routes has not opened in time.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -65,7 +68,7 @@ export function relocateService(
     readUpdateRules(service.spec, 'update_config').parallelism -
     busySlots -
     slots.filter((slot) => isMoving(slot) || isAwaitingTakeover(plan, service, slot)).length;
-  // Skip the nodes on which a move has failed: their other tasks would fail in the same way.
+  // Skip the nodes from which a move has failed: their other tasks would fail in the same way.
   const failedNodes = new Set(candidates.flatMap(({ task }) => (task.move_failure === '' ? [] : task.node_id)));
   for (const { slot, task, cause } of candidates) {
     if (plan.isFull) return;
@@ -145,9 +148,9 @@ function lacksOnlyAddresses(successor: Task, old: Task, view: StoreView): boolea
 }
 
 /**
- * Returns when the successor may take over: once its version has run on its node for a trial period, since even a
- * crashing task runs for a moment. Another task there may have passed that period already. Returns Infinity if the
- * successor is not ready.
+ * Returns when the successor may take over: once its version has run on its node for a minimum time (the trial period),
+ * since even a crashing task runs for a moment. Another task there may have passed that period already. Returns
+ * Infinity if the successor is not ready.
  */
 function computeTakeoverTime({ view, now }: ReconcilePlan, service: Service, successor: Task): Millis {
   if (!isRunningAndReady(successor)) return Infinity;
@@ -225,7 +228,8 @@ function startMove(plan: ReconcilePlan, service: Service, slot: TaskSlot, old: T
     start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
     crashes: countConsecutiveCrashes(failed, service),
     extra_start_time: computeExtraStartTime(plan, slot.tasks, service),
-    // While the old task still serves, the successor can wait for the engine's own health check.
+    // While the old task still serves, the successor can wait for the engine's own health check, and needs no earlier
+    // (quick) checks.
     quick_checks: startsFirst ? 'never' : chooseQuickChecks(plan, service, false),
     ran_well: true, // only a task that has run is moved
     data_node_id: cause.kind === 'drained' ? findSlotDataNode(slot.tasks, service, plan.view) : '',

@@ -2,6 +2,10 @@
  * Reconciles the tasks of one slot: the position of one replica, or one node of a global service. Normally one task of
  * a slot is desired to run. Its successor first has the desired state `ready`, so that its node prepares it, and gets
  * `running` once the old task has stopped. With start-first, both run for a while.
+ *
+ * `plan` collects the writes of one transaction, and `plan.waits` is set while new tasks must wait for `depends_on`. A
+ * task that `follows` another starts after that one has stopped. `stopVoluntarily` stops a task unless its quorum group
+ * (such as etcd) cannot spare it. A pod is a set of services that share a network namespace.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
@@ -97,8 +101,8 @@ export function stopTask(plan: ReconcilePlan, task: Task, cause?: TaskError): vo
 }
 
 /**
- * Creates a task. Its desired state is `ready` while an old task of the slot must stop first. Otherwise it is `running`.
- * A `prepared` task of that version takes the place of the new one.
+ * Creates a task. Its desired state is `ready` while an old task of the slot must stop first. Otherwise it is
+ * `running`. If an update has `prepared` a task of that version in advance, that one is used instead.
  */
 export function fillSlot(plan: ReconcilePlan, service: Service, slot: TaskSlot, prepared?: Task): void {
   createSlotTask(plan, resolveSlotVersion(slot.tasks, service, plan.view), slot, { prepared });
@@ -128,6 +132,7 @@ function createSlotTask(
     (isCurrentVersion ? plan.waits : undefined) ??
     (isRestart ? plan.findDependencyOutage(() => findDependencyOutage(service, view)) : undefined);
   const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
+  /** Quick checks are health checks ahead of their interval. `data_node_id` is the node with the slot's volume data. */
   const settings = {
     desired_state: startAfter !== undefined || old ? 'ready' : 'running',
     start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
@@ -209,6 +214,7 @@ function findStrandReason(
   return awaitsVolumeRecord(task, service, view) ? { until: undefined } : undefined;
 }
 
+/** A task also stays if another task of its pod is stranded. */
 function findPodStrandReason(plan: ReconcilePlan, task: Task): StrandReason | undefined {
   const { view } = plan;
   return listPodPeerTasks(task, view).flatMap((peer) => {
@@ -228,6 +234,7 @@ function replaceTasks(
   const { view, now } = plan;
   const last = must(obsolete.at(-1), 'the last task of a slot');
   const hasFailed = exitedOnItsOwn(last);
+  /** A failure while a dependency was down uses no restart attempt. */
   const excused = hasFailed && hasAttemptLimit(last) && isFailureExcused(last, service, view);
   const restarts = hasFailed && mayReplace && (excused || shouldRestart(last, slot.tasks, now));
   const restartsAt = hasTerminated(last) ? computeRestartTime(last, service, now) : now;
@@ -293,8 +300,8 @@ function replaceStopFirst(plan: ReconcilePlan, old: Task, successor: Task, cause
 }
 
 /**
- * Keeps the old task running until its successor runs too, and has passed the trial period. Returns false if the caller
- * may start the successor.
+ * Keeps the old task running until its successor runs too, and has run long enough. Returns false if the caller may
+ * start the successor.
  */
 function replaceStartFirst(plan: ReconcilePlan, service: Service, old: Task, successor: Task): boolean {
   if (hasPassedTrial(plan, service, successor)) {
@@ -309,7 +316,8 @@ function replaceStartFirst(plan: ReconcilePlan, service: Service, old: Task, suc
 
 /**
  * Whether the task is running and ready, and its version has run long enough to show that it does not exit right after
- * its start. If only time is missing, schedules a reconciliation.
+ * its start. A `withdrawn` task is unhealthy, and the time before the engine's first successful health check (the head
+ * start) adds to the wait. If only time is missing, schedules a reconciliation.
  */
 function hasPassedTrial(plan: ReconcilePlan, service: Service, task: Task): boolean {
   if (!isRunningAndReady(task) || task.status.withdrawn) return false;

@@ -1,6 +1,7 @@
 /**
  * Falls back to stop-first when a start-first update has no room for both the old task and its successor. Otherwise the
- * update would wait forever.
+ * update would wait forever. `plan` collects the writes of one transaction. A successor in the state `new` has no
+ * network addresses yet, and one that `follows` a task starts after that task has stopped.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { getTaskReason } from '../../../model/reasons.js';

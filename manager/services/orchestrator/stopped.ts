@@ -1,7 +1,7 @@
 /**
  * Reconciles a service that a user has stopped. Its tasks are stopped but stay stored, so that their logs can be read
  * and each slot finds its data again. Its update is suspended. When the service is started, the usual rules fill the
- * empty slots. Pure.
+ * empty slots. Pure: it only adds writes to `plan`, which holds one transaction.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { isJobService } from '../../../model/service/job-runs.js';

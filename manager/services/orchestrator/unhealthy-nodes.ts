@@ -25,6 +25,7 @@ export function isStuckStarting(task: Task, service: Service, view: StoreView): 
   if (!isAtLeast(state, 'assigned') || isAfter(state, 'starting')) return false;
   const node = view.nodes.get(task.node_id);
   if (node?.status.state !== 'ready' || !hasRuntimeFault(node)) return false;
+  /** Tasks of global services (slot 0), and tasks that share a network namespace with another service (a pod). */
   const isBoundToNode = task.slot === 0 || task.spec.network_owner !== '' || isInPod(service, view);
   return !isBoundToNode && !task.spec.container_spec.mounts.some(writesSharedData);
 }

@@ -23,7 +23,10 @@ export function isAwaitingReadiness(plan: ReconcilePlan, slot: TaskSlot): boolea
   return deadline > plan.now;
 }
 
-/** Returns the slot's newest task if it has not been ready for too long, or its routed port does not open. */
+/**
+ * Returns the slot's newest task if it has been unready for too long, or if the port for its HTTP routes has not opened
+ * in time.
+ */
 export function findOverdueTask(moment: StoreMoment, slot: TaskSlot): Task | undefined {
   const newest = slot.tasks.findLast(isDesiredToRun);
   if (newest && isPortOverdue(newest)) return newest;
@@ -37,7 +40,8 @@ function findUnreadyTask({ view }: StoreMoment, { tasks }: TaskSlot): Task | und
 }
 
 export function computeReadinessDeadline({ spec: { ready }, not_ready_since: since }: Task, now: Millis): Millis {
-  // A task without a readiness check is not ready only if it has failed a quick check on a node older than 0.17.0.
+  // A task without a readiness check is not ready only if it has failed a quick check (a health check ahead of its
+  // interval) on a node older than 0.17.0.
   const { start_period } = ready ? withReadyDefaults(ready) : READY_DEFAULTS;
   return computeWaitEnd(parseTime(since), nanosToMillis(start_period), now);
 }

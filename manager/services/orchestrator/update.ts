@@ -164,7 +164,7 @@ function updateNextSlots(
   let next: Task | undefined;
   for (const slot of pending.sort((a, b) => rankSlot(a, service, view) - rankSlot(b, service, view))) {
     const member = isQuorumMember ? slot.tasks.find((task) => servesAsMember(task, view)) : undefined;
-    // A broken member of a quorum group needs no turn: it may become ready only when the others have the fix too.
+    // A broken member of a quorum group (such as etcd) needs no turn: it may need the others to be fixed too.
     const hasTurn = (freeTurns-- > 0 && overlapLeft-- > 0) || (isQuorumMember && !member);
     if (plan.isFull) return;
     if (hasTurn) updateSlot(plan, service, slot);
@@ -231,7 +231,8 @@ function isMonitoringOver(
   const firstTasks = slotProgress.flatMap(({ first }) => first ?? []);
   if (firstTasks.some((task) => findSettleTime(task) === undefined)) return false;
   if (slotProgress.some(({ slot, first }) => first && isAwaitingReadiness(plan, slot))) return false;
-  // An unhealthy task counts as failed only when it has terminated, which may take its whole grace period.
+  // An unhealthy (`withdrawn`) task counts as failed only when it has terminated, which may take its whole grace
+  // period.
   if (firstTasks.some((task) => (task.status.withdrawn || task.status.unconfirmed) && isRunningAsDesired(task, view)))
     return false;
   const times = [parseTime(since), ...slotProgress.flatMap((progress) => progress.settledAt ?? [])];
@@ -249,8 +250,8 @@ function isMonitoringOver(
 }
 
 /**
- * Sets the reason `watching` when all new tasks have passed their quick checks, and only the monitoring period remains.
- * A deploy need not wait for that period.
+ * Sets the reason `watching` when all new tasks have passed their early (quick) health checks, and only the monitoring
+ * period remains. A deploy need not wait for that period.
  */
 function syncWatchingStatus(plan: ReconcilePlan, service: Service, firstTasks: readonly Task[]): void {
   if (isRollingBack(service) || holdsResourcesForRollback(service)) return;

@@ -1,7 +1,7 @@
 /**
  * Every update, rollback, drain and rebalance stops a serving task through this file, which acts like a disruption
  * budget. A member of a quorum group (a clustered store such as etcd) is not stopped while another member is
- * unavailable, and `Task.awaited_member` shows that wait to users. Pure.
+ * unavailable, and `Task.awaited_member` shows that wait to users. `plan` collects the writes of one transaction. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import {
@@ -22,14 +22,18 @@ import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
 import { listPodPeerTasks } from '../../rules/tasks/pods.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
 
-/** Returns false if the task must keep running at present. `cause` is shown by `service ps`. */
+/**
+ * Returns false if the task must keep running at present. `cause` is shown by `service ps`. The tasks that have joined
+ * this task's network namespace (its pod) count as stopping too.
+ */
 export function stopVoluntarily(plan: ReconcilePlan, task: Task, cause?: TaskError): boolean {
   const { awaited, locks } = decideTaskStop(plan, task);
   if (awaited) {
     recordWait(plan, task, awaited);
     return false;
   }
-  // The locks are written first, since a transaction that is too long is truncated at its end.
+  // A lock writes another task unchanged, so that the transaction fails if that task changes concurrently. Locks come
+  // first, since a transaction that is too long is truncated at its end.
   for (const lock of locks) if (lock.id !== task.id) plan.lockTask(lock);
   plan.setDesiredState(task, 'shutdown', cause);
   if (!task.owner_task) for (const { id } of listPodPeerTasks(task, plan.view)) plan.stoppingTaskIds.add(id);

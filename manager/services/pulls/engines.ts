@@ -1,6 +1,7 @@
 /**
  * Finds images that were pulled from a registry in the nodes' engines, and copies them from node to node. A copied
- * image has a special local name, since a loaded image cannot keep its digest.
+ * image has a special local name, since a loaded image cannot keep its digest. A build is an image's variant for one
+ * platform. Copies pass through this manager's layer store, to which `supply` gives access.
  */
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';

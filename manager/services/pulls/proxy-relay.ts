@@ -36,6 +36,10 @@ export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSou
     node: ({ object }) => this.#mayLackImage(object) && !this.#attempts.has(object.id) && this.enqueue(object.id),
   };
 
+  /**
+   * Whether the node's proxy reports a problem that a missing image could explain, and the node's version can use a
+   * copy.
+   */
   #mayLackImage(node: Node): boolean {
     const proxy = node.description?.proxy;
     if (!proxy?.problem || node.status.state !== 'ready' || getNodeLevel(node) < SYSTEM_IMAGES_LEVEL) return false;

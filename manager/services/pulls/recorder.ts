@@ -3,7 +3,8 @@
  * credentials, so that the service's tasks may get the image from another node when a pull fails. The registry is asked
  * at once, since the credentials of a CI job expire with that job. The loop's keys are service ids.
  *
- * - Watches: services whose image has a digest, and the feature level.
+ * - Watches: services whose image has a digest, and the cluster's feature level, since older versions do not know these
+ *   records.
  * - Writes: `Service.pulled_images`.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';
@@ -94,8 +95,8 @@ export function computeLookupBackoff(failures: number, reason: string): Millis {
 }
 
 /**
- * Returns the image's record from a service of the same stack or with the same credentials, such as the primary of a
- * standby.
+ * Returns the image's record from a service of the same stack or with the same credentials, such as the primary
+ * database for its standby.
  */
 function findSharedRecord(view: StoreView, { spec: { labels, task_template } }: Service): PulledImage | undefined {
   const [stack, login] = [labels[STACK_LABEL], getTaskLogin(task_template)];

@@ -10,8 +10,8 @@ import type { ImageSources } from './sources.js';
 type AnyRequest = NodeCallRequest<NodeCallName>;
 
 /**
- * Wraps `callNode`. If the node has the image only under its pinned digest or as a copy, the request is changed to use
- * that name.
+ * Wraps `callNode`. If the node has the image only under its pinned digest or under the tag of a copy from another
+ * node, the request is changed to use that name.
  */
 export function withResticImage(sources: ImageSources, callNode: CallNode): CallNode {
   return async (nodeId, name, request, options) => {

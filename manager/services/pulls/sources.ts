@@ -34,7 +34,7 @@ interface Options extends Pick<LoopOptions, 'store' | 'clock' | 'log'> {
  */
 const FAILED_COPIES_MAX = 3;
 
-/** Identifies a version of a service, as a task does. */
+/** Identifies a version of a service, as a task does. The task of a `swarm run` names its service in `run`. */
 type ServiceVersion = Pick<Task, 'service_id' | 'spec' | 'run'>;
 
 interface RequestedImage {
@@ -47,7 +47,7 @@ interface RequestedImage {
   configs: readonly string[];
   /** Undefined for a system image. */
   service?: Service;
-  /** An additional tag for the image after the pull. See the call `image-prepare`. */
+  /** An additional tag for the image after the pull. It is the same tag that a copy from another node would have. */
   tagAs?: string;
 }
 
@@ -68,8 +68,8 @@ const toRequestedSystemImage = ({ pin, configs }: SystemImage): RequestedImage =
 });
 
 /**
- * Returns the reachable nodes that most likely have the image: first the managers, then nodes with tasks of the
- * service, then nodes that meet its constraints.
+ * Returns the reachable nodes (ready, and new enough to open `tunnels` to managers) that most likely have the image:
+ * first the managers, then nodes with tasks of the service, then nodes that meet its constraints.
  */
 export function listLikelyHolders(view: StoreView, service: Service | undefined): Node[] {
   const withTasks = new Set(Array.from(service ? view.tasks.byService(service.id) : [], ({ node_id }) => node_id));

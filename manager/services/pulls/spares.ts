@@ -1,7 +1,8 @@
 /**
  * The leader's loop that keeps each private image on two nodes, so that tasks can start when the registry is down or
  * its credentials have expired. It also records the digests of each image's configurations from a manager that has the
- * image, so that copies from workers can be verified. The loop's keys are service ids.
+ * image, so that copies from workers can be verified. The digests go into the service's pull record, which proves that
+ * the registry has shown the image to the service's credentials. The loop's keys are service ids.
  *
  * - Watches: the pull records (`pulled_images`) and credentials of services, their first containers, and nodes that
  *   come or go.

@@ -1,9 +1,11 @@
 /**
- * The leader's loop that pins the system images (HAProxy and restic) to digests, and keeps them on the managers, so
- * that nodes can get them while the registry is down. The loop's keys are images, as the settings name them.
+ * The leader's loop that pins the system images (HAProxy for HTTP routes, and restic for backups) to digests, and keeps
+ * them on the managers, so that nodes can get them while the registry is down. The loop's keys are images, as the
+ * settings name them.
  *
  * - Watches: routes, backup targets, the cluster's settings, and which managers are ready.
- * - Writes: `Cluster.system_images`.
+ * - Writes: `Cluster.system_images`. `pin` is the image with its digest, and `configs` are the digests of its
+ *   configurations, by which copies from workers are verified.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';
 import type { Millis } from '../../../lib/clock.js';

@@ -4,7 +4,7 @@
  * - Owns: nothing. It requests moves for tasks of services with `rebalance: rebalance_on_join`, as a user's `service
  *   rebalance` does.
  * - Watches: nodes that become ready and active, or get an image; tasks with a request to move.
- * - Writes: `relocation` of tasks.
+ * - Writes: `relocation` of tasks, which is their request to move.
  * - Never: moves tasks of a service that has not opted in, or of two services at the same time. It handles each service
  *   once for each arrival, and does not retry a cancelled move before the next arrival.
  *
@@ -86,7 +86,10 @@ function isArrival(event: EventOf<'node'>): boolean {
   return event.action === 'create' || !isSchedulable(event.old) || hasGainedImage(event.old, event.object);
 }
 
-/** An image that is never pulled must first be copied to a new node. Only then can the node take tasks that use it. */
+/**
+ * An image that is never pulled must first be copied to a new node. Only then can the node take tasks that use it. An
+ * image's `obstacle` is "" once the node has it.
+ */
 const hasGainedImage = (old: Node, { images }: Node): boolean =>
   old.images.some(
     (oldImage) =>

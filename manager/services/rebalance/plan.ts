@@ -44,6 +44,10 @@ function* planServiceMoves(projection: ProjectedPlacement, service: Service): Pa
   // The task may predate the current placement settings, but its successor is placed by the current ones.
   const sample = { ...first, spec: service.spec.task_template };
   const requirements = TaskRequirements.forTask(sample, projection.view);
+  /**
+   * A node `gives` if it has a task to move away, and `takes` if it can run another one. A task with overlay addresses
+   * avoids a node that reaches no other node.
+   */
   const spread = {
     serviceId: service.id,
     readers: createLabelReaders(sample.spec.placement),

@@ -44,7 +44,7 @@ export class ProjectedPlacement {
    * ready and active.
    */
   listMovableTasks(service: Service): Map<string, Task[]> {
-    if (isInPod(service, this.view)) return new Map(); // a move would interrupt the pod's other services too
+    if (isInPod(service, this.view)) return new Map(); // it shares a network namespace, so others would stop too
     const movable = (this.#placed.get(service.id) ?? []).filter((task) => {
       if (!isDesiredToRun(task) || !isRunningAndReady(task) || this.#leaving.has(task.id)) return false;
       if (!this.#isSchedulable(task.node_id) || isTaskOutdated(task, service, this.view)) return false;
@@ -73,6 +73,7 @@ export class ProjectedPlacement {
     }
   }
 
+  /** A task's `replaces` or `follows` is the id of the old task whose place it takes. */
   #indexTask(task: Task): void {
     if (!occupiesNode(task)) return;
     if (isDesiredToRun(task)) this.#leaving.add(task.replaces || task.follows);
@@ -80,6 +81,10 @@ export class ProjectedPlacement {
     if (serviceTasks) serviceTasks.push(task);
     else this.#placed.set(task.service_id, [task]);
   }
+  /**
+   * Counts a task that has a request to move (`relocation`) as stopping on its node, and as a placeholder on the target
+   * node.
+   */
   #countTask(task: Task): void {
     const info = this.nodes.get(task.node_id);
     if (!info) return;

@@ -1,7 +1,8 @@
 /**
  * Computes the state of a planned reboot (`swarm node reboot`), and what it waits for. The states are `preparing` (work
  * is moved off the node), `prepared` (the host may reboot) and `booted` (the node is back, and its services are
- * recovering). Each blocker is a text for the user. Pure.
+ * recovering). The stored reboot has the `boot_id` from before it, and the number of serving tasks that each service
+ * had. Each blocker is a text for the user. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatCount } from '../../../lib/format.js';
@@ -54,7 +55,10 @@ function findQuorumBlocker(view: StoreView, node: Node, now: Millis): string | u
   return awaited && `it needs ${explainMemberWait(awaited, FORCE_REBOOT_ADVICE)}`;
 }
 
-/** Returns the tasks, jobs or volume operations for which the host must stay up. */
+/**
+ * Returns the tasks, jobs or volume operations for which the host must stay up. A task with `relocation` is asked to
+ * move, and one with `run` belongs to `swarm run`.
+ */
 function findWorkBlocker(view: StoreView, node: Node): string | undefined {
   const tasks = [...view.tasks.byNode(node.id)].filter((task) => mayHaveContainer(task, view));
   const leaving = tasks.filter((task) => task.relocation !== null || !isDesiredToRun(task));
@@ -76,7 +80,8 @@ function findWorkBlocker(view: StoreView, node: Node): string | undefined {
 
 /**
  * Returns the volumes of running databases that have their primary or standby on the node, or a copy that a switchover
- * may have left there.
+ * may have left there. A volume's `node_id` is the node of the primary, which has the authoritative data (the true
+ * copy).
  */
 const listDatabasesOnNode = (view: StoreView, { id }: Node): Volume[] =>
   [...view.volumes.values()].filter(
@@ -90,7 +95,8 @@ function findDatabaseBlocker(volume: Volume, { id }: Node): string | undefined {
   const { node_id, standby } = volume;
   if (![node_id, standby?.node_id].includes(id)) return undefined;
   if (isStandbyInSync(volume)) return describeDatabase(volume, 'still needs the node for its commits');
-  // A standby with a complete clone catches up after the boot, but an unfinished clone would start over.
+  // A standby begins with a clone (a base backup) of the primary, and `last_clone` names the last standby whose clone
+  // was completed. Such a standby catches up after the boot, but an unfinished clone would start over.
   const isCloning = standby?.last_clone?.id !== standby?.id && standby?.trouble === 'none';
   return isAwaitingStandbySync(volume) && (id === node_id || isCloning)
     ? describeDatabase(volume, NO_STANDBY_MESSAGE)
@@ -98,6 +104,7 @@ function findDatabaseBlocker(volume: Volume, { id }: Node): string | undefined {
 }
 
 const NO_STANDBY_MESSAGE = 'has no standby in sync yet';
+/** If the standby has a problem (`trouble`), `waits_for` explains it. */
 const describeDatabase = ({ name, standby }: Volume, condition: string): string =>
   `the database in volume ${name} ${condition}${standby && standby.trouble !== 'none' ? `: ${standby.waits_for}` : ''}`;
 

@@ -1,10 +1,11 @@
 /**
- * The leader's loop that takes a planned reboot (`swarm node reboot`) through its states: `preparing`, `prepared` and
- * `booted`.
+ * The leader's loop that takes a planned reboot (`swarm node reboot`) through its states: `preparing` (tasks move off
+ * the node), `prepared` (the host may reboot) and `booted` (its services are recovering). `waits_for` tells the user
+ * what blocks the next state.
  *
  * - Owns: `Node.reboot`, once a user has set it.
  * - Watches: nodes with a planned reboot. It polls them twice a second, since a reboot may wait for almost any object.
- * - Writes: `Node.reboot`, and `relocation` of tasks.
+ * - Writes: `Node.reboot`, and `relocation` of tasks, which is their request to move.
  * - Never: reboots a host, changes a node's specification, or stops a task that can run nowhere else.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
@@ -70,7 +71,8 @@ export class RebootLoop extends KeyedLoop {
     return store.update((view) => {
       if (view.nodes.get(node.id)?.version.index !== node.version.index) return [];
       if (reboot?.state !== 'prepared') return [writeNodeReboot(node, reboot)];
-      // Check again with locks, since another loop may just have stopped a member of a quorum group on another node.
+      // Check again, since another loop may just have stopped a member of the same quorum group (such as etcd) on
+      // another node. The lock writes make the transaction fail if that happens concurrently.
       const decision = decideNodeStop(view, node, clock.now());
       return decision.awaited ? [] : [writeNodeReboot(node, reboot), ...buildLockWrites(decision)];
     });

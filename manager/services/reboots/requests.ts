@@ -56,6 +56,11 @@ export const writeNodeReboot = (node: Node, reboot: Reboot | null): StoreChange 
   object: { ...node, reboot },
 });
 
+/**
+ * Only one node reboots at a time. The record keeps what the leader compares with afterwards: the current boot id, each
+ * service's number of serving tasks, and whether the proxy served. `force` stops members of clustered stores even while
+ * others are unavailable.
+ */
 function beginReboot(view: StoreView, node: Node, deadline: Millis, force: boolean): StoreChange[] {
   const until = formatRfc3339(deadline);
   if (node.reboot) {

@@ -65,6 +65,7 @@ export function predictRebootDowntimes(view: StoreView, node: Node, isForced: bo
   const staying = tasks.filter((task) => !moving.includes(task));
   const downtimes = listServicesOnNode(view, node).flatMap((service) => {
     const [subject] = listLocalVolumes(service.spec.task_template);
+    /** Why the service's tasks cannot move: the data of its volume is on this node. */
     const exclusion = subject === undefined ? undefined : ({ code: 'data_on_node', subject } as const);
     return [
       ...predictDowntime(view, service, 'reboot', staying, { node: getNodeName(node), exclusion, isForced }),
@@ -74,7 +75,10 @@ export function predictRebootDowntimes(view: StoreView, node: Node, isForced: bo
   return addPodMemberDowntimes(view, downtimes);
 }
 
-/** Returns warnings about the databases whose primary or standby is on the node. */
+/**
+ * Returns warnings about the databases whose primary or standby is on the node. A PostgreSQL standby, and the receiver
+ * that streams WAL to the archive, each run as a service of their own.
+ */
 export function describeStandbyEffects(view: StoreView, node: Node): string[] {
   return listServicesOnlyOnNode(view, node).flatMap(({ service, tasks }) => {
     const { name, labels } = service.spec;

@@ -1,6 +1,8 @@
 /**
  * A removed stack's revisions and objects are kept for a while, so that a rollback can undo the removal. This loop
- * deletes them when that time has expired. Its keys are stack names.
+ * deletes them when that time has expired. Its keys are stack names. Revisions are the stack's history of deploys, and
+ * the removal is one of them. Each removed service, network, secret or config is kept as a `RemovedObject` (a
+ * tombstone).
  *
  * - Owns: `hours_left` of removals.
  * - Watches: revisions of stacks, and removed objects.
@@ -60,6 +62,10 @@ type IsUnchangedFor = (object: RemovedObject | StackRevision, ms: Millis) => boo
 
 function deleteExpiredObjects(view: StoreView, stack: string, isUnchangedFor: IsUnchangedFor): StoreChange[] {
   const keptIds = listIdsNeededForUndo(view, stack);
+  /**
+   * Removed services that are not part of a recorded removal yet. They are kept briefly, since the rest of the stack
+   * may follow.
+   */
   const removed = listUnrecordedRemovals(view, stack).sort((a, b) => a.version.index - b.version.index);
   const last = removed.at(-1);
   const grace = getMaxStopGracePeriod(removed.map(({ service }) => service.spec.task_template));
@@ -77,6 +83,7 @@ function countDownRemoval(view: StoreView, stack: string, isUnchangedFor: IsUnch
   if (!due?.removal) return [];
   const hours_left = due.removal.hours_left - 1;
   if (hours_left > 0) return [writeRevision('update', { ...due, removal: { ...due.removal, hours_left } })];
+  /** If a rollback has undone the removal, the earlier history is in use again, and stays. */
   const expired = due.removal.is_undone ? [due] : history.filter(({ number }) => number <= due.number);
   return expired.map((revision) => writeRevision('remove', revision));
 }

@@ -1,6 +1,7 @@
 /**
  * Serves the users' requests about removed stacks, whose revisions and objects are kept for a while: recovering their
- * objects for a rollback, and purging them.
+ * objects for a rollback, and purging them. Revisions are the stack's history of deploys, and each removed object is
+ * kept as a tombstone. A running backup or restore of the stack may block these requests, as it does a deploy.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -50,6 +51,7 @@ export async function recoverObjects(
     configs: removed.flatMap(({ config }) => config ?? []),
     variables: null,
   };
+  /** Maps the id of each removed object to the object that takes its place. */
   let successors = new Map<string, ObjectName>();
   await writeAll(store, (view) => {
     ensureStackAllows(view.stackBackups.get(stack), 'deploy');

@@ -116,8 +116,8 @@ class PayloadApi<T extends Secret | Config> {
     await this.#store.update((view) => {
       const stored = this.#type.resolve(view, id);
       const tombstoneWrites = buildTombstoneWrites(view, { [kind]: stored });
-      // The tombstone lets a rollback undo the removal of a stack. It is dropped if it does not fit into the
-      // transaction, as for a very large config that another stack's tasks still use.
+      // The tombstone, a stored copy of the removed object, lets a rollback undo the removal of a stack. It is dropped
+      // if it does not fit into the transaction, as for a very large config that another stack's tasks still use.
       if (when_unused && isUsedOnlyByOldVersions(view, kind, id))
         return fitTransaction([
           this.#toChange('update', { ...stored, spec: { ...stored.spec, name: '' } }),

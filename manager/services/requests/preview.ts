@@ -106,7 +106,10 @@ export function* previewServiceChanges(
   };
 }
 
-/** A route may move from a service that is updated or removed to another one in the same request. */
+/**
+ * Throws if two services claim the same HTTP route (host and path). A route may move from a service that is updated or
+ * removed to another one in the same request.
+ */
 function* checkRouteClaims(
   view: StoreView,
   proposed: readonly Service[],

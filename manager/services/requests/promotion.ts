@@ -22,7 +22,10 @@ export function planPromotion({ view, now }: StoreMoment, request: Promotion): S
   return { action: 'update', kind: 'service', object: toPromoted(service, now) };
 }
 
-/** Throws unless the canaries run the version that the user means to promote. */
+/**
+ * Throws unless the canaries run the version that the user means to promote. The request names it by a number in the
+ * service's history (`revision`), a number in its stack's history (`stack_revision`), or the service's object version.
+ */
 function checkRequestedVersion(
   view: StoreView,
   service: Service,
@@ -43,7 +46,10 @@ function checkRequestedVersion(
   } else assertServiceVersion(service, version);
 }
 
-/** Whether the canaries are serving. A service without tasks has no traffic to lose, so it may always be promoted. */
+/**
+ * Whether the canaries are serving, and wait for their promotion (the phase `holding`). A service without tasks has no
+ * traffic to lose, so it may always be promoted.
+ */
 function canTakeOver(view: StoreView, service: Service): boolean {
   const desired = [...view.tasks.byService(service.id)].filter(isDesiredToRun);
   if (desired.length === 0) return true;

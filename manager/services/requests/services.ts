@@ -70,7 +70,8 @@ export class ServiceApi {
 
   /**
    * Replaces the whole specification, which must be based on `request.version`. If it equals the stored one, nothing
-   * changes, so that a stack file can be deployed repeatedly. But a paused update is resumed.
+   * changes, so that a stack file can be deployed repeatedly. But a paused update is resumed. With `accept_older_data`,
+   * the service may switch to a directory whose data is older than its current data.
    */
   async update(request: UpdateServiceRequest, author = ''): Promise<Service> {
     const requested = request.rollback || request.ignore_quorum ? undefined : toValidatedSpec(request.spec);
@@ -100,7 +101,7 @@ export class ServiceApi {
     );
   }
 
-  /** Returns the service's revisions, oldest first. Throws FEATURE_UNAVAILABLE. */
+  /** Returns the service's revisions (its stored versions), oldest first. Throws FEATURE_UNAVAILABLE. */
   listRevisions(ref: string): ServiceRevision[] {
     const { view } = this.#store;
     const { id } = resolveService(view, ref);
@@ -127,8 +128,8 @@ export class ServiceApi {
 }
 
 /**
- * Lets the update in progress stop members of a quorum group even while others are unavailable. This ends with that
- * update, and does not apply to drains, reboots and restores.
+ * Lets the update in progress stop members of a quorum group (a clustered store such as etcd) even while others are
+ * unavailable. This ends with that update, and does not apply to drains, reboots and restores.
  */
 function ignoreQuorum(stored: Service): StoreChange {
   const { spec, update_status: status } = stored;
@@ -141,6 +142,7 @@ function ignoreQuorum(stored: Service): StoreChange {
   };
 }
 
+/** Returns the changes. Throws if the cluster's HTTP routes would be invalid after them. */
 function withSitesChecked({ view, now }: StoreMoment, changes: StoreChange[]): StoreChange[] {
   checkClusterRoutes(
     view,
@@ -151,7 +153,8 @@ function withSitesChecked({ view, now }: StoreMoment, changes: StoreChange[]): S
 }
 
 /**
- * Records that an update changed nothing. This is written only once, so that the same file can be deployed repeatedly.
+ * Records that an update through the Docker API changed nothing. This is written only once, so that the same file can
+ * be deployed repeatedly.
  */
 function markReapplied(stored: Service, { note_reapplied }: UpdateServiceRequest): StoreChange[] {
   if (!note_reapplied || stored.reapplied) return [];

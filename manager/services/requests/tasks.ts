@@ -50,7 +50,10 @@ export class TaskApi {
     return { ...task, status: { ...task.status, state: 'pending', message: '', reason_code: '' } };
   }
 
-  /** The filters `service` and `node` accept an id, a name or an id prefix. Throws if the object does not exist. */
+  /**
+   * The filters `service` and `node` accept an id, a name or an id prefix. Throws if the object does not exist. Tasks
+   * of `swarm run` are left out.
+   */
   list(request: ListRequest): Iterable<Task> {
     const { view } = this.#store;
     const { [UP_TO_DATE_FILTER]: upToDate, ...filters } = request.filters;
@@ -75,7 +78,10 @@ function explainMissingTasks({ spec, stopped, schedule_status: status }: Service
   return spec.mode.replicated?.replicas === 0 ? 'it is scaled to 0' : 'they are about to be made';
 }
 
-/** Returns the newest task of each slot, or of each node for a global service. */
+/**
+ * Returns the newest task of each slot, or of each node for a global service. Skips tasks that an update has prepared
+ * before reaching their slot.
+ */
 function listNewestTasks(tasks: Iterable<Task>): Iterable<Task> {
   const newest = new Map<string, Task>();
   for (const task of tasks) {

@@ -1,6 +1,6 @@
 /**
- * Serves the users' requests for stored variables: values that the cluster keeps for a stack. No response contains a
- * sealed value, which only tasks get.
+ * Serves the users' requests for stored variables: values that the cluster keeps for a stack in place of an env file,
+ * each as a secret. A value is either plain, or sealed so that only tasks get it. No response contains a sealed value.
  */
 import { compareNaturally } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
@@ -28,6 +28,10 @@ interface Options {
 export const listVariables = (view: StoreView, stack: string): VariableList =>
   describeVariables(readStackVariables(view, stack));
 
+/**
+ * `shape` says whether a value is empty, one word or several. For values from an imported env file, `import_digest`
+ * identifies the file's value once it was replaced, and `derived_from` names the variables that its line expanded.
+ */
 function describeVariables({ values, importedFiles, removedNames = [] }: StackVariables): VariableList {
   const variables = [...values.values()].map((secret) => {
     const { name, data, isPlain, author, importDigest, derivedFrom } = toVariableValue(secret);

@@ -1,4 +1,7 @@
-/** Collects the secrets, configs and images that retained revisions refer to, so that cleanups can spare them. Pure. */
+/**
+ * Collects the secrets, configs and images that retained revisions (stored versions of stacks and services, kept for
+ * rollbacks) refer to, so that cleanups can spare them. Pure.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import type { RevisionNeeds } from '../../../proto/gen/swarm/v1/RevisionNeeds.js';
 import { listReferencedIds } from '../../store/references.js';
@@ -20,6 +23,7 @@ export function collectRevisionNeeds(view: StoreView): RevisionNeeds {
     ]);
     return [...new Set(ids)].map((id) => ({ id, ...revision }));
   });
+  /** For each secret or config, the revisions that use it. */
   const payloads = [...groupBy(uses, ({ id }) => id)].map(([id, payloadUses]) => ({
     id,
     revisions: (['stack', 'service'] as const).flatMap((kind) => {

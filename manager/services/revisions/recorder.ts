@@ -1,9 +1,10 @@
 /**
- * Maintains the revision history of each service. A revision's outcome says whether its version has run stably
- * (`well`), has `failed`, or is `untried`.
+ * Maintains the revision history of each service. A revision is a stored version, to which a rollback can return. Its
+ * outcome says whether its version has run stably (`well`), has `failed`, or is `untried`.
  *
  * - Owns: the outcome and the registry login of a service's current revision; which revisions of services are kept.
- * - Watches: services, their revisions, the states of tasks whose version is not `well` yet, the feature level.
+ * - Watches: services, their revisions, the states of tasks whose version is not `well` yet, the cluster's feature
+ *   level, which says whether all versions support revisions.
  * - Writes: the first revision of a service that has none, outcomes, logins, removals.
  * - Never: changes a service, or creates the revision of a new version (the version's writer does, through
  *   `buildRevisionedWrites`).

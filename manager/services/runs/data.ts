@@ -1,5 +1,8 @@
 /**
- * For a one-off run (`swarm run`), finds the node with its service's data, and who else may write to that data. Pure.
+ * For a one-off run (`swarm run`), finds the node with its service's data, and who else may write to that data. A local
+ * volume may have copies on several nodes. Its record names the node with the authoritative one, and other copies may
+ * be `stale`. A `hold` stops the volume's tasks for a move, backup or restore. A `mark` is a random id stored beside
+ * the files, by which a node recognizes the right copy. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { isJobService } from '../../../model/service/job-runs.js';
@@ -25,14 +28,15 @@ import type { StoreView } from '../../store/types.js';
 /** Whether the mount's data outlives the container. */
 export const isPersistentMount = ({ type, source }: Mount): boolean => type !== 'tmpfs' && source !== '';
 
+/** The node rejects the task if one of `expected_volumes` is missing there, or lacks its mark in `volume_marks`. */
 export type RunPlacement = Pick<Task, 'slot' | 'node_id' | 'expected_volumes' | 'volume_marks'>;
 
 export const ANY_NODE: RunPlacement = { slot: 1, node_id: '', expected_volumes: [], volume_marks: {} };
 
 /**
- * Returns where a run finds the service's data: on the node with the true (authoritative) copies of its volumes, or
- * else where one of its tasks has run. Throws RUN_WITHOUT_DATA if the run would get an empty volume, or one whose state
- * is uncertain.
+ * Returns where a run finds the service's data: on the node with the authoritative copies of its volumes, or else where
+ * one of its tasks has run. Throws RUN_WITHOUT_DATA if the run would get an empty volume, or one whose state is
+ * uncertain.
  */
 export function findRunPlacement({ service, task }: RunOrigin, view: StoreView): RunPlacement {
   const { name, task_template: template } = service.spec;
@@ -56,6 +60,7 @@ export function findRunPlacement({ service, task }: RunOrigin, view: StoreView):
   for (const volume of localRecords) {
     if (volume.hold || !volumeAllows(view, volume, 'run'))
       throw createError(`${describeCurrentOperation(volume)} of ${volume.name} is under way`);
+    /** With `true`, a volume that is missing on its node counts as uncertain too. */
     const uncertainty = findUncertainLocationError(view, volume, true);
     if (uncertainty) throw createError(uncertainty.err);
   }

@@ -31,6 +31,10 @@ export function toEndedRun(task: Task, desired_state: 'shutdown' | 'remove', rea
   return { ...task, desired_state, run: task.run && isStopped ? { ...task.run, end_reason: reason } : task.run };
 }
 
+/**
+ * Returns why the run cannot continue, if so. `expected_volumes` have data on its node. One that is listed in
+ * `volume_marks` had a record for that node, so if the record is gone, another copy has replaced that data.
+ */
 function findEndReason(task: Task, view: StoreView): string | undefined {
   if (!view.services.get(getSourceServiceId(task))) return 'its service was removed';
   if (task.node_id === '') return undefined;
@@ -43,8 +47,8 @@ function findEndReason(task: Task, view: StoreView): string | undefined {
     const volume = records.find(({ node_id }) => node_id === node.id);
     if (!volume && Object.hasOwn(task.volume_marks, name)) return createReplacedCopyError({ name }).err;
     if (!volume?.hold || staysDuringHold(task, volume)) continue;
-    // A hold stops the tasks of a volume. But while no service waits for the volume, a backup can wait for the run, as
-    // it does for a job.
+    // A hold stops the tasks of a volume, for a move, backup or restore. But if the run is its only writer
+    // (`exclusive`), a backup can wait for the run, as it does for a job.
     if (!volumeAllows(view, volume, 'run') || !task.run?.exclusive) return createHoldStopError(volume).err;
   }
   return undefined;

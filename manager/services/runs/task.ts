@@ -20,11 +20,11 @@ import { ANY_NODE, findRunPlacement, isPersistentMount, listOtherWriters } from 
 
 export interface NewRun {
   task: Task;
-  /**
-   * The targets of the mounts that were made read-only. This and the following fields are those of PrepareRunResponse.
-   */
+  /** The targets of the mounts that were made read-only. */
   read_only: string[];
+  /** The services and runs that may write to those mounts. */
   writers: string[];
+  /** Whether the run has an earlier version of the service, because the latest one does not serve. */
   is_earlier_version: boolean;
 }
 
@@ -47,7 +47,12 @@ export function createRun(context: ReconcileContext, origin: RunOrigin, request:
   const readOnlyMounts = request.volumes === 'volumes_auto' ? sharedMounts : [];
   const protectMount = (mount: Mount): Mount =>
     readOnlyMounts.includes(mount) ? { ...mount, read_only: true } : mount;
+  /** Whether the run is the only writer of its writable mounts, so that other writers wait for its end. */
   const exclusive = readOnlyMounts.length === sharedMounts.length && writableMounts.length > sharedMounts.length;
+  /**
+   * The task belongs to no service: its `service_id` is its own id. `renewed_at` is the lease that the user's command
+   * keeps renewing.
+   */
   const task = {
     ...baseTask,
     service_id: baseTask.id,

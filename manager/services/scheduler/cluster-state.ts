@@ -25,7 +25,8 @@ function isPlaceable(task: Task): boolean {
 /**
  * Returns a key that is equal for tasks that are placed alike: they have the same service and version, the same
  * volumes, paths and networks, and the same node if they have one. Without a version, the key contains their placement
- * requirements. The tasks of a pod differ by slot, and so do database servers.
+ * requirements. The tasks of a pod (services that share a network namespace) differ by slot, and so do database
+ * servers.
  */
 function computeGroupKey(task: Task, view: StoreView): string {
   const { networks } = view;
@@ -54,6 +55,7 @@ function affectsHostPaths(event: StoreEvent): boolean {
   return task.slot !== 0 && task.node_id !== '' && listHostBinds(task).some(({ writes }) => writes);
 }
 
+/** Whether the event may let a task start that waits because another database server uses its data directory. */
 function mayFreeDirectory(event: StoreEvent): boolean {
   if (event.kind !== 'task') return event.kind === 'service' || event.kind === 'cluster';
   const task = event.object;
@@ -233,7 +235,7 @@ export class ClusterState {
   listGroups(): Iterable<PendingTaskGroup> {
     return this.#groups.values();
   }
-  /** Returns the groups that mount a volume name for which some record has a hold. */
+  /** Returns the groups that mount a volume which is paused for a move, backup or restore (a hold). */
   listGroupsWithHolds(): Set<PendingTaskGroup> {
     const hasHold = (name: string): boolean => [...this.view.volumes.byName(name)].some(({ hold }) => hold);
     return new Set([...this.#byVolume].flatMap(([name, groups]) => (hasHold(name) ? [...groups] : [])));
@@ -262,8 +264,8 @@ export class ClusterState {
       this.#markVolumeGroupsDue([event.object.name]);
       if (!event.object.hold) this.#releaseHeldRoom();
     }
-    // A service's mode decides whether its tasks follow their volumes' data, and the cluster has the default of
-    // `on_loss`.
+    // A service's mode decides whether its tasks follow their volumes' data, and the cluster has the default for what
+    // happens when a volume's node is lost.
     else if (event.kind === 'service' || event.kind === 'cluster') this.#markVolumeGroupsDue(this.#byVolume.keys());
   }
   /** Counts the task as placed before the assignment is committed. */

@@ -86,6 +86,11 @@ function describePlacement(decision: SchedulingDecision | undefined): Partial<Dr
   return { fate: isAwaitingVolume ? 'awaits_volume' : 'no_place', reason: status?.err ?? '' };
 }
 
+/**
+ * The node's tasks, by what the drain does to them: a task `moves` to another node, `stops` without a successor, has
+ * `no_place` elsewhere, can run only where its data is (`awaits_volume`), or is taken along by the move of its volume
+ * (`follows_volume`).
+ */
 type TasksByFate = ReadonlyMap<DrainedTask['fate'], readonly Task[]>;
 
 /**
@@ -115,6 +120,7 @@ function predictForService(
   // A deadline this short passes before any move has finished.
   const interrupted = drainTime < limits.move_trial_ms ? select('moves') : [];
   const overdue = drainTime === Infinity ? [] : [...select('no_place', 'awaits_volume'), ...interrupted];
+  /** Why the tasks that are stopped at the deadline could not move. */
   const code = findServiceTask('awaits_volume')
     ? 'data_on_node'
     : findServiceTask('no_place')

@@ -36,6 +36,7 @@ export function* explainTask(view: StoreView, task: Task, now: Millis): Pausable
     ...verdict,
     refusals: [...verdict.refusals, ...explainNodeHistory(view, task, verdict.node_id)],
   }));
+  /** Warns about `split` copies: other copies of the task's volumes that may have data which the copy in use lacks. */
   const notes = volumePlacement.volumes
     .flatMap((volume) => listVolumeDoubts(volume, view))
     .flatMap((doubt) => (doubt.kind === 'split' ? formatDoubt(doubt) : []));
@@ -64,6 +65,7 @@ function explainNodeHistory(view: StoreView, task: Task, nodeId: string): string
   ];
 }
 
+/** Ignores the resources of the task itself, and of the task that must stop before it starts (`follows`). */
 function evaluateNode(
   node: Node,
   task: Task,
@@ -127,7 +129,10 @@ function summarizeTask(
   }
 }
 
-/** Returns why the last task of a slot or node has no successor. */
+/**
+ * Returns why the last task of a slot or node has no successor. A status is `unheard` if it is only the last known one
+ * of a node that is down, and `final` if a successor would fail in the same way.
+ */
 function explainMissingSuccessor(view: StoreView, task: Task): string {
   const { status, job_iteration: job, slot, node_id: node, spec } = task;
   const service = view.services.get(task.service_id);
@@ -150,6 +155,7 @@ function describeRunning({ running_since: since }: Task, onNode: string): string
   return since === '' ? `The task runs${onNode}` : `The task has been running${onNode} since ${since}`;
 }
 
+/** `delay` is set while the task's volumes keep it from being placed on any node. */
 function describeDataWait({ status }: Task, { delay }: VolumePlacement): string {
   if (delay) return `The task cannot be placed yet: ${delay.text}`;
   if (isHeldForData(status)) return `The task may not start: ${status.err}`;

@@ -16,7 +16,8 @@ interface Predecessor {
  * they still occupy resources, which are free only for their successors.
  *
  * Spreading also ignores outgoing tasks, whose successors start beside them. For everything else these count normally,
- * since both tasks run for a while.
+ * since both tasks run for a while. The same goes for old tasks that stop before a pending task of a later batch starts
+ * (`superseded`).
  */
 export class PredecessorTracker {
   readonly #byId = new Map<string, Predecessor>();

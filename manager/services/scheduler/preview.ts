@@ -1,6 +1,7 @@
 /**
  * Predicts the effect of service specifications: which tasks are created, restarted and stopped, and which would find
- * no node.
+ * no node. It runs the scheduler on a draft of the store. For each service, `succession` lists the tasks that free
+ * their resources (`leaving`), the new ones (`coming`), and the number of new ones that are not simulated (`untried`).
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -62,6 +63,7 @@ export function* simulateChanges(
   const clock: Pick<Clock, 'now'> = { now: () => now };
   const draft = createStoreDraft(view);
   const state = yield* ClusterState.load(draft, clock);
+  /** Images that are never pulled count as present, since they are copied to the nodes. */
   const images = specs.flatMap(({ task_template: { container_spec: container } }) =>
     container.never_pull ? [container.image] : [],
   );
@@ -125,8 +127,8 @@ export function* simulateChanges(
 }
 
 /**
- * Ties the task of a pod's member to an owner task that stays. An owner that is placed again looks for a node that
- * suits its members.
+ * If the task joins the network namespace of another service (the owner of its pod), ties it to an owner task that
+ * stays. An owner that is placed again looks for a node that suits all members of the pod.
  */
 function attachToOwner(task: Task, { spec }: Service, view: StoreView, leaving: ReadonlySet<string>): Task {
   const owner = findOwnerTask(task, spec, view);
@@ -142,8 +144,9 @@ export function* scheduleForPreview(state: ClusterState, now: Millis): PausableW
 }
 
 /**
- * Adds to the draft the volume records that the volume tracker would create. Holds and surveys of the nodes count as
- * finished. No node is queried, so a volume without a record counts as new.
+ * Adds to the draft the volume records that the volume tracker would create. Pauses for moves or backups (`hold`), and
+ * searches of the nodes for existing data (`survey`), count as finished. No node is queried, so a volume without a
+ * record counts as new.
  */
 export function* addDraftVolumes(draft: StoreDraft, changes: readonly PredictedServiceUpdate[]): PausableWork {
   if (!tracksVolumes(draft.cluster())) return;

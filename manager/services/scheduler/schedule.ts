@@ -1,7 +1,9 @@
 /**
  * One scheduling pass: assigns pending tasks to nodes, or records why they must wait. Tasks that need the same
  * placement are handled as a group, which is "due" if it must be tried in this pass. Tasks with local volumes go to the
- * node with their data first.
+ * node with their data first. A group's `sample` is any of its tasks. Host paths are the sources of bind mounts, which
+ * the leader checks on the nodes. A task that `follows` another starts when that one has stopped, and can use its
+ * resources.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -45,8 +47,8 @@ export interface SchedulingDecision {
    */
   node?: Node;
   /**
-   * The writes of the task's volume records. They are in the same transaction, so a concurrent hold or move of a volume
-   * rejects the assignment.
+   * The writes of the task's volume records. They are in the same transaction, so a concurrent pause or move of a
+   * volume rejects the assignment.
    */
   volumes?: readonly VolumeWrite[];
 }
@@ -119,9 +121,11 @@ class SchedulingPass {
   /** Groups whose tasks keep waiting, possibly because of their volumes. */
   readonly #waitingOnVolumes: { group: PendingTaskGroup; demands: TaskRequirements }[] = [];
   readonly #predecessors: PredecessorTracker;
+  /** Keeps room for tasks whose volume is paused for a move, backup or restore. */
   readonly #holdReservations: HoldReservations;
   /** A draft of the store that includes this pass's assigned tasks with mounts, and their claims on volumes. */
   readonly #draft: StoreDraft;
+  /** The ids of the nodes that reach no other node. */
   #isolated: ReadonlySet<string> | undefined;
 
   constructor(state: ClusterState, now: Millis, decisionsMax: number) {
@@ -314,7 +318,10 @@ class SchedulingPass {
     return dataNode !== undefined;
   }
 
-  /** Places the tasks one by one, since each may claim a volume for its node. */
+  /**
+   * Places the tasks one by one, since each may claim a volume for its node. A placement with `delay` must wait, and
+   * one that `isPinned` allows only the node with the data.
+   */
   *#placeByVolumes(group: PendingTaskGroup, requirements: TaskRequirements): PausableWork {
     const ownNode = this.#state.nodes.get(group.nodeId);
     for (const task of group.listTasks()) {
@@ -400,7 +407,12 @@ class SchedulingPass {
     const placement = listLocalVolumes(task.spec).length > 0 ? this.#getVolumePlacement(task) : undefined;
     const writes = placement?.buildWrites(info.id, this.#timestamp);
     const expected = writes && placement?.getVolumeExpectations(info.id, writes);
+    /** Lets the node wait for a copy of the image from the managers, if it lacks the image and cannot pull it. */
     const expects_image = hasImage(info.node, task) || findTaskPullRecord(this.#state.view, task) !== undefined;
+    /**
+     * Rises when the service switches to other data directories. Nodes record it, so that a later switch back to older
+     * data is detected.
+     */
     const data_epoch = findDirectoryRequirement(task, this.#draft)?.computeEpoch(info.node) ?? 0;
     const to = {
       ...task,

@@ -12,7 +12,10 @@ import type { PredictedTaskChanges } from './task-changes.js';
 
 export interface PredictedServiceUpdate {
   service: Service;
-  /** The tasks that the change stops and creates. */
+  /**
+   * The tasks that the change affects: old tasks that are `restarted` or `stopped` without a successor, all that free
+   * their resources (`leaving`), and the new ones (`coming`).
+   */
   succession: PredictedTaskChanges;
 }
 

@@ -1,8 +1,8 @@
 /**
  * Calls from a manager to a node that archive a database's write-ahead log (WAL) in a backup target. A receiver service
- * streams WAL segments into a spool volume, which is stored as snapshots, called parts. A chain is one unbroken history
- * of the database. A fingerprint is a checksum of the WAL up to a position, and proves that two copies have the same
- * history.
+ * streams WAL segments into a spool volume, which is stored as restic snapshots, called parts. A chain is one unbroken
+ * history of the database. A fingerprint is a checksum of the WAL up to a position, and proves that two copies have the
+ * same history.
  */
 import type { RepositoryName } from '../repository.js';
 import type { ContainerExecRequest, PooledRequest, ResticRepository } from './backup.js';
@@ -19,13 +19,19 @@ export interface ArchivePart {
   last: string;
   /** This part and the earlier ones contain at least all commits up to this time (RFC 3339). Empty if unknown. */
   until: string;
-  /** A replay up to this part must reach this WAL position. Versions below VERIFIED_LEVEL do not record it. */
+  /**
+   * A replay up to this part must reach this WAL position. Versions below the feature level VERIFIED_LEVEL do not
+   * record it.
+   */
   position?: string;
-  /** The fingerprint of a position near the end of the part (see wal.ts). */
+  /** The fingerprint of a position near the end of the part . */
   fingerprint?: string;
 }
 
-/** In each request, `repository` is the WAL's repository, not the volume's: see `toArchiveRepository`. */
+/**
+ * In each request, `repository` is the WAL's repository, which is separate from that of the volume's backups. A
+ * `PooledRequest` may reuse the restic container of an earlier call.
+ */
 export interface ArchiveCalls {
   /**
    * Runs a short command of the backup method in the database's task. `output` is the end of stdout, or of stderr after

@@ -1,17 +1,19 @@
 /**
- * Calls from a manager to a node that run restic. Each call returns or throws within its timeout.
+ * Calls from a manager to a node that run restic. Each has a JSON request and result, and may stream bytes to the node
+ * (its upload) or back (its download). Each call returns or throws within its timeout.
  *
- * A snapshot counts as a backup only after the leader has confirmed it. A backup set is the backup of a whole stack. A
- * restore first fills a staging volume, which no task sees.
+ * A target is a place for backups (S3, SFTP or a folder), with one restic repository for each volume. A snapshot counts
+ * as a backup only after the leader has confirmed it. A backup set is the backup of a whole stack. A restore first
+ * fills a staging volume, which no task sees.
  */
 import type { BackupRetention, BackupTargetSpec, Config, Secret, Task } from '../../../proto/types.js';
 
-/** One restic repository. repository.ts computes its address. */
+/** One restic repository. Its address is derived from these fields. */
 export interface ResticRepository {
   /** Includes the credentials. */
   target: BackupTargetSpec;
   clusterId: string;
-  /** `Volume.id`, or MANAGERS_VOLUME_ID. */
+  /** `Volume.id`, or MANAGERS_VOLUME_ID for the backups of the managers' own state. */
   volumeId: string;
 }
 
@@ -44,7 +46,7 @@ export interface BaseBackup {
   system: string;
   /** The data directory in the container. */
   folder: string;
-  /** The C library of the image (model/image/libc.ts). Older backups do not have it. */
+  /** The C library of the image , which affects how text is sorted. Older backups do not have it. */
   libc?: string;
   /** When the backup finished (RFC 3339). That is the earliest moment that it can restore. */
   ended: string;
@@ -52,8 +54,8 @@ export interface BaseBackup {
 
 export type BackupSource =
   /**
-   * The files of a volume, which must be the copy identified by `mark`. With `atRest`, the call fails if a running
-   * container mounts the volume.
+   * The files of a volume, which must be the copy identified by `mark` (a random id that the node keeps beside the
+   * files). With `atRest`, the call fails if a running container mounts the volume.
    */
   | { kind: 'files'; volume: string; atRest: boolean; mark?: string }
   /** The output of a command, which must print something and exit with 0. */
@@ -84,10 +86,16 @@ export interface StoredBackup {
   time: string;
   kind: BackupSource['kind'];
   bytes: number;
-  /** For a project folder: the size of the seed record (the list of deployed files) that is stored beside the data. */
+  /**
+   * For a volume with files that a deploy has uploaded: the size of the list of those files, which is stored beside the
+   * data.
+   */
   seedBytes?: number;
   /** The name of the node on which the backup was made. */
   node: string;
+  /**
+   * A counter of the volume, which rises whenever its data is replaced, or another node's copy becomes the one in use.
+   */
   generation: number;
   /** The backup was empty or had shrunk, so it does not count as a good backup. */
   suspect?: true;
@@ -96,7 +104,10 @@ export interface StoredBackup {
   set?: BackupSetTags;
 }
 
-/** How to turn a dump or a base backup into the files of a volume. */
+/**
+ * How to turn a dump or a base backup into the files of a volume: a temporary container of the service, the "loader",
+ * loads it.
+ */
 export interface RestoreLoader {
   /** A task of the service. It is the template for the loader's container, which has no network and is not a task. */
   task: Task;
@@ -126,7 +137,7 @@ export interface WalReplayResult {
    * missing.
    */
   missing: string;
-  /** Nodes below VERIFIED_LEVEL do not report this. */
+  /** Older nodes (below the feature level VERIFIED_LEVEL) do not report this. */
   end?: WalReplayEnd;
   /** What the user must know before clients use the data. */
   warning?: string;
@@ -146,7 +157,8 @@ export interface WalReplayEnd {
 
 export interface BackupCalls {
   /**
-   * Opens the target's index with the password, and writes to it. With `create`, creates the index if it is missing.
+   * Opens the target's index (a repository that lists all other repositories) with the password, and writes to it. With
+   * `create`, creates the index if it is missing.
    */
   'target-check': { request: { target: BackupTargetSpec; create: boolean }; result: { warnings: string[] } };
   /** Returns the repositories of all clusters, from the target's index. */
@@ -179,8 +191,8 @@ export interface BackupCalls {
   /**
    * Confirms a snapshot, which changes its id. Then deletes unconfirmed snapshots, and applies the retention `keep`. A
    * failure of these two steps is only a warning.
-   * With `suspect`, the snapshot is marked as suspect instead, and `keep` applies only to suspect snapshots. Nodes
-   * below MARKS_LEVEL ignore that flag.
+   * With `suspect`, the snapshot is marked as suspect instead, and `keep` applies only to suspect snapshots. Older
+   * nodes (below the feature level MARKS_LEVEL) ignore that flag.
    * A backup that belongs to a set is retained, unless `keptSets` shows that the set is gone.
    */
   'backup-confirm': {
@@ -225,9 +237,8 @@ export interface BackupCalls {
     result: { damage: string };
   };
   /**
-   * Fills a new staging volume (staging.ts) with a backup, verifies it, and syncs it to disk. After a failure, nothing
-   * is left. All kinds but `files` need `loader`. Without `replay`, a base backup is restored to the moment at which it
-   * finished.
+   * Fills a new staging volume with a backup, verifies it, and syncs it to disk. After a failure, nothing is left. All
+   * kinds but `files` need `loader`. Without `replay`, a base backup is restored to the moment at which it finished.
    */
   'backup-restore': {
     request: PooledRequest & {

@@ -1,3 +1,4 @@
+/** The call in which a manager asks a node about Docker Compose projects, whose data a new stack may take over. */
 import type { ComposeProject } from '../../../proto/gen/swarm/v1/ComposeProject.js';
 
 export interface ComposeCalls {

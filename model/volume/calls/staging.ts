@@ -11,9 +11,10 @@ export const formatStagingVolumeName = (volume: string, { id, attempts }: { id: 
 export interface StagingCalls {
   /**
    * Atomically replaces the volume's data with that of the staging volume. The volume's previous data is set aside as
-   * another volume, whose name is returned in `setAside` ("" if there was no data). Then the volume gets `mark`, the id
-   * of the authoritative copy, which the result repeats if the node supports marks. Throws IN_USE while a running
-   * container mounts the volume.
+   * another volume, whose name is returned in `setAside` ("" if there was no data). Then the volume gets `mark`, a
+   * random id that the node stores beside the files to identify the authoritative copy. The result repeats it, unless
+   * the node is too old to store one. `seed` records which of the files a deploy has uploaded. Throws IN_USE while a
+   * running container mounts the volume.
    */
   'staging-adopt': {
     request: {

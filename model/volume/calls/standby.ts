@@ -6,10 +6,13 @@ export const REFUSED_EXIT_CODE = 76;
 
 export interface StandbyCalls {
   /**
-   * Runs `promotion` in the standby's task, and replaces `volume` with the standby's volume `clone`. The volume gets
-   * `mark`, the id of the authoritative copy. Previous data is set aside, as by `staging-adopt`. The call is
-   * idempotent, so it can be retried after any interruption. `refused` means that the command has refused, or that the
-   * volume's mark has already reached that epoch (the number of the primary).
+   * Promotes the standby to primary: runs the command `promotion` in the standby's task, and replaces the data of
+   * `volume` with that of the standby's own volume, `clone`. Previous data is kept as another volume, whose name is
+   * returned in `setAside`. The call is idempotent, so it can be retried after any interruption.
+   *
+   * The volume gets `mark`: an id stored beside the files, which identifies the authoritative copy, and includes a
+   * number that rises with each new primary. `refused` means that the clone is gone or cannot be marked, that the
+   * command has exited with REFUSED_EXIT_CODE, or that the volume's mark already has that number or a higher one.
    */
   'standby-promote': {
     request: {

@@ -1,7 +1,8 @@
 /**
  * Calls from a manager to nodes that copy a volume into a staging volume (a temporary volume that no task sees) on
- * another node. Each pass transfers what has changed since the previous pass. Only the last pass transfers folders,
- * symbolic links and special files.
+ * another node. The manager relays the bytes: what the old node streams to it (a call's download), it streams to the
+ * new node (a call's upload). Each pass transfers what has changed since the previous pass. Only the last pass
+ * transfers folders, symbolic links and special files.
  */
 import type { MovedSeed } from '../../project/calls.js';
 
@@ -31,13 +32,15 @@ export interface TransferCalls {
   'transfer-open': { request: TransferRef; result: { root: ContainerRootIds; freeBytes: number } };
   /**
    * On the old node: finds what the next pass must transfer. For the `last` pass, no running container may mount the
-   * volume. Throws VOLUME_MISSING unless the volume is the copy identified by `mark`.
+   * volume. Throws VOLUME_MISSING unless the volume is the copy identified by `mark` (a random id that the node keeps
+   * beside the files).
    */
   'transfer-scan': { request: TransferRef & { last: boolean; mark?: string }; result: TransferChanges };
   /**
    * On the old node: sends what the scan has found as the call's download, with file owners mapped for the new node's
    * `root`. The download contains the paths to remove, each terminated by a zero byte, then another zero byte, then a
-   * tar file. `digest` is a checksum of the names, kinds, sizes and times of all entries.
+   * tar file. `digest` is a checksum of the names, kinds, sizes and times of all entries. `seed` records which of the
+   * files a deploy has uploaded.
    */
   'transfer-send': {
     request: TransferRef & { root: ContainerRootIds };
@@ -63,6 +66,9 @@ export interface TransferCalls {
     request: { layers: readonly string[]; stacks?: readonly string[] };
     result: { present: number; image: string; partial?: string[] };
   };
-  /** Removes partial images (model/image/partial.ts), and ignores all other names. */
+  /**
+   * Removes partial images, and ignores all other names. A partial image has only the first layers of an image, and is
+   * loaded while the rest is still being uploaded.
+   */
   'image-remove-partial': { request: { names: string[] }; result: object };
 }

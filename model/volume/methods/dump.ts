@@ -1,4 +1,9 @@
-/** The backup method that stores the output of a user's command. */
+/**
+ * The backup method `dump`, which users choose in a volume's `x-backup`. It stores the output of their `dump` command,
+ * and a restore feeds that to their `load` command once `ready` succeeds. With `load_offline`, the service's program
+ * does not run during the load. With `same_dump`, a backup of the whole stack restores all members of a clustered store
+ * (such as etcd) from the dump of one.
+ */
 import { looksClustered } from '../../disruption/members.js';
 import type { BackupMethod } from './method.js';
 

@@ -1,6 +1,6 @@
 /**
- * The user-facing definition of a backup method: its keys, validation and texts. manager/data/backups/methods.ts has
- * the implementations.
+ * The user-facing definition of a backup method, which users choose in a volume's `x-backup` in a stack file: its keys,
+ * validation and texts. The managers have the implementations. A `BackupPolicy` is the stored form of `x-backup`.
  */
 import type { BackupPolicy, ServiceSpec } from '../../../proto/types.js';
 
@@ -22,7 +22,7 @@ export interface BackupMethod {
   defaults?: { schedule: string; keep: Partial<NonNullable<BackupPolicy['keep']>> };
   /** The method runs commands in a task of the service. */
   runsInTask?: true;
-  /** The method stops the tasks for a second pass over the files. */
+  /** The method first copies the files while the tasks run, and then stops the tasks to copy what has changed. */
   stopsTasks?: true;
   /** A restore must know when a container of the service is ready. */
   needsReady?: true;

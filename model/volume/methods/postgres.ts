@@ -1,6 +1,7 @@
 /**
  * The backup method that stores base backups of PostgreSQL, and archives its write-ahead log (WAL) through a receiver
- * service. manager/data/backups/postgres/ has the implementation.
+ * service, which streams the WAL to another node. This file has the method's options, validation and texts. A
+ * `max_log_size` of 0 means the default.
  */
 import { limits } from '../../../lib/limits.js';
 import { formatSize } from '../../../lib/units.js';

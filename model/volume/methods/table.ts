@@ -1,4 +1,7 @@
-/** The table of all backup methods. */
+/**
+ * The table of all methods that users can choose in a volume's `x-backup`. "Keys" are the options of `x-backup` in a
+ * stack file, and a policy is their stored form.
+ */
 import type { BackupPolicy } from '../../../proto/types.js';
 import { dumpMethod } from './dump.js';
 import { liveMethod, stopMethod } from './files.js';
@@ -41,6 +44,6 @@ export const listOtherMethodsKeys = (method: string): { key: MethodSpecificKey; 
 export const listUnusableKeys = (method: string): { key: MethodSpecificKey; owner: BackupMethodName }[] =>
   listOtherMethodsKeys(method).filter(({ key, owner }) => !METHODS[owner].restoreKeys?.includes(key));
 
-/** Whether a backup runs commands in a task. */
+/** Whether a backup runs commands in a task: those of its method, or the user's `before` and `after` hooks. */
 export const runsCommands = (policy: BackupPolicy): boolean =>
   getBackupMethod(policy).runsInTask ?? policy.before.length + policy.after.length > 0;

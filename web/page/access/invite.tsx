@@ -23,6 +23,10 @@ const ROLE_DESCRIPTIONS: Record<Role, string> = {
   admin: 'Can change everything and open terminals. This is equivalent to root on every node.',
 };
 
+/**
+ * `origins` are the URLs at which managers serve the web UI. `isLocal` is true if this page comes from a user's own
+ * `swarm ui` process instead.
+ */
 export function Invite({ origins, isLocal }: AccessOverview) {
   const [name, setName] = useState('');
   const [role, setRole] = useState<Role>('view');

@@ -18,6 +18,7 @@ export const isActionAllowed = (action: WebUiAction): boolean =>
   session.value !== undefined && canRunAction(session.value, action, getServiceStack);
 
 const stackByService = computed(() => new Map(services.list().map(({ name, stack }) => [name, stack])));
+/** Returns "" for a service that is unknown or belongs to no stack. */
 const getServiceStack = (service: string): string => stackByService.value.get(service) ?? '';
 
 /** Renders nothing if the user's role does not allow the action. */
@@ -25,8 +26,10 @@ export function ActionButton({ action, ...appearance }: ButtonAppearance & { act
   return isActionAllowed(action) ? <Button {...appearance} onClick={() => (proposedAction.value = action)} /> : null;
 }
 
+/** Loaded on first use. With `isSilent`, no placeholder is shown while it loads. */
 const ActionDialog = lazy(async () => (await import('./dialog.js')).ActionDialog, { isSilent: true });
 
+/** Renders the dialog of the proposed action, and the toast with the result of the last action. */
 export function ActionHost() {
   const action = proposedAction.value;
   return (

@@ -1,5 +1,7 @@
 /**
- * The dialog of an action: its input fields, a plan that updates as they change, and the button that runs the action.
+ * The dialog of an action, such as scaling a service: its input fields, a plan (a dry run) that updates as they change,
+ * and the button that runs the action. A new plan is first in the phase `shown`, and becomes `ready` to confirm when
+ * the user has had time to see it.
  */
 import './dialog.css';
 import { useId, useLayoutEffect, useMemo } from 'preact/hooks';
@@ -19,6 +21,7 @@ import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } 
 import { getActionForm } from './forms.js';
 import { PlanView } from './plan.js';
 
+/** `basis` is a hash of the state that the plan was made from. The server refuses the run if that state has changed. */
 const server: ActionServer = {
   plan: (action, handlers) => followCall('action.plan', () => action, handlers),
   run: (action, basis, handlers) => void openCall('action.run', { action, basis }, handlers),
@@ -159,6 +162,7 @@ function RunFailureNotice({ runFailure: { is, message } }: { runFailure: RunFail
   }
 }
 
+/** Shows the signing secret of an alert channel (a webhook) that has just been added. */
 const SigningSecretDialog = ({ result: { text, secret }, onClose }: { result: ActionResult; onClose: () => void }) => (
   <Dialog
     title="The channel is added"

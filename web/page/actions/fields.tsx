@@ -1,4 +1,6 @@
-/** The input fields of the action dialogs, for those actions that take input. */
+/**
+ * The input fields of the dialogs in which a user confirms an action, such as scaling a service or restoring a backup.
+ */
 import { Minus, Plus } from 'lucide-preact';
 import type { InputHTMLAttributes } from 'preact';
 import { useId, useMemo, useState } from 'preact/hooks';
@@ -109,6 +111,7 @@ export const AvailabilityFields = ({ action, onChange }: FieldsProps<ActionByKin
     </Checkbox>
   ) : null;
 
+/** Selects the node that a volume is moved to or restored on. With "", the managers choose the node. */
 export function DestinationFields<A extends ActionByKind<'move-volume' | 'restore-volume'>>({
   action,
   onChange,
@@ -137,6 +140,9 @@ export function DestinationFields<A extends ActionByKind<'move-volume' | 'restor
   );
 }
 
+/**
+ * The ways to restore the backup of a stack: over the stack itself, as a second stack (a copy), or as a temporary copy.
+ */
 const RESTORE_MODES = {
   'in-place': {
     title: 'In place',
@@ -188,6 +194,7 @@ function listSilenceTargets(): (readonly [label: string, scope: string, names: s
   ];
 }
 
+/** The fields for silencing alerts. `target` is a text such as "service/web", or "" for the whole cluster. */
 export function SilenceFields({ action, onChange }: FieldsProps<ActionByKind<'silence'>>) {
   const id = useId();
   const groups = useMemo(listSilenceTargets, []).filter(([, , names]) => names.length > 0);
@@ -240,6 +247,7 @@ export function SilenceFields({ action, onChange }: FieldsProps<ActionByKind<'si
   );
 }
 
+/** The fields for adding an alert channel, which is a URL that alerts are sent to. */
 export const ChannelFields = ({ action, onChange }: FieldsProps<ActionByKind<'add-channel'>>) => (
   <>
     <FormField label="URL">
@@ -275,6 +283,7 @@ export const ChannelFields = ({ action, onChange }: FieldsProps<ActionByKind<'ad
   </>
 );
 
+/** The kinds of variable that the cluster can store for a stack. */
 const VALUE_SOURCES = {
   sealed: { title: 'Sealed', hint: 'Only tasks get the value. It is never shown again.' },
   plain: { title: 'Plain', hint: 'For settings such as a domain, which any key of the stack file can use.' },

@@ -1,6 +1,7 @@
 /**
- * The state machine behind an action's dialog: it requests a plan, requests a new one when the input changes, and runs
- * the action on confirmation. It runs only a plan that the user has seen, and runs it only once.
+ * The state machine behind the dialog of an action, such as scaling a service: it requests a plan (a dry run), requests
+ * a new one when the input changes, and runs the action on confirmation. It runs only a plan that the user has seen,
+ * and runs it only once.
  */
 import { signal } from '@preact/signals';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
@@ -16,6 +17,7 @@ interface CallCallbacks<Item> {
 export interface ActionServer<TAction = WebUiAction, Result = ActionResult> {
   /** Retries automatically after a transient failure. */
   plan(action: TAction, handlers: CallCallbacks<ActionPlan>): Cancel;
+  /** `basis` is the plan's hash of the cluster state. The server refuses the run if that state has changed. */
   run(action: TAction, basis: string, handlers: CallCallbacks<Result>): void;
 }
 
@@ -31,7 +33,8 @@ export interface RunFailure {
 export interface ActionFlowState<TAction = WebUiAction, Result = ActionResult> {
   action: TAction;
   /**
-   * `shown`: the plan has only just appeared, so the user cannot have read it yet. `blocked`: there is nothing to run.
+   * `shown`: the plan has only just appeared, so the user cannot have read it yet. `blocked`: there is nothing to run,
+   * since there is an error or the plan changes nothing (`isNothing`).
    */
   phase: 'planning' | 'shown' | 'ready' | 'blocked' | 'running' | 'done';
   /** While a new plan is loading, this is the plan for the previous input. */
@@ -44,8 +47,8 @@ export interface ActionFlowState<TAction = WebUiAction, Result = ActionResult> {
 
 export const PLAN_DEBOUNCE_MS: Millis = 250;
 /**
- * A longer debounce for expensive plans. Planning an image change queries the registry, which may limit requests, and
- * planning the restore of a backup set starts restic.
+ * A longer debounce for expensive plans. Planning an action with an `image` queries the registry, which may limit
+ * requests. Planning an action with a `set` (a backup of a whole stack, to restore) starts restic.
  */
 const COSTLY_PLAN_DEBOUNCE_MS: Millis = 700;
 /** How long a new plan must be visible before it can be confirmed. */
@@ -59,6 +62,7 @@ const UNKNOWN_OUTCOME_CODES = [
   'RAFT_DISK_FULL',
   'UNREACHABLE',
 ];
+/** Errors that say that the cluster has changed since the plan was made. `PAGE` in an error code means the web UI. */
 const PLAN_CHANGED_CODES = ['PAGE_PLAN_CHANGED', 'OUT_OF_DATE', 'DEPLOY_OVERTAKEN'];
 
 /**

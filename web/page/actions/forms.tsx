@@ -29,7 +29,10 @@ interface ActionForm<TAction> {
 const getServiceUrl = (action: { service: string }): string => urls.service(action.service);
 const getStackUrl = (action: { stack: string }): string => urls.stack(action.stack);
 const getAlertsUrl = (): string => '/alerts';
-/** Restores link to the backup sets, since a stack has no view of its own until its services are restored. */
+/**
+ * Restores link to the view of backup sets (backups of whole stacks), since a stack has no view of its own until its
+ * services are restored.
+ */
 const getBackupSetsUrl = (): string => urls.backupSets();
 /** `ref` is the name or the id of a node. */
 const resolveNodeName = (ref: string): string => nodes.get(ref)?.name ?? ref;
@@ -41,6 +44,10 @@ const formatRollbackLabel = ({ revision }: { revision?: number }): string =>
 const formatAvailabilityLabel = ({ node, availability: desired }: ActionByKind<'set-availability'>): string =>
   `${{ active: 'Activate', pause: 'Pause', drain: 'Drain' }[desired]} ${resolveNodeName(node)}`;
 
+/**
+ * For a volume, the `node` "" lets the managers choose one. For a backup, `accept` counts it as good even if its data
+ * has shrunk. A `sealed` variable is one whose value only tasks get. A channel is a URL that alerts are sent to.
+ */
 const FORMS: { [Kind in WebUiAction['kind']]: ActionForm<ActionByKind<Kind>> } = {
   scale: {
     getTitle: (action) => `Scale ${action.service}`,

@@ -20,6 +20,7 @@ const ICONS = { start: Play, replace: RefreshCw, move: ArrowRightLeft, stop: Squ
 /** The settings of a new object are collapsed if there are more than this many. */
 const SETTINGS_MAX = 4;
 
+/** `isNothing` means that nothing would change. The first note then says why. */
 export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: ActionPlan }) => (
   <div class="plan">
     {isNothing && (

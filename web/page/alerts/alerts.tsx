@@ -16,6 +16,7 @@ import { Channels } from './channels.js';
 import { AlertRulesCard } from './rules.js';
 
 export function AlertsView() {
+  /** The open problems, grouped by their cause. The most severe group comes first. */
   const problemGroups = health.value?.troubles;
   const [worst] = problemGroups ?? [];
   const status = worst ? (

@@ -1,4 +1,7 @@
-/** The card that lists the alert channels, with the delivery status of each. */
+/**
+ * The card that lists the alert channels (the URLs that alerts are sent to), with the delivery status of each. A
+ * channel of the kind `deadman` is a dead man's switch: it gets a regular ping instead of alerts.
+ */
 import { BellRing, Plus, Trash2 } from 'lucide-preact';
 import type { AlertChannelSummary } from '../../protocol/alerts.js';
 import { ActionButton } from '../actions/action-button.js';

@@ -1,4 +1,7 @@
-/** The card that lists the built-in alert rules, and how long a problem must last before each rule sends an alert. */
+/**
+ * The card that lists the built-in alert rules, and how long a problem must last before each rule sends an alert
+ * (`waits`). `calm` is how long a problem must be gone before its alert is resolved.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import type { DescribedRule } from '../../../model/health/catalog.js';
 import { useServerCall } from '../link/calls.js';

@@ -1,6 +1,6 @@
 /**
  * The Backup sets view. A backup set is a backup of a whole stack at one moment. The view covers all stacks, including
- * stacks that exist only in a backup target and not in this cluster.
+ * stacks that exist only in a backup target (the storage for backups, such as an S3 bucket) and not in this cluster.
  */
 import { Archive } from 'lucide-preact';
 import type { ProtectedStack } from '../../protocol/backup-sets.js';
@@ -17,6 +17,7 @@ import { RunningSetOperations } from './operations.js';
 import { StoredSets } from './stored.js';
 
 export function BackupSetsView() {
+  /** The stack "" selects all stacks. */
   const status = useServerCall('sets.status', { stack: '' });
   const { underWay = [], history = [] } = status.data ?? {};
   return (

@@ -3,6 +3,10 @@ import type { BackupSetOperation } from '../../protocol/backup-sets.js';
 import { ActionButton } from '../actions/action-button.js';
 import { OperationProgress } from '../volumes/operations.js';
 
+/**
+ * `source` is the stack that was backed up. `stack` differs from it if the backup is restored under another name, as a
+ * copy or for a test.
+ */
 const formatOperationSubject = ({ kind, stack, source }: BackupSetOperation): string =>
   kind === 'test' ? `of ${source}` : stack === source ? stack : `${source} as ${stack}`;
 

@@ -1,6 +1,6 @@
 /**
- * The time axis that charts and timeline lanes share: its range (kept in the URL), its cursor, and the controls that
- * pan and zoom it.
+ * The time axis that the usage charts and the event history (the timeline) share: its range (kept in the URL), its
+ * cursor, and the controls that pan and zoom it.
  */
 import './axis.css';
 import { computed, useSignal, type Signal } from '@preact/signals';
@@ -27,7 +27,9 @@ import {
 } from './period.js';
 
 export interface TimeAxis {
-  /** The range as it is written in the URL. */
+  /**
+   * The range as it is written in the URL, such as `since=6h`. If `until` is "", the range ends at the current time.
+   */
   range: RangeParams;
   /** The range, resolved to absolute times. */
   period: AxisPeriod;
@@ -49,6 +51,7 @@ export function useTimeAxis(range: RangeParams): TimeAxis {
   const computePeriod = (): AxisPeriod =>
     resolvePeriod(range, now.peek()) ?? { from: now.peek() - 1000, to: now.peek() };
   const { from, to } = computePeriod();
+  /** About a thousandth of the range, in whole seconds. */
   const step = Math.max(1, Math.round((to - from) / 1e6)) * 1000;
   const tick = useMemo(() => computed(() => Math.floor(now.value / step)), [step]).value;
   const period = useMemo(computePeriod, [range.since, range.until, range.until === '' && tick]);

@@ -1,4 +1,7 @@
-/** One chart on a time axis, with a legend that shows the values at the cursor, and marks for timeline events. */
+/**
+ * One resource usage chart on a time axis, with a legend that shows the values at the cursor. Events from the cluster's
+ * history, such as deploys, appear on it as marks. Marks that would overlap are merged into a `MarkCluster`.
+ */
 import './chart.css';
 import { useSignal } from '@preact/signals';
 import type { TargetedKeyboardEvent } from 'preact';

@@ -6,7 +6,10 @@ import { toFraction } from './period.js';
 
 const SHOWN_MAX = 3;
 
-/** The tooltip for a cluster of overlapping marks on a time axis. It lists their timeline events. */
+/**
+ * The tooltip for a group of overlapping marks on a time axis. Each mark stands for an event from the cluster's
+ * history, such as a deploy, and the tooltip lists these events.
+ */
 export const MarkTip = ({ axis, cluster: { from, to, marks } }: { axis: TimeAxis; cluster: MarkCluster }) => (
   <AxisTooltip fraction={toFraction(axis.period, axis.cursor.value ?? from)}>
     <span class="soft">{formatPeriod(from, to)}</span>

@@ -1,4 +1,7 @@
-/** Converts timeline events to marks on a time axis, and clusters the marks that would overlap. Pure. */
+/**
+ * Converts events of the timeline (the cluster's event history) to marks on a time axis, and groups the marks that
+ * would overlap. Pure.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import type { TimelineEvent } from '../../protocol/timeline.js';
 import type { TimelineEntryKind } from '../../../model/timeline/kinds.js';
@@ -14,8 +17,9 @@ export interface TimelineMark extends AxisPeriod {
 }
 
 /**
- * `events` must be ordered newest first. Failures within a deploy get their own marks. An event that begins a
- * condition, such as a node being down, and the event that ends it become one mark.
+ * `events` must be ordered newest first. Failures within a deploy (among its `parts`) get their own marks. An event
+ * that begins a condition, such as a node being down, and the event that ends it become one mark: both have an `edge`,
+ * whose `of` names the condition.
  */
 export function buildMarks(events: readonly TimelineEvent[]): TimelineMark[] {
   const marks: TimelineMark[] = [];
@@ -53,7 +57,7 @@ const MARK_PIXELS = 12;
 export function clusterMarks(marks: readonly TimelineMark[], period: AxisPeriod, width: number): MarkCluster[] {
   const minDistance = (MARK_PIXELS * (period.to - period.from)) / Math.max(1, width);
   const clusters: MarkCluster[] = [];
-  // The period advances in steps, so the newest marks may be slightly past its end.
+  // The displayed period advances in steps, so the newest marks may be slightly past its end.
   const visibleMarks = marks.filter(({ from, to }) => to >= period.from && from <= period.to + minDistance);
   for (const mark of visibleMarks.sort((a, b) => a.from - b.from)) {
     const [from, to] = [Math.max(mark.from, period.from), Math.max(mark.from, Math.min(mark.to, period.to))];

@@ -1,6 +1,6 @@
 /**
- * Draws the lines of a chart with uPlot. The cursor, the marks and the time labels are drawn by other components, since
- * the timeline's lanes use them too.
+ * Draws the lines of a chart with uPlot. The cursor, the event marks and the time labels are drawn by other components,
+ * since the view of the event history uses them too.
  */
 import 'uplot/dist/uPlot.min.css';
 import { useLayoutEffect, useRef } from 'preact/hooks';
@@ -65,6 +65,10 @@ const filterIsolatedPoints: uPlot.Series.Points.Filter = ({ data }, index) => {
   return [...values.keys()].filter((at) => !isMissing(at) && isMissing(at - 1) && isMissing(at + 1));
 };
 
+/**
+ * The series are: 0 the times, 1 the peaks, 2 the limit, and from 3 the means of each line. The band fills the area
+ * between the peaks and the first line.
+ */
 function buildPlotOptions(
   unit: UsageChart['unit'],
   colours: string[],

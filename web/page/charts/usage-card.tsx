@@ -1,4 +1,7 @@
-/** The card with the resource usage charts of a service, stack or node. Timeline events are marked on the charts. */
+/**
+ * The card with the resource usage charts of a service, stack or node. Events from the cluster's history (the
+ * timeline), such as deploys, are marked on the charts.
+ */
 import { useMemo } from 'preact/hooks';
 import { useTimeline } from '../story/use-timeline.js';
 import { Card } from '../ui/layout.js';
@@ -8,6 +11,7 @@ import { ChartView } from './chart.js';
 import { buildMarks, listStartMarks } from './marks.js';
 import { useCharts } from './use-charts.js';
 
+/** The last hour. An empty `until` means now. */
 const DEFAULT_RANGE = { since: '1h', until: '' };
 const MARKS_MAX = 200;
 

@@ -1,4 +1,7 @@
-/** The Deploy view: deploys a stack from pasted, dropped or picked files. `draft` holds the user's input. */
+/**
+ * The Deploy view: deploys a stack from pasted, dropped or picked files. `draft` holds the user's input, and the result
+ * of the server's last validation of it (`lastCheck`, whose `remarks` are the errors and warnings).
+ */
 import './deploy.css';
 import type { Signal } from '@preact/signals';
 import { ArrowRight, FileLock } from 'lucide-preact';

@@ -1,4 +1,7 @@
-/** Lists the errors and warnings that the server has found in the files of the deploy draft. */
+/**
+ * Lists the errors and warnings (`remarks`) that the server has found in the files that the user is about to deploy
+ * (the `draft`). `more` is the number of further ones that the server has left out.
+ */
 import type { UploadCheckResult, UploadDiagnostic } from '../../protocol/deploy.js';
 import { Button } from '../ui/button.js';
 import { StatusBadge, ToneIcon } from '../ui/status.js';

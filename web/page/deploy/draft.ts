@@ -50,8 +50,8 @@ export const buildUpload = (): StackUpload => ({
 });
 
 /**
- * The result of the server's last check. `of` is the `version` that was checked. The result stays while the next check
- * runs, so that nothing flickers.
+ * The result of the server's last check, whose `remarks` are the errors and warnings. `of` is the `version` that was
+ * checked. The result stays while the next check runs, so that nothing flickers.
  */
 export const lastCheck = signal<{ of: unknown; checked?: UploadCheckResult; failure?: string } | undefined>(undefined);
 export const isChecking = computed(
@@ -105,5 +105,6 @@ export function clear(): void {
   });
 }
 
-// Clear the draft when the user loses the role, as on sign-out, so that the next user of this tab cannot see it.
+// Clear the draft when the user loses the role `deploy`, as on sign-out, so that the next user of this tab cannot see
+// it.
 effect(() => void (hasRole('deploy') || clear()));

@@ -1,4 +1,8 @@
-/** Lists the files of the deploy draft, and the files that the Compose files refer to but that are still missing. */
+/**
+ * Lists the files that the user is about to deploy (the `draft`), and the files that the Compose files refer to but
+ * that are still missing. The server's last check of the draft reports the missing files as `wanted`, and the files
+ * that it has read as `used`.
+ */
 import { ArrowUp, File as FileIcon, FileCode, FileQuestionMark, FolderOpen, Plus, X } from 'lucide-preact';
 import { Button } from '../ui/button.js';
 import { Card } from '../ui/layout.js';

@@ -1,4 +1,8 @@
-/** The files of a deploy draft, and the rules for merging in the files that a user adds. */
+/**
+ * The files that a user has gathered in the Deploy view (the draft), and the rules for merging in further files. The
+ * server checks the draft, and reports which files it has read (`used`) and which it has looked for but not found
+ * (`wanted`).
+ */
 import { COMPOSE_FILE_NAMES, COMPOSE_OVERRIDE_NAMES } from '../../../lib/compose-names.js';
 import { decodeText } from '../../../lib/decode-text.js';
 import { webUiLimits } from '../../../lib/limits/web-ui.js';

@@ -1,6 +1,6 @@
 /**
- * Imports the files and folders that a user drops or picks into the deploy draft. Files that exceed the upload limits
- * are rejected before they are read.
+ * Imports the files and folders that a user drops or picks into the `draft`, which holds the input of the Deploy view.
+ * Files that exceed the upload limits are rejected before they are read.
  */
 import { batch } from '@preact/signals';
 import type { UploadCheckResult } from '../../protocol/deploy.js';
@@ -19,8 +19,8 @@ import type { LocalFolder } from './folder.js';
 type Candidate = readonly [path: string, file: File];
 
 /**
- * If the candidates exceed the limits together with the `existing` files, or cannot be read, sets `draft.importError`
- * and returns no files.
+ * If the files in `candidates` exceed the limits together with the `existing` files, or cannot be read, sets
+ * `draft.importError` and returns no files.
  */
 async function readCandidates(candidates: readonly Candidate[], existing: readonly DraftFile[]): Promise<DraftFile[]> {
   const others = existing.filter(({ path }) => !candidates.some(([candidatePath]) => candidatePath === path));
@@ -48,7 +48,10 @@ async function findCandidates(folder: LocalFolder, paths: readonly string[]): Pr
   return found.filter((candidate): candidate is Candidate => candidate[1] !== undefined);
 }
 
-/** Prefers the default names, such as compose.yml. Otherwise takes the Compose file with the shortest name. */
+/**
+ * Looks at the folder's top level (`top`), and prefers the default names, such as compose.yml. Otherwise takes the
+ * Compose file with the shortest name.
+ */
 async function readComposeFiles(folder: LocalFolder): Promise<DraftFile[]> {
   const defaults = findDefaultComposeFiles(folder.top);
   const found = await readCandidates(

@@ -1,6 +1,6 @@
 /**
- * The dialog of a deploy. It shows the plan, then the steps while the deploy is submitted, and then the rollout's
- * progress.
+ * The dialog of a deploy. It shows the plan (a dry run), then the steps while the deploy is submitted, and then the
+ * rollout's progress.
  */
 import { signal } from '@preact/signals';
 import { Rocket } from 'lucide-preact';
@@ -27,12 +27,20 @@ export interface DeployDialogProps {
   onClose: () => void;
 }
 
+/**
+ * `changed`: the cluster has changed since the plan was made. `unknown`: the deploy may have been submitted. `refused`:
+ * any other error.
+ */
 const FAILURE_HINTS: Record<RunFailure['is'], string> = {
   changed: 'This is the new plan.',
   unknown: 'If the deploy has started, it continues. This plan shows the remaining changes.',
   refused: '',
 };
 
+/**
+ * Returns the dialog's state machine, and the deploy's progress messages. `basis` is the plan's hash of the cluster
+ * state: the server refuses the deploy if that state has changed.
+ */
 function createDeployFlow({ stack, deployment }: DeployDialogProps) {
   const lines = signal<readonly DeployProgressLine[]>([]);
   const server: ActionServer<UploadDeployRequest, SubmittedDeploy> = {
@@ -111,6 +119,10 @@ export function DeployDialog(props: DeployDialogProps) {
   );
 }
 
+/**
+ * `stored` is set once the cluster has stored all changes. Its `revision` numbers the stack's new version, and is 0 if
+ * the cluster has recorded none.
+ */
 function DeployRun({ lines, stored }: { lines: readonly DeployProgressLine[]; stored: SubmittedDeploy | undefined }) {
   const steps = lines.filter(({ kind }) => kind === 'step').map(({ text }) => text);
   return (

@@ -59,6 +59,10 @@ export function listFinderEntries(
   ];
 }
 
+/**
+ * `wanted` is the desired number of replicas. The activity `canary` means that tasks of a new version wait to be
+ * promoted.
+ */
 function listServiceActions({ name: service, mode, wanted, image, activity }: ServiceSummary): FinderEntry[] {
   return [
     ...(mode === 'replicated'

@@ -1,4 +1,6 @@
-/** Filters the finder's entries by the user's query, and sorts the best matches first. */
+/**
+ * Filters the entries of the finder (the Ctrl-K command palette) by the user's query, and sorts the best matches first.
+ */
 
 /** A lower score is better. Returns undefined if one of the words does not occur in the text. */
 function computeScore(words: readonly string[], text: string): number | undefined {

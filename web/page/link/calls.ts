@@ -1,4 +1,7 @@
-/** Helpers with which views call the server, and keep the call open across lost connections. */
+/**
+ * Helpers with which views call the web UI's server, and keep the call open across lost connections. A call is a
+ * streaming RPC: one request gets any number of responses ("items").
+ */
 import { effect, untracked } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 import type { Cancel, Millis } from '../../../lib/clock.js';

@@ -20,8 +20,9 @@ export const tasks = new ReactiveTable<TaskSummary>(({ serviceId, nodeId }) => [
   `service/${serviceId}`,
   `node/${nodeId}`,
 ]);
+/** The managers' health report: the open problems, the alert silences, and the services that run canaries (`Trial`). */
 export const health = signal<ClusterSummaryUpdate['health']>(undefined);
-/** Request statistics, by service name. */
+/** HTTP statistics from the reverse proxies (`Answers`: requests, errors and latency), by service name. */
 export const traffic = signal<ReadonlyMap<string, Answers | null>>(new Map());
 /** Set while the server cannot confirm that this state is current. */
 export const outage = signal<SummaryOutage | null>(null);
@@ -41,7 +42,7 @@ export function formatTaskName({ serviceId, slot, nodeId }: TaskSummary): string
   return `${services.get(serviceId)?.name ?? 'removed service'}.${slot || (nodes.get(nodeId)?.name ?? nodeId)}`;
 }
 
-/** The problems that have one cause, as the managers' health rules report them in `health.troubles`. */
+/** A group of problems that have the same cause, as the managers' health rules report them in `health.troubles`. */
 export type ReportedProblemGroup = NonNullable<ClusterSummaryUpdate['health']>['troubles'][number];
 export type ProblemSubjectKind = 'service' | 'stack' | 'node' | 'volume' | 'network';
 export type { Answers, Trial };

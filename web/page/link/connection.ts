@@ -43,6 +43,7 @@ export interface OpenCall<Input> {
   cancel(): void;
 }
 
+/** `isPassing` marks a failure as transient, so that callers retry. */
 export const CONNECTION_LOST: WebUiCallFailure = {
   code: 'UNREACHABLE',
   message: 'the connection to the server is lost',
@@ -158,6 +159,7 @@ function disconnect(): number {
   return ++latestAttempt;
 }
 
+/** Reloads the page if a `hello` reports another build of the web UI than the previous one did. */
 function handleMessage(message: ServerMessage): void {
   switch (message.type) {
     case 'hello':

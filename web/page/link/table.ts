@@ -31,7 +31,7 @@ export class ReactiveTable<Row extends { id: string }> {
     return [...(group?.rows.values() ?? [])];
   }
 
-  /** Must be called within a signal `batch`. With `isWhole`, the change replaces all rows. */
+  /** Must be called within a signal `batch`. With `isWhole`, `put` replaces all existing rows. */
   apply({ put, remove }: TableChange<Row>, isWhole: boolean): void {
     for (const id of isWhole ? [...this.#rows.keys()] : remove) this.#remove(id);
     for (const row of put) {

@@ -39,7 +39,9 @@ export function detectLevel(text: string): LogLineLevel | undefined {
   return CRASH.test(head) ? 'error' : undefined;
 }
 
-/** For a line of the proxy's access log. Uses only the HTTP status, since clients control the rest of the line. */
+/**
+ * For a line of the reverse proxy's access log. Uses only the HTTP status, since clients control the rest of the line.
+ */
 export function detectRequestLevel(text: string): LogLineLevel | undefined {
   const status = Number(text.split(' ')[3]);
   return status >= 500 ? 'error' : status >= 400 ? 'warn' : undefined;

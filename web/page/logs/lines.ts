@@ -1,6 +1,7 @@
 /**
- * The buffer that holds a tab's part of a log: all entries between two positions. A position is a timestamp with a
- * tie-breaker, and sorts as text.
+ * The buffer that holds a browser tab's part of a log: all entries between two positions. A position is a timestamp
+ * with a tie-breaker, and sorts as text. An entry is a line of a task's output, a line of the reverse proxy's access
+ * log (`request`), or an event from the cluster's history (`event`).
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import {
@@ -27,7 +28,7 @@ export interface BufferedLine {
   at: LogEntryPosition;
   time: Millis;
   entry: LogEntry;
-  /** Undefined for a timeline event. */
+  /** Undefined for an event. */
   origin: BufferedLineSource | undefined;
   /** The displayed text, without colour codes. */
   text: string;

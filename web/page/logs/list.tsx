@@ -33,7 +33,10 @@ const NAME_WIDTH_MAX = 24;
 interface LogListProps {
   rows: LogRows;
   search: Highlighter | undefined;
-  /** The list opens at the first row at or after this position, and highlights that row. */
+  /**
+   * The list opens at the first row at or after this position (a timestamp that sorts as text), and highlights that
+   * row.
+   */
   at: LogEntryPosition | null;
   isPaused: boolean;
   onPause: () => void;

@@ -1,4 +1,8 @@
-/** The Logs view. It shows and searches the merged log of the task, service or stack that the URL selects. */
+/**
+ * The Logs view. It shows and searches the merged log of the task, service or stack that the URL selects (the
+ * `source`). The server describes that source in a `LogSubject`: its title, its service and stack, and whether it has
+ * an HTTP request log.
+ */
 import './logs.css';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
@@ -21,6 +25,7 @@ import { parseLogInput } from './query.js';
 import { LogViewReader, type LogServer } from './reader.js';
 import { LogTypeControl, SourceSelect } from './toolbar.js';
 
+/** Transient failures (`isPassing`) are retried. So is NOT_FOUND, since the service may still be created. */
 const server: LogServer = {
   page: (request, handlers) =>
     followCall('logPage', () => request, {

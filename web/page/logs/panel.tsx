@@ -1,4 +1,10 @@
-/** The panel of the log view: the filters at the top, the log lines, and a status bar at the bottom. */
+/**
+ * The panel of the log view: the filters at the top, the log lines, and a status bar at the bottom.
+ * `reader.lines` holds the loaded part of the log. Its `start` is null if it reaches the beginning of the log, and its
+ * `end` is null if it reaches the present. An entry without an `origin` is an event from the cluster's history, and not
+ * a task's output. `reader.subject` describes the task, service or stack, and is set when the first response has
+ * arrived.
+ */
 import { ArrowDown, Pause, Play, ScrollText, SearchX } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { isSearch, type PageDirection, type LogQuery, type LogEntryPosition } from '../../protocol/logs.js';
@@ -25,6 +31,7 @@ interface LogPanelProps {
   reader: LogViewReader;
   /** Unique for each reader. The controls are not remounted with a new reader, so that they keep the focus. */
   readerKey: string;
+  /** The position at which the log opens. Null: at the latest lines. */
   at: LogEntryPosition | null;
   /** Whether the user has typed a search text that the reader does not use yet. */
   isSearchPending: boolean;

@@ -22,6 +22,10 @@ export interface ParsedLogInput {
   problem: string | undefined;
 }
 
+/**
+ * `of` selects the log: all output, only stderr, or the HTTP requests. Times become log stamps, which are UTC
+ * timestamps that compare as text.
+ */
 export function parseLogInput(source: LogSource, input: LogInput, now: Millis): ParsedLogInput {
   const { text, isPattern, ignoresCase, of } = input;
   const problem = findRangeError(input, now);

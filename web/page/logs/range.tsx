@@ -7,6 +7,7 @@ import { Button } from '../ui/button.js';
 import { normalizeRange, findRangeError, toEditableTime } from './query.js';
 
 const CUSTOM = 'other';
+/** Each preset is a value for `since`. An empty `since` or `until` means no bound. */
 const PRESETS = [
   ['', 'Any time'],
   ['15m', 'Last 15 minutes'],

@@ -1,6 +1,7 @@
 /**
- * Reads one log into a buffer. It loads earlier or later pages on request, and follows new lines as long as the buffer
- * reaches the present.
+ * Reads the log of one task, service or stack into a buffer. It loads earlier or later pages on request, and follows
+ * new lines as long as the buffer reaches the present. The buffer's `start` and `end` are its edges: a null `start` is
+ * the beginning of the log, and a null `end` is the present.
  */
 import { batch, computed, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
@@ -50,6 +51,7 @@ export class LogViewReader {
   readonly #pageNotices = signal<readonly string[]>([]);
   readonly #liveNotices = signal<readonly string[]>([]);
   readonly #colourByTaskName = new Map<string, number>();
+  /** When the server last queried the nodes. It is sent back, so that following can resume from there. */
   #searchedAt: Millis = 0;
   #stopLoading: Cancel | undefined;
   #stopFollowing: Cancel | undefined;
@@ -142,6 +144,7 @@ export class LogViewReader {
     );
   }
 
+  /** Returns how many lines were new. If the buffer overflows, lines are evicted from the side `dropAt`. */
   #addPart(part: LogChunk, dropAt: 'start' | 'end'): number {
     const count = this.lines.add(this.#toLines(part), dropAt);
     this.failure.value = undefined;

@@ -1,4 +1,7 @@
-/** One row of the log view: a log line with its continuation lines, or a timeline event. */
+/**
+ * One row of the log view: a log line with its continuation lines (as in a stack trace), or an event from the cluster's
+ * history. An event with the tone `gap` says that lines are missing. A line's `origin` is the task that wrote it.
+ */
 import { ChevronDown, ChevronRight, Flag, Scissors } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';
 import { getPositionTime, type LogEvent, type LogViewTimeRange } from '../../protocol/logs.js';
@@ -118,7 +121,7 @@ function OutputContent({ line, continuation = [], search, isOpen, onToggle }: Lo
   );
 }
 
-/** A gap that a purge has left has no start time. */
+/** If the lines are missing because a user has purged the stored logs, the gap has no start time (`from` is 0). */
 const formatGapRange = ({ from, to }: LogViewTimeRange): string =>
   from > 0 ? formatPeriod(from, to) : `up to ${formatPeriod(to, to)}`;
 

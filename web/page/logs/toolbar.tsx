@@ -42,6 +42,7 @@ export const DisplayControls = ({ onDownload }: { onDownload: () => void }) => (
   </div>
 );
 
+/** Switches between the tasks' output and the reverse proxy's log of HTTP requests. */
 export const LogTypeControl = () => (
   <SegmentedControl
     label="Log to show"
@@ -56,7 +57,10 @@ export const LogTypeControl = () => (
   />
 );
 
-/** Narrows the log of a stack to one service, or the log of a service to one task. */
+/**
+ * Narrows the log of a stack to one service, or the log of a service to one task. `source` is what the URL selects, and
+ * `subject` is the server's description of it.
+ */
 export function SourceSelect({ source, subject }: { source: LogSource; subject: LogSubject }) {
   const isStack = source.kind === 'stack';
   const [name, options] = isStack

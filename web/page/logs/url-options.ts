@@ -12,6 +12,10 @@ export const LINE_FILTERS = [
 export const getLineFilter = (): (typeof LINE_FILTERS)[number][0] =>
   LINE_FILTERS.find(([kind]) => kind === getQueryParam('only'))?.[0];
 
+/**
+ * The on/off options. `case`: the search matches case. `requests`: shows the reverse proxy's log of HTTP requests
+ * instead of the tasks' output.
+ */
 const DEFAULTS = { regex: false, case: false, requests: false, wrap: true, times: true };
 export type LogToggle = keyof typeof DEFAULTS;
 

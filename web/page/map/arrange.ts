@@ -1,4 +1,7 @@
-/** The layout of the cluster map: which nodes and tasks it shows, how they are grouped, and in how much detail. */
+/**
+ * The layout of the cluster map, which shows each node as a card with its tasks. Decides which nodes and tasks it
+ * shows, how they are grouped, and in how much detail.
+ */
 import { groupBy } from '../../../lib/group-by.js';
 import { compareNaturally } from '../../../lib/human.js';
 import type { NodeSummary, TaskSummary } from '../../protocol/picture.js';

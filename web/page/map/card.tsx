@@ -20,6 +20,9 @@ const COLUMNS = 13;
 interface NodeCardProps {
   node: NodeSummary;
   usage: NodeUsageSummary | undefined;
+  /**
+   * How tasks are drawn. `chips`: with their names. `cells`: as small squares. `dense`: as squares, on a smaller card.
+   */
   scale: MapScale;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Shows the tasks of a node as a grid of cells. The grid works only with a pointer: keyboard and screen reader users
- * have the map's table view.
+ * Shows the tasks of a node on the cluster map as a grid of cells, one small square for each task. The grid works only
+ * with a pointer: keyboard and screen reader users have the map's table view.
  */
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';

@@ -1,6 +1,6 @@
 /**
- * Draws task cells as a few SVG paths, so that the browser need not restyle 5,000 elements when a service is
- * highlighted. The shapes match ui/cells.css.
+ * Draws task cells (the small shapes that stand for tasks on the cluster map) as a few SVG paths, so that the browser
+ * need not restyle 5,000 elements when a service is highlighted. The shapes match ui/cells.css.
  */
 import { must } from '../../../lib/assert.js';
 import { groupBy } from '../../../lib/group-by.js';

@@ -1,4 +1,7 @@
-/** Shows the tasks of a node as named chips. New and removed chips are animated, so that the user notices them. */
+/**
+ * Shows the tasks of a node on the cluster map as chips: small labels with the task's name and state. New and removed
+ * chips are animated, so that the user notices them.
+ */
 import './chips.css';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';

@@ -1,4 +1,4 @@
-/** The Map view: all nodes, each with its tasks. */
+/** The Map view: all nodes, each as a card with its tasks. A task's `why` says why it is waiting or has failed. */
 import { Rocket, SearchX } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TaskDisplayPhase } from '../../protocol/picture.js';

@@ -46,6 +46,7 @@ export function UnplacedTasks({ tasks }: { tasks: readonly TaskSummary[] }) {
 function WaitingService({ serviceId, tasks }: { serviceId: string; tasks: readonly TaskSummary[] }) {
   const [isOpen, setOpen] = useState(false);
   const name = services.get(serviceId)?.name;
+  /** The task whose reason for waiting (`why`) is shown for the whole service. */
   const example = tasks.find(({ why }) => why !== '') ?? tasks[0];
   const response = useServerCall('task.why', isOpen && example ? { id: example.id } : null);
   return (

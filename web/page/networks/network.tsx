@@ -75,6 +75,7 @@ function Settings({ network }: { network: NetworkDetail }) {
   );
 }
 
+/** A network's `users` are the services that are attached to it. */
 const SERVICE_COLUMNS: DataTableColumn<NetworkDetail['users'][number]>[] = [
   {
     header: 'Service',
@@ -107,6 +108,7 @@ const AttachedServices = ({ users }: Pick<NetworkDetail, 'users'>) => (
   </Card>
 );
 
+/** A holder is anything that has an IP address in the network. */
 const HOLDER_KIND_LABELS: Record<NetworkAddressHolder['kind'], string> = {
   task: 'Task',
   service: 'Service',

@@ -70,7 +70,11 @@ export function HostIssuesCard({ texts }: { texts: readonly string[] }) {
   );
 }
 
-/** The authoritative ("true") copy of a volume gets no tag. Only other copies do. */
+/**
+ * The tags for the copies of a local volume on this node. `true`: the authoritative copy, which tasks use, gets no tag.
+ * `stale`: another copy has replaced it. `copied`: a user copied it here. `split`: it may have data that the
+ * authoritative copy lacks.
+ */
 const COPY_STATUSES: Record<NodeVolumeCopy['copy'], DisplayStatus | undefined> = {
   true: undefined,
   stale: { tone: 'idle', word: 'Stale copy' },

@@ -9,6 +9,7 @@ import { formatCount } from '../ui/format.js';
 
 const TASKS_MAX = 8;
 
+/** `drain.left` lists the tasks that are still on the node. */
 export function AvailabilityNotice({ node, drain }: { node: NodeSummary; drain: DrainProgress | null | undefined }) {
   if (node.availability === 'pause')
     return <Notice tone="idle">It is paused: its tasks stay, and it gets no new ones.</Notice>;

@@ -1,3 +1,4 @@
+/** The texts that describe a node in lists and filters. */
 import type { NodeSummary } from '../../protocol/picture.js';
 import { formatLabel } from '../map/arrange.js';
 import { getNodeStatus } from '../ui/object-status.js';

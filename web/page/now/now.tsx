@@ -1,4 +1,8 @@
-/** The start view, titled "Now": shows whether the cluster is healthy, and what to do if it is not. */
+/**
+ * The start view, titled "Now": shows whether the cluster is healthy, and what to do if it is not. In the managers'
+ * health report, `troubles` are the open problems, grouped by cause with the most severe first, and `under_way`
+ * describes planned work such as deploys and drains.
+ */
 import './now.css';
 import { Rocket } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';

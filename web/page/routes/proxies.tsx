@@ -1,4 +1,7 @@
-/** Shows the state of the reverse proxy on each node. */
+/**
+ * Shows the state of the reverse proxy on each node. An `outdated` proxy still serves requests, but with an older
+ * configuration.
+ */
 import type { ProxySummary } from '../../protocol/routes.js';
 import { NodeLink } from '../nodes/node-link.js';
 import { Card } from '../ui/layout.js';

@@ -1,4 +1,8 @@
-/** Maps the states of routes, certificates and proxies, which the managers report, to a status colour and label. */
+/**
+ * Maps the states of HTTP routes, of their TLS certificates and of the nodes' reverse proxies to a status colour
+ * (`tone`) and label (`word`). A route leads from a host name and a path to a service, or redirects. A problem group is
+ * a set of problems with one cause, as the managers' health rules report it.
+ */
 import type { RouteCertificateSummary, ProxySummary, RoutesOverview, RouteSummary } from '../../protocol/routes.js';
 import { nodes, listProblemGroups, type ReportedProblemGroup } from '../link/cluster.js';
 import { compareByUrgency, getNodeStatus, getProblemTone, findProblemStatusByRule } from '../ui/object-status.js';
@@ -22,7 +26,10 @@ export function getCertificateStatus(certificate: RouteCertificateSummary | null
  */
 const isTaskRule = (rule: string): boolean => !rule.startsWith('site_certificate');
 
-/** A route is as healthy as the service behind it. A redirect needs no task. */
+/**
+ * A route is as healthy as the service behind it. A redirect needs no task. `closed` says why the route rejects all
+ * requests, and `closedOn` lists the nodes that are too old to serve it.
+ */
 export function getRouteStatus({ service, target, isInMaintenance, closed, closedOn }: RouteSummary): DisplayStatus {
   if (isInMaintenance) return { tone: 'idle', word: 'Maintenance' };
   if (closed) return { tone: 'bad', word: 'Closed' };

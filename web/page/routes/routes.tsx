@@ -1,4 +1,7 @@
-/** The Routes view: all HTTP routes, and the proxies that serve them. */
+/**
+ * The Routes view: all HTTP routes (host names and paths that lead to services), and the nodes' reverse proxies that
+ * serve them.
+ */
 import { Globe } from 'lucide-preact';
 import { useServerCall } from '../link/calls.js';
 import { Card, View } from '../ui/layout.js';
@@ -14,6 +17,7 @@ import { needsAttention, listRouteProblemGroups } from './route-status.js';
 import { RouteTable } from './table.js';
 
 export function RoutesView() {
+  /** The service "" selects the routes of all services. */
   const response = useServerCall('routes', { service: '' });
   const { routes = [], proxies = [] } = response.data ?? {};
   const problemGroups = listRouteProblemGroups({ routes, proxies });

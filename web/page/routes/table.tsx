@@ -1,4 +1,7 @@
-/** The table of HTTP routes. A route's problem, if any, is shown below its row. */
+/**
+ * The table of HTTP routes. A route leads from a host name and a path to a service, or redirects. A route's problem, if
+ * any, is shown below its row.
+ */
 import './routes.css';
 import { ExternalLink } from 'lucide-preact';
 import { formatErrorRate, formatLatency } from '../../../lib/response-stats.js';
@@ -47,7 +50,10 @@ function NameCell({ route }: { route: RouteSummary }) {
   );
 }
 
-/** The proxies count requests by service, so all routes of a service show the same statistics. */
+/**
+ * The reverse proxies count requests, errors and latency (`Answers`) by service, so all routes of a service show the
+ * same statistics.
+ */
 const getRequestStats = ({ service, target }: RouteSummary): Answers | null | undefined =>
   'redirect' in target ? undefined : traffic.value.get(service);
 
@@ -144,6 +150,10 @@ const renderCertificateError = ({ certificate }: RouteSummary) =>
     </>
   );
 
+/**
+ * `closed` says why the route rejects all requests, and is "" if it does not. `closedOn` lists the nodes that are too
+ * old to serve it.
+ */
 function renderRouteNote(route: RouteSummary) {
   const { closed, closedOn } = route;
   const tooOld =

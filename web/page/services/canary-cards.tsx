@@ -1,6 +1,7 @@
 /**
- * A card for each service with running canaries (a "trial"). It compares their request statistics with those of the
- * stable version, and offers to promote or abort them.
+ * A card for each service with running canaries: tasks of a new version that run beside the stable ones. The managers'
+ * health report calls such a service a `Trial`. The card compares the HTTP statistics (`Answers`) of both versions, and
+ * offers to promote the canaries or to abort. `abort` is the rollback that would remove them, if there is one.
  */
 import './trials.css';
 import { CircleArrowUp, Undo2 } from 'lucide-preact';

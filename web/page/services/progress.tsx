@@ -1,6 +1,7 @@
 /**
  * The progress card of a service: an update that is in progress, paused or recently completed, or the last run of a
- * job.
+ * job. The field `of` says whether it is an update, a rollback or a job's run. In the state `holding`, canaries are up
+ * and wait for a user to promote them.
  */
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { ServiceRolloutProgress } from '../../protocol/services.js';

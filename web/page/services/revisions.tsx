@@ -1,4 +1,4 @@
-/** Lists the revisions of a service, each with a button to roll back to it. */
+/** Lists the revisions of a service (the stored versions of its spec), each with a button to roll back to it. */
 import { Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -50,6 +50,7 @@ export function ServiceRevisionList({ service }: { service: ServiceSummary }) {
   );
 }
 
+/** `untried`: the revision has not run yet, or its update is not over. */
 const OUTCOME_STATUSES: Record<ServiceRevisionSummary['outcome'], DisplayStatus> = {
   well: { tone: 'good', word: 'Stable' },
   failed: { tone: 'warn', word: 'Failed' },
@@ -81,6 +82,10 @@ function describeCause({ cause, author, restores }: ServiceRevisionSummary): str
   return descriptions[cause];
 }
 
+/**
+ * `deploy` is the number of the stack deploy that created the revision, or 0. `isInForce`: the service has this
+ * revision's spec now. After a rollback, that is true of an older revision too.
+ */
 function RevisionItem({
   service,
   revision,
@@ -125,6 +130,7 @@ function RevisionItem({
   );
 }
 
+/** `differences` is null if the previous revision is no longer kept. Then only the image is shown. */
 function Changes({ differences, image }: ServiceRevisionSummary) {
   const [isExpanded, setExpanded] = useState(false);
   const allDifferences = differences ?? [{ key: 'image', old: null, new: image }];

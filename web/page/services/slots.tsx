@@ -1,6 +1,6 @@
 /**
  * The Tasks card of a service, with a block for each task. If tasks of several versions exist, they are grouped by
- * version.
+ * version. `details.present` has a note for each task, with its start time and the last failure in its slot.
  */
 import './slots.css';
 import { ScrollText, Server } from 'lucide-preact';

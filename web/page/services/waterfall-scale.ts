@@ -1,4 +1,7 @@
-/** Time calculations for the waterfall chart, which has one bar for each task of an update or a job run. */
+/**
+ * Time calculations for the waterfall chart, which has one bar for each task of an update or a job run. A bar consists
+ * of `spans`, one for each stage that the task has gone through.
+ */
 import { HOUR, type Millis } from '../../../lib/clock.js';
 import type { WaterfallBar } from '../../protocol/services.js';
 

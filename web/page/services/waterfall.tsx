@@ -25,6 +25,7 @@ const STAGES: Record<TaskStage, readonly [word: string, meaning: string]> = {
 export function Waterfall({ progress }: { progress: ServiceRolloutProgress }) {
   const { bars, moreBars, since, until, of } = progress;
   const isJob = of === 'run';
+  /** Whether all bars start at 0, so that their lengths can be compared. Otherwise, each starts at its real time. */
   const isAligned = getQueryParam('bars') === 'aligned';
   const endTime = until ?? Math.max(now.value, ...bars.map(({ spans }) => spans.at(-1)?.from ?? 0));
   const durations = bars.map((bar) => (getArrivalTime(bar, isJob) ?? endTime) - getBarStart(bar));

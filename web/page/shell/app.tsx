@@ -47,6 +47,10 @@ export function App() {
   );
 }
 
+/**
+ * `isLoaded` says whether the first summary of the cluster has arrived. `outage` is set while the server cannot read
+ * the cluster's current state.
+ */
 function CurrentView() {
   const match = matchViewRoute(currentPath.value);
   if (!match)

@@ -14,6 +14,10 @@ import { RelativeTime, Sentence } from '../ui/text.js';
 /** Most lost connections recover within this time, and a banner that flashes briefly would only worry the user. */
 const GRACE_PERIOD_MS: Millis = 2_000;
 
+/**
+ * Why the data may be stale, and since when. Null if it is current. `outage` is the server's report that it has lost
+ * the managers.
+ */
 const staleReason = computed((): SummaryOutage | null => {
   const connection = connectionStatus.value;
   if (connection.is !== 'lost') return outage.value;

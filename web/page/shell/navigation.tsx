@@ -61,6 +61,7 @@ export function Navigation() {
   );
 }
 
+/** The link to the start view shows the number of open problems (`troubles`, the most severe first). */
 function NavLink({ route }: { route: ViewRoute }) {
   const problemGroups = route.path === '/' ? (health.value?.troubles ?? []) : [];
   return (

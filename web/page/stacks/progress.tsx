@@ -1,6 +1,6 @@
 /**
- * Shows the rollout of a stack's revision until it ends. If the revision is rolled back, the rollback's progress
- * appears below it.
+ * Shows the rollout of a stack's revision (the version that a deploy has stored) until it ends. If the revision is
+ * rolled back, the rollback's progress appears below it.
  */
 import './stacks.css';
 import { parseTime } from '../../../lib/clock.js';
@@ -27,6 +27,10 @@ const PHASE_STATUSES: Record<ServiceProgress['phase'], DisplayStatus> = {
   failed: { tone: 'bad', word: 'Failed' },
 };
 
+/**
+ * `rollback` is the number of the revision that rolls this one back, or 0. `obstacle` says why the progress may be out
+ * of date, or is "".
+ */
 export function DeployProgress({ stack, revision: number }: { stack: string; revision: number }) {
   return (
     <WithResponse response={useServerCall('stack.progress', { stack, revision: number })}>
@@ -49,6 +53,7 @@ export function DeployProgress({ stack, revision: number }: { stack: string; rev
   );
 }
 
+/** A `faulty` revision has succeeded, but went wrong later. */
 function Headline({ revision }: { revision: StackRevisionSummary }) {
   const { number, state, message, createdAt, endedAt } = revision;
   const elapsed = formatShortDuration(

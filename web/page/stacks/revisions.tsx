@@ -1,4 +1,7 @@
-/** Lists the revisions of a stack. A revision expands to show its differences, and a button to roll back to it. */
+/**
+ * Lists the revisions of a stack: the versions that deploys and rollbacks have stored. A `faulty` one has succeeded,
+ * but went wrong later. A revision expands to show its differences, and a button to roll back to it.
+ */
 import { ChevronRight, History, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -18,6 +21,7 @@ import { stripStackPrefix, describeRevisionOrigin, getStackRevisionStatus } from
 const NAMED_MAX = 3;
 const VERBS = { update: 'changes', create: 'adds', remove: 'removes' } as const;
 
+/** With `keep`, the previous list of changes stays visible while the next one loads. */
 export function StackRevisionsCard({
   stack,
   history,

@@ -1,4 +1,8 @@
-/** The status colour and label of a stack and of its revisions, and other texts about stacks. */
+/**
+ * The status colour (`tone`) and label (`word`) of a stack and of its revisions, and other texts about stacks. A
+ * revision is a version of the stack that a deploy or a rollback has stored. A problem group is a set of health
+ * problems with one cause.
+ */
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { StackRevisionSummary } from '../../protocol/stacks.js';
 import { listProblemGroups, type ReportedProblemGroup } from '../link/cluster.js';
@@ -38,6 +42,10 @@ export function formatTaskCount(services: readonly ServiceSummary[]): string {
   return (up === wanted ? '' : `${up.toLocaleString('en')} of `) + formatCount(wanted, 'task');
 }
 
+/**
+ * `faulty`: the revision has succeeded, but went wrong later. `untried`: all its services were stopped, so it has not
+ * run.
+ */
 export function getStackRevisionStatus({ state, cause }: StackRevisionSummary): DisplayStatus {
   switch (state) {
     case 'applying':
@@ -56,7 +64,10 @@ export function getStackRevisionStatus({ state, cause }: StackRevisionSummary): 
   }
 }
 
-/** Returns "Deploy by ana". */
+/**
+ * Returns a text such as "Deploy by ana". The cause `found` records a state that no deploy had made. `restores` is the
+ * revision that a rollback returned to.
+ */
 export function describeRevisionOrigin({ cause, restores, author }: StackRevisionSummary): string {
   if (cause === 'found') return 'The state before a deploy';
   const action = {

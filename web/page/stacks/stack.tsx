@@ -1,4 +1,7 @@
-/** The view of one stack: its problems, the deploy in progress, its services in start order, and its revisions. */
+/**
+ * The view of one stack: its problems, the deploy in progress, its services in start order, its revisions (the versions
+ * that deploys have stored), and its backup sets (backups of the whole stack).
+ */
 import './stacks.css';
 import { BadgeCheck, Layers, ScrollText, Undo2, Upload } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';

@@ -22,7 +22,7 @@ interface StackRow {
   name: string;
   /** The stack's services. */
   members: ServiceSummary[];
-  /** The stack's latest revision. */
+  /** The stack's latest revision, which is the record of a deploy or a rollback. */
   last: StackRevisionSummary | undefined;
 }
 

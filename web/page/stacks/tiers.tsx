@@ -19,6 +19,7 @@ import { stripStackPrefix } from './stack-status.js';
 
 /** How many services of a tier are shown at first. More are shown on request. */
 const MEMBERS_MAX = 24;
+/** The most tiers, and the most services in each, that fit side by side. */
 const ACROSS_MAX = 4;
 const CONDITION_SUFFIXES = { started: '', healthy: ' (healthy)', completed: ' (completed)' };
 
@@ -78,6 +79,10 @@ function Tier({ members, ...shared }: TierContext & { members: readonly StackMem
   );
 }
 
+/**
+ * A volume is a link only if the managers have a record of it (`isTracked`). `engineNetworks` are local to an engine,
+ * such as "host", and have no view either.
+ */
 function ServiceTile({ member, stack, networks, hovered }: TierContext & { member: StackMemberSummary }) {
   const service = findServiceByName(member.name);
   if (!service) return null;

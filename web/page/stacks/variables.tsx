@@ -1,4 +1,7 @@
-/** The card with the variables that the cluster stores for a stack. The value of a sealed variable is never shown. */
+/**
+ * The card with the variables that the cluster stores for a stack's files. A variable is `plain`, or `sealed` so that
+ * only tasks get its value. The value of a sealed variable is null here, and is never shown.
+ */
 import { Plus } from 'lucide-preact';
 import type { VariableUsage } from '../../../model/variables/usage.js';
 import { ActionButton } from '../actions/action-button.js';
@@ -31,6 +34,10 @@ export function StackVariablesCard({ stack }: { stack: string }) {
   );
 }
 
+/**
+ * `users` are the services that have the current value. `pending` are those that have another value until the next
+ * deploy.
+ */
 const buildColumns = (stack: string): readonly DataTableColumn<VariableUsage>[] => [
   { header: 'Name', cell: ({ name }) => <code>{name}</code> },
   { header: 'Value', cell: ({ value }) => (value === null ? <Tag>sealed</Tag> : <code>{value}</code>) },

@@ -6,10 +6,14 @@ import { Sentence } from '../ui/text.js';
 import { formatShortDate, formatClockSeconds } from './times.js';
 import { getEventTone } from './tone.js';
 
+/** The icon for each kind of event. A `gap` is a time whose events are missing. */
 const ICONS = { changes: CircleSmall, nodes: Server, tasks: CircleSmall, alerts: Bell, gap: CircleHelp };
 const SCREEN_READER_PREFIXES = { bad: 'Current problem: ', warn: 'Past problem: ', good: '', busy: '', idle: '' };
 
-/** The icon and the text of a timeline event. Render it inside an element of the class `story-line`. */
+/**
+ * The icon and the text of an event in the cluster's history. An event with `parts` is a deploy, and these are its
+ * sub-events. Render it inside an element of the class `story-line`.
+ */
 export function EventSummary({ event, hasNote }: { event: TimelineEvent; hasNote: boolean }) {
   const { kind, text, note, parts, time, until } = event;
   const tone = getEventTone(event);

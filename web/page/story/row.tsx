@@ -1,4 +1,4 @@
-/** One event of the timeline as a row, which expands to show its details. */
+/** One event of the cluster's history (the timeline) as a row, which expands to show its details. */
 import { ChevronRight } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';

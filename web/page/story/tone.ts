@@ -1,6 +1,6 @@
 /**
- * Chooses the status colour ("tone") of a timeline event. Red is reserved for current problems, so a failure is red
- * only while the health rules still report a critical problem for its object.
+ * Chooses the status colour ("tone") of an event in the cluster's history. Red (`bad`) is reserved for current
+ * problems, so a failure is red only while the health rules still report a critical problem for its object.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { TimelineEvent } from '../../protocol/timeline.js';

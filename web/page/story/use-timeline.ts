@@ -3,14 +3,19 @@ import type { WebUiCallFailure } from '../../protocol/messages.js';
 import type { TimelineEvent, TimelineEventsUpdate, TimelineEventsRequest } from '../../protocol/timeline.js';
 import { followCall, type CallState } from '../link/calls.js';
 
+/**
+ * `cutAt`: some events before this time were omitted, since there were too many. `command`: the equivalent `swarm`
+ * command.
+ */
 export interface TimelineData extends Pick<TimelineEventsUpdate, 'cutAt' | 'command'> {
   /** The newest first. */
   events: TimelineEvent[];
 }
 
 /**
- * Follows the timeline. When the request changes, the previous response is returned with `isStale` until the new one
- * arrives.
+ * Follows the cluster's event history (the timeline). Each update adds and removes events, or with `isWhole` replaces
+ * them all. After a transient failure (`isPassing`), the events are kept. When the request changes, the previous
+ * response is returned with `isStale` until the new one arrives.
  */
 export function useTimeline(request: TimelineEventsRequest): CallState<TimelineData> & { isStale: boolean } {
   const key = JSON.stringify(request);

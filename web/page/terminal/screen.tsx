@@ -74,6 +74,7 @@ export function TerminalScreen({ tab, isShown, onLeave }: { tab: ShellTab; isSho
 
 function ShellEndNotice({ tab, state }: { tab: ShellTab; state: Extract<ShellState, { is: 'exited' | 'failed' }> }) {
   const candidates = listServiceTasks(tab.serviceId).filter(canOpenShell);
+  /** The task in which a new shell can open: the same one, or else its replacement, which has the same name. */
   const task =
     candidates.find(({ id }) => id === tab.taskId) ??
     candidates.find((candidate) => formatTaskName(candidate) === tab.name);

@@ -1,4 +1,7 @@
-/** The timeline's event list, grouped by day, the newest first. */
+/**
+ * The event list of the Timeline view (the cluster's event history), grouped by day, the newest first. `subject` and
+ * `kind` are the view's filters, or "". Some events before `cutAt` were left out, since there were too many.
+ */
 import { useComputed } from '@preact/signals';
 import { History } from 'lucide-preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';

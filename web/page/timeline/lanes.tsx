@@ -1,6 +1,8 @@
 /**
- * The timeline's lanes: one row of marks on the time axis for each kind of event. Keyboard and screen reader users get
- * the same information from the event list below.
+ * The lanes of the Timeline view (the cluster's event history): one row of marks on the time axis for each kind of
+ * event. Each mark stands for an event (`happening`), and knows the ids of its `rows` in the event list below. Marks
+ * that would overlap are merged into a `MarkCluster`. Keyboard and screen reader users get the same information from
+ * that list.
  */
 import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
@@ -34,6 +36,7 @@ interface LanesProps {
 export function TimelineLanes({ axis, marks, kind, cutAt, selection }: LanesProps) {
   const [element, width] = useWidth();
   const { period } = axis;
+  /** The times whose events are missing. */
   const gaps: AxisPeriod[] = [
     ...marks.filter(({ happening, to }) => happening.kind === 'gap' && to >= period.from),
     ...(cutAt === null ? [] : [{ from: period.from, to: cutAt }]),
@@ -53,7 +56,10 @@ export function TimelineLanes({ axis, marks, kind, cutAt, selection }: LanesProp
   );
 }
 
-/** A condition that has ended is never red, even if its node has a new problem. */
+/**
+ * A condition that has begun and ended, such as a node being down, is never red, even if its node has a new problem.
+ * `to` is Infinity while it lasts.
+ */
 function getMarkTone({ happening, to }: TimelineMark): { tone: StatusTone } {
   return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : getEventTone(happening) };
 }

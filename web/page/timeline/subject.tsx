@@ -15,8 +15,8 @@ const listClusterNames = (): string[] =>
     .sort(compareNaturally);
 
 /**
- * The timeline's filter by service, stack or node. The name of an existing object applies immediately. Any other name,
- * such as that of a removed service, applies after Enter.
+ * The field that filters the cluster's event history by service, stack or node (the `subject`). The name of an existing
+ * object applies immediately. Any other name, such as that of a removed service, applies after Enter.
  */
 export function SubjectField({ subject }: { subject: string }) {
   const id = useId();

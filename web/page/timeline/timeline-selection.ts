@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals';
 
 /**
- * The state that the timeline's lanes and its event list share: which rows are hovered, and which are expanded. All
- * values are row ids.
+ * The state that two parts of the Timeline view share: the marks on its time axis, and the list of events below them.
+ * It says which rows of the list are hovered, and which are expanded. All values are row ids.
  */
 export class TimelineSelection {
   readonly hovered = signal<readonly string[]>([]);

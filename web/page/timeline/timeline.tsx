@@ -1,4 +1,8 @@
-/** The Timeline view: changes, failures and resource usage on one time axis, and the same events as a list below. */
+/**
+ * The Timeline view: changes, failures and resource usage on one time axis, and the same events as a list below. Each
+ * kind of event has a row (a lane) on the axis, in which the events appear as marks. `subject` filters them by the name
+ * of a service, stack or node.
+ */
 import { DAY } from '../../../lib/clock.js';
 import './timeline.css';
 import { useMemo } from 'preact/hooks';
@@ -98,6 +102,7 @@ function UsageCharts({
   // A secret or a volume has timeline events, but no resource usage.
   if (failure?.code === 'NOT_FOUND') return null;
   const requestCharts = chartSet.charts.filter(({ unit }) => unit === 'requests/s');
+  /** "" selects the request charts. "resources" selects CPU and memory, which are always the first two charts. */
   const shown = requestCharts.length > 0 && getQueryParam('charts') !== 'resources' ? '' : 'resources';
   return (
     <Card>

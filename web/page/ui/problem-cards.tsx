@@ -53,6 +53,7 @@ function findSubject(labels: Record<string, string> = {}): { kind: ProblemSubjec
   return kind && { kind, name: labels[kind] ?? '' };
 }
 
+/** `before` describes the change that preceded the problem. `is_muted`: silences or labels suppress all its alerts. */
 function ProblemCard({ group }: { group: ReportedProblemGroup }) {
   const { title, since, problems, before, advice, is_muted } = group;
   const [mainProblem, ...others] = problems;
@@ -114,6 +115,7 @@ function Advice({ text }: { text: string }) {
   );
 }
 
+/** Each step of the advice is a list of alternatives. */
 function Steps({ steps }: Pick<AdviceSentence, 'steps'>) {
   const lines = steps.map((alternatives) =>
     alternatives.map((alternative, position) => (

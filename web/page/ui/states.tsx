@@ -25,6 +25,7 @@ export const Loading = ({ lines = 3 }: { lines?: number }) => (
   </div>
 );
 
+/** `isPassing` means that the failure is transient. */
 export function ErrorState({ failure: { code, message, isPassing } }: { failure: WebUiCallFailure }) {
   const isNotFound = code === 'NOT_FOUND';
   return (

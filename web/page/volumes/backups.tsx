@@ -1,6 +1,8 @@
 /**
  * The backups section of a volume's view. The list of stored backups is loaded only on request, since a node must start
- * restic to read it. A backup is "suspect" if it was empty or had shrunk, and so does not count as good.
+ * restic to read it. A backup is "suspect" if it was empty or had shrunk, and so does not count as good. The `target`
+ * is the storage for backups, such as an S3 bucket. `log` is the state of PostgreSQL's WAL archiving, and its `span` is
+ * the time range in which any moment can be restored.
  */
 import { Archive, List } from 'lucide-preact';
 import { useState } from 'preact/hooks';
@@ -74,7 +76,10 @@ const RestorableRange = ({ from, until }: RestorableTimeRange) => (
   </span>
 );
 
-/** Shows how much of PostgreSQL's write-ahead log is stored in the backup target, and how much the WAL receiver has. */
+/**
+ * Shows how much of PostgreSQL's write-ahead log is stored in the backup target, and how much has reached the WAL
+ * receiver: the service that streams it to another node, from where it is archived.
+ */
 const ArchiveLag = ({ stored, received }: { stored: string; received: string }) => (
   <>
     The target has everything up to <RelativeTime time={stored} />

@@ -1,6 +1,7 @@
 /**
  * Shows the progress and the results of data operations, such as moves, backups and restores, for volumes and for whole
- * stacks.
+ * stacks. `share` is the completed fraction. A `suspect` backup was stored, but was empty or had shrunk, and so does
+ * not count as good.
  */
 import type { ComponentChildren } from 'preact';
 import type { DataOperationSummary, VolumeDetail } from '../../protocol/volumes.js';

@@ -1,6 +1,7 @@
 /**
  * Components that the list of volumes and the view of a single volume share. A volume's `home` is the node with its
- * true copy, which is the authoritative copy that tasks use.
+ * true copy, which is the authoritative copy that tasks use. `standing` is the state of that node. It does not matter
+ * for a volume with a driver or driver options (`hasDriver`), which every node may reach.
  */
 import type { DataOperationSummary, VolumeNodeLocation, VolumeSummary } from '../../protocol/volumes.js';
 import { urls } from '../router.js';

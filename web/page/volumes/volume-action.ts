@@ -3,8 +3,10 @@ import type { VolumeSummary } from '../../protocol/volumes.js';
 type VolumeFields = Pick<VolumeSummary, 'home' | 'hasDriver' | 'isMissing' | 'lastBackupAt'>;
 
 /**
- * Returns the action that the web UI offers for a volume. A move needs the data on a node that is up (`home`).
- * Otherwise, only a restore from a backup is possible.
+ * Returns the action that the web UI offers for a volume. `home` is the node that has the volume's data, and `standing`
+ * is that node's state. A move needs the node to be up and the data to be there. Otherwise, only a restore from a
+ * backup is possible. A volume with a driver or driver options (`hasDriver`) gets no action, since every node may reach
+ * its data.
  */
 export function chooseVolumeAction({
   home,

@@ -1,6 +1,7 @@
 /**
  * The view of one volume: where its data is, who uses it, and how it is protected. The "true copy" is the authoritative
- * copy of a local volume, which tasks use. It is on the node `home`.
+ * copy of a local volume, which tasks use. It is on the node `home`. A `standby` is a second PostgreSQL server that
+ * replicates the database in the volume.
  */
 import { ArchiveRestore, ArrowRightLeft } from 'lucide-preact';
 import type { VolumeDetail } from '../../protocol/volumes.js';
@@ -53,6 +54,7 @@ const ACTION_BUTTONS = {
   'restore-volume': { icon: ArchiveRestore, children: 'Restore' },
 };
 
+/** The action's `node` is "", so the managers choose the node unless the user picks one in the dialog. */
 function VolumeActionButton({ volume }: { volume: VolumeDetail }) {
   const kind = chooseVolumeAction(volume);
   return kind ? <ActionButton {...ACTION_BUTTONS[kind]} action={{ kind, volume: volume.ref, node: '' }} /> : null;

@@ -1,3 +1,8 @@
+/**
+ * Handles the call `access`, which lists who may use the web UI: the sign-ins of this `swarm ui` process, and the
+ * sign-ins, links and client certificates that the managers store ("grants"). If the managers' part cannot be read,
+ * `teamFailure` says why.
+ */
 import { SwarmError } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { listWebUiOrigins } from '../../../model/access/web-ui-address.js';

@@ -4,6 +4,7 @@ import { normalizeRole } from '../../../model/access/roles.js';
 import type { AccessEntry } from '../../protocol/access.js';
 import type { WebUiCallContext } from '../context.js';
 
+/** `team` means signed in to the web UI that the managers serve, as opposed to a user's `local` process. */
 const STATE_BY_CREDENTIAL = { link: 'invited', sign_in: 'team', certificate: 'certificate' } as const;
 
 /** Returns the sign-ins that only this `swarm ui` process knows. */
@@ -21,8 +22,8 @@ export const listLocalSignIns = ({ localSignIns, user }: WebUiCallContext): Acce
   }));
 
 /**
- * Returns the grants that the managers store. Reads this manager's own copy of the store, which is also the copy that
- * it authenticates users against.
+ * Returns the sign-ins, unused links and client certificates that the managers store ("grants"). With `own_copy`, the
+ * manager reads its own replica of the store, which is also the one that it authenticates users against.
  */
 export async function fetchClusterGrants({ cluster, call, user }: WebUiCallContext): Promise<AccessEntry[]> {
   const { grants } = await cluster.listGrants({ own_copy: true, with_certificates: true }, call);

@@ -1,6 +1,7 @@
 /**
- * The sign-ins of `swarm ui`. They exist only in the memory of that process, so they need no quorum, and end when it
- * exits.
+ * The sign-ins of `swarm ui`, the command that serves the web UI from a user's own process. A browser signs in by
+ * redeeming a one-time link for a lasting token. The sign-ins exist only in the memory of that process, so they need no
+ * quorum, and end when it exits.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
@@ -56,6 +57,10 @@ export class LocalSignInRegistry implements SignInService {
     return [...this.#entries.values()].map(({ signIn }) => signIn);
   }
 
+  /**
+   * Exchanges a link's token for a sign-in token. `stacks` and `shared` stay empty, since they apply only to the role
+   * `deploy`.
+   */
   redeem(linkToken: string): Promise<string> {
     const since = this.#clock.now();
     const link = this.#links.get(hashCredential(linkToken));

@@ -47,7 +47,10 @@ export function createChange(
   return { verb, kind, name, why: '', differences: [], effects: [], ...overrides };
 }
 
-/** `basisInputs` is the state that the plan depends on. The action is refused if that state changes before it runs. */
+/**
+ * `basisInputs` is the state that the plan depends on. The plan carries a hash of it (`basis`), and the action is
+ * refused if that state changes before it runs.
+ */
 export function createPlan(
   command: string,
   basisInputs: unknown,

@@ -1,4 +1,8 @@
-/** The web UI's actions for `swarm stack backup`, `restore` and `cancel`. */
+/**
+ * The web UI's actions for `swarm stack backup`, `restore` and `cancel`. Each returns a plan for the user to confirm,
+ * and a function that runs it. A backup set (`set`) is a backup of a whole stack, which is stored in a `target` such as
+ * an S3 bucket. `mirror` is the server's cache of the cluster state.
+ */
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -76,7 +80,8 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
         plan: buildRestorePlan(request, { ...preview, set }, listMirroredStackServices(preview.stack, mirror.state)),
         async run() {
           const { operation_id } = await cluster.restoreStack({ ...request, replace: preview.replaces }, call);
-          // The restore would now replace something that appeared after the plan, and the user has not agreed to that.
+          // No operation was started: the restore would now replace something that appeared after the plan, and the
+          // user has not agreed to that.
           if (operation_id === '') throw swarmError('PAGE_PLAN_CHANGED', {});
           return {
             text: request.test

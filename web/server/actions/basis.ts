@@ -1,6 +1,7 @@
 /**
- * Detects outdated plans. A plan's basis is a hash of the state that it was made from. Before an action runs, its plan
- * is made again, and must have the same basis as the plan that the user has seen.
+ * Detects outdated plans. A plan is the dry run that the web UI shows before an action or a deploy. A plan's basis is a
+ * hash of the state that it was made from. Before an action runs, its plan is made again, and must have the same basis
+ * as the plan that the user has seen.
  */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';

@@ -1,4 +1,8 @@
-/** The web UI's actions for `swarm alert add`, `test` and `rm`. */
+/**
+ * The web UI's actions for `swarm alert add`, `test` and `rm`. Each returns a plan for the user to confirm, and a
+ * function that runs it. A channel is a URL that alerts are sent to. A channel of the kind `deadman` (a dead man's
+ * switch) gets a regular ping instead of alerts.
+ */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { formatCount } from '../../../lib/format.js';

@@ -19,7 +19,10 @@ export async function previewVolumeMoves(context: WebUiCallContext, node: Node):
   return moves.flatMap(({ answer }) => answer ?? []);
 }
 
-/** The outcomes that a task can have (`fate`), the worst first. */
+/**
+ * The outcomes that a task can have (`fate`), the worst first. `awaits_volume`: it stays, since its local volume is on
+ * the node. `no_place`: no other node can take it. `follows_volume`: it moves together with its volume.
+ */
 const FATE_ORDER: readonly DrainedTask['fate'][] = ['awaits_volume', 'no_place', 'follows_volume', 'moves', 'stops'];
 
 export async function listDrainEffects(

@@ -19,7 +19,9 @@ import { variableActions } from './variables.js';
 import { volumeActions } from './volumes.js';
 
 /**
- * Handles the calls that plan and run the web UI's actions. The compiler requires a handler for each kind of action.
+ * Handles the calls that plan and run the web UI's actions. A plan is a dry run for the user to confirm. Its `basis` is
+ * a hash of the state that it was made from, and a run is refused if that has changed. The compiler requires a handler
+ * for each kind of action.
  */
 const ACTION_HANDLERS: ActionHandlers<WebUiAction['kind']> = {
   ...serviceActions,
@@ -41,8 +43,8 @@ const actionSchema: InputSchema<WebUiAction> = v.lazy((input) =>
 );
 
 /**
- * Checks the role even for a plan, since plans read the server's cached cluster state (the mirror), in which no values
- * are hidden.
+ * Checks the user's role even for a plan, since plans read the server's cache of the cluster state (`mirror`), which
+ * does not hide the values that a role may not see.
  */
 async function prepareAction(action: WebUiAction, context: WebUiCallContext): Promise<PreparedAction> {
   const { user, mirror, call } = context;

@@ -1,4 +1,7 @@
-/** The web UI's action for `swarm node update --availability`. */
+/**
+ * The web UI's action for `swarm node update --availability`. It returns a plan for the user to confirm, and a function
+ * that runs it. With `moveVolumes`, a drain also moves the local volumes of the node's tasks to other nodes.
+ */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -54,8 +57,8 @@ export const nodeActions: ActionHandlers<'set-availability'> = {
       const differences = isUnchanged ? [] : [{ key: 'availability', old: node.spec.availability, new: availability }];
       const effects = availability === 'drain' ? await listDrainEffects(context, node, moves) : [];
       const drainDowntimes = availability === 'drain' ? await forecastDrain(context, node) : [];
-      // The drain's forecast does not know about the volume moves, which are not stored yet, so their downtimes take
-      // precedence.
+      // The forecast of the drain does not know about the volume moves, which are not stored yet. So if both predict a
+      // downtime for a service, that of the move is used.
       const downtimes = new Map(
         [...drainDowntimes, ...moves.flatMap((move) => move.downtimes)].map((downtime) => [downtime.service, downtime]),
       );

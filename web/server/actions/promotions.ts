@@ -1,4 +1,7 @@
-/** The web UI's actions for `swarm service promote` and `swarm stack promote`. */
+/**
+ * The web UI's actions for `swarm service promote` and `swarm stack promote`. Canaries are tasks of a new version that
+ * run beside the old tasks. Promoting them lets the update continue.
+ */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { collectItems } from '../../../lib/listing.js';

@@ -1,6 +1,7 @@
 /**
- * Converts the action that restores a backup set to the managers' request, and the result of their dry run to a plan.
- * Pure.
+ * Converts the web UI's action that restores a backup set (a backup of a whole stack) to a request for the managers,
+ * and the result of their dry run to the plan that the user confirms. The stack is restored in place, as a copy under
+ * another name, or as a temporary copy for a test. `target` is the storage that holds the set. Pure.
  */
 import { formatShortList } from '../../../lib/short-list.js';
 import { describeDowntime } from '../../../model/disruption/format.js';
@@ -31,7 +32,7 @@ export function toRestoreRequest(action: ActionByKind<'restore-stack'>): Restore
 
 const VERBS: Partial<Record<string, PlannedChange['verb']>> = { create: 'create', load: 'create', remove: 'remove' };
 
-/** `live`: the existing services that the restore replaces. */
+/** `existingServices` are the services that the restore replaces. `replaces` says whether it overwrites anything. */
 export function buildRestorePlan(
   request: RestoreStackRequest,
   { set, stack, steps, warnings, downtimes, replaces }: RestoreStackResponse & { set: BackupSet },
@@ -39,8 +40,8 @@ export function buildRestorePlan(
 ): ActionPlan {
   const time = formatUtcTime(set.time);
   const unchanged = steps.filter(({ action }) => action === 'keep').map(({ kind, name }) => `${kind} ${name}`);
-  // The steps' details are left out of the plan's hash: they name nodes, and the choice of nodes varies with their
-  // load.
+  // The steps' details are left out of the hash that detects an outdated plan: they name nodes, and the choice of nodes
+  // varies with their load.
   const basisInputs = [
     steps.map(({ action, kind, name }) => [action, kind, name]),
     warnings,

@@ -1,4 +1,7 @@
-/** The web UI's actions for `swarm service rollback` and `swarm stack rollback`. */
+/**
+ * The web UI's actions for `swarm service rollback` and `swarm stack rollback`. Each returns a plan for the user to
+ * confirm, and a function that runs it. A revision is a numbered, stored version of a service or a stack.
+ */
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -78,7 +81,7 @@ async function findDeployingStack(context: WebUiCallContext, service: Service): 
   return last?.cause === 'deployed' && isRevisionInProgress(last) ? stack : undefined;
 }
 
-/** Rolls back the whole stack, since rolling back one service would leave the rest of the release running. */
+/** Rolls back the whole stack, since rolling back one service would leave the rest of the deploy's changes running. */
 async function prepareDeployAbort(
   context: WebUiCallContext,
   stack: string,

@@ -1,4 +1,7 @@
-/** Builds the plan for an action that changes one service: the differences, the effects on tasks, and warnings. */
+/**
+ * Builds the plan that the web UI shows before an action changes one service: the differences, the effects on tasks,
+ * and warnings. The effects come from a forecast, which is a dry run of the scheduler.
+ */
 import { collectItems } from '../../../lib/listing.js';
 import { maskDifferences } from '../../../model/access/passwords.js';
 import { describeDowntime } from '../../../model/disruption/format.js';

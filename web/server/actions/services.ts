@@ -1,4 +1,7 @@
-/** The web UI's actions for `swarm service scale` and `swarm service update`. */
+/**
+ * The web UI's actions for `swarm service scale` and `swarm service update`. Each returns a plan for the user to
+ * confirm, and a function that runs it.
+ */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { formatCount } from '../../../lib/format.js';

@@ -14,7 +14,10 @@ import {
 } from './action-handler.js';
 
 const SIGN_IN_TEXTS = { kind: 'sign-in of', note: 'its open tabs and terminals close at once', noun: 'ui' };
-/** `noun` is the `formatSwarmCommand` subcommand that revokes this kind of access. */
+/**
+ * `local`: signed in to this `swarm ui` process. `team`: signed in to the web UI that the managers serve. `invited`:
+ * has an unused sign-in link. `noun` is the `swarm` subcommand that revokes this kind of access.
+ */
 const TEXTS_BY_STATE = {
   local: SIGN_IN_TEXTS,
   team: SIGN_IN_TEXTS,

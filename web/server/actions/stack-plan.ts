@@ -1,4 +1,7 @@
-/** Converts the plan of a stack's deploy or rollback to the form that the web UI shows. */
+/**
+ * Converts the plan of a stack's deploy or rollback to the form that the web UI shows. Its `basis` is a hash of the
+ * steps and of the stack's last change by a user: a run is refused if the hash has changed by then.
+ */
 import { maskDifferences } from '../../../model/access/passwords.js';
 import { describeDowntime } from '../../../model/disruption/format.js';
 import { findLastRequestedRevision } from '../../../model/revision/stack-history.js';
@@ -14,7 +17,9 @@ import { computeBasis } from './basis.js';
 
 export const TASKS_NAMED_MAX = 6;
 
-/** Asks the scheduler for its forecast. Throws the error with which the managers would refuse the plan. */
+/**
+ * Asks the scheduler to predict the effects on tasks. Throws the error with which the managers would refuse the plan.
+ */
 export async function buildStackPlan(
   access: WarningRuleAccess,
   planned: PlannedDeploy,
@@ -45,7 +50,10 @@ export async function buildStackPlan(
   };
 }
 
-/** Stores the revision, and returns without following it, since the leader rolls it out by itself. */
+/**
+ * Stores the stack's new version (a revision), and returns without watching the rollout, which the leader carries out
+ * by itself. `deploy` would wait for it, so it is interrupted at once.
+ */
 export async function submitWithoutWaiting(
   context: WebUiCallContext,
   planned: PlannedDeploy,

@@ -1,4 +1,8 @@
-/** The web UI's actions for `swarm stack env set` and `swarm stack env rm`. */
+/**
+ * The web UI's actions for `swarm stack env set` and `swarm stack env rm`, which change the variables that the cluster
+ * stores for a stack, and update the services that use them. A variable is `plain`, or `sealed` so that only tasks get
+ * its value. A `generated` one is a random sealed password.
+ */
 import * as v from 'valibot';
 import { limits } from '../../../lib/limits.js';
 import { parseVariableName } from '../../../model/variables/names.js';
@@ -75,7 +79,8 @@ async function prepareVariableChange(
     'variable',
     variable,
   );
-  // Each preview generates a different id for the new value, so the plan's hash uses the displayed differences instead.
+  // Each preview generates a different id for the new value, so the hash that detects an outdated plan uses the
+  // displayed differences instead.
   const basisInputs = [before, changes.map((entry) => [entry.name, entry.differences])];
   return {
     plan: createPlan(command, basisInputs, {

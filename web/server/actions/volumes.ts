@@ -1,4 +1,8 @@
-/** The web UI's actions for `swarm volume move` and `restore`. */
+/**
+ * The web UI's actions for `swarm volume move` and `restore`. Each returns a plan for the user to confirm, and a
+ * function that runs it. `mirror` is the server's cache of the cluster state. A volume's `generation` rises whenever
+ * its data moves or is replaced, which makes a plan outdated.
+ */
 import * as v from 'valibot';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -35,6 +39,9 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
       const differences = [{ key: 'node', old: mirror.state.getNodeName(volume.node_id), new: toNode }];
       const otherVolumes = volumes.slice(1);
       const stopText = `stops ${formatTaskCount(tasks.length)} for a last pass, then continues on ${toNode}: ${formatShortList(tasks)}`;
+      /**
+       * If the destination has a PostgreSQL standby that is in sync, the move promotes it instead of copying the data.
+       */
       const isSwitchover =
         isStandbyInSync(volume) && mirror.state.getNodeName(volume.standby?.node_id ?? '') === toNode;
       const switchoverEffects: PlannedTaskEffect[] = [
@@ -79,6 +86,10 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
       const { backup_status: status } = volume;
       if (status.last_good_at === '')
         throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: 'it has no backup' });
+      /**
+       * "" selects the latest backup. If that one is `suspect` (it was empty or had shrunk), the last good one is named
+       * instead.
+       */
       const snapshot = status.suspect ? status.last_snapshot : '';
       const flags = [...(node ? ['--node', node] : []), ...(snapshot ? ['--snapshot', snapshot] : [])];
       const time = formatUtcTime(getRestorableSpan(status)?.until ?? status.last_good_at);

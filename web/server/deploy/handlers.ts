@@ -1,4 +1,8 @@
-/** Handles the web UI's deploy calls: `swarm stack deploy` with files that the browser has uploaded. */
+/**
+ * Handles the web UI's deploy calls: `swarm stack deploy` with files that the browser has uploaded. `deploy.check`
+ * validates the files, and returns errors and warnings as `remarks`. `deploy.plan` is a dry run. `deploy.run` plans
+ * again, and deploys only if the plan's hash (`basis`) equals that of the plan that the user has seen.
+ */
 import * as v from 'valibot';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -65,8 +69,8 @@ export const deployHandlers: CallHandlerMap<DeployCalls> = {
 };
 
 /**
- * Reads the files twice if the stack has stored variables, since the stack's name may be known only after the first
- * read.
+ * Reads the files twice if the cluster stores variables for the stack, since the stack's name may be known only after
+ * the first read.
  */
 async function readWithStoredVariables(upload: StackUpload, context: WebUiCallContext): Promise<UploadReadResult> {
   const { clock, call } = context;

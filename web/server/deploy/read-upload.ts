@@ -17,9 +17,14 @@ import { findLocalValues, type LocalValue } from '../../../stackfiles/variables/
 import type { UploadCheckResult, UploadDiagnostic, StackUpload } from '../../protocol/deploy.js';
 import { toVirtualPath, UploadedFiles, withUserPaths } from './uploaded-files.js';
 
+/** `stored`: the variables that the cluster stores for the stack. */
 export type UploadToRead = StackUpload & { stored?: VariableList };
 
 export interface UploadReadResult {
+  /**
+   * The result for the browser: errors and warnings (`remarks`), the files that were read (`used`), and those that are
+   * missing (`wanted`).
+   */
   checked: UploadCheckResult;
   /** Set if the stack can be deployed. */
   ready?: { specs: StackSpecs; env: Map<string, string>; localValues: LocalValue[] };

@@ -29,6 +29,7 @@ export class UploadedFiles {
     );
   }
 
+  /** The uploaded files that were read (`used`), and the files that were looked up but are missing (`wanted`). */
   get report(): Pick<UploadCheckResult, 'used' | 'wanted'> {
     return { used: [...this.#used], wanted: [...this.#missing].map(([path, isRequired]) => ({ path, isRequired })) };
   }

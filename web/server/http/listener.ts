@@ -28,6 +28,7 @@ const PLAIN_TEXT = 'text/plain; charset=utf-8';
 const REFRESH_S = 5;
 
 export interface WebUiListenerOptions {
+  /** How browsers reach the web UI: on loopback, directly over TLS, or through a reverse proxy. */
   entrance: WebUiExposure;
   /** Returns the current server. Throws PAGE_UNAVAILABLE while there is none. */
   getServer: () => WebUiServer;
@@ -37,6 +38,10 @@ export interface WebUiListenerOptions {
 export class WebUiListener {
   readonly server: http.Server | https.Server;
   readonly #options: WebUiListenerOptions;
+  /**
+   * Limits unauthenticated connections (`pageStrangers`) separately from the WebSockets of signed-in tabs (`pageTabs`).
+   * In the names of limits and errors, "page" means the web UI.
+   */
   readonly #connections: ConnectionLimiter;
   readonly #tabsMax = getConnectionLimit('pageTabs');
 

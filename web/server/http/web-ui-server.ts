@@ -1,4 +1,8 @@
-/** Serves the web UI: its static files, the sign-in route, and the WebSocket of each browser tab. */
+/**
+ * Serves the web UI: its static files, the sign-in route, and the WebSocket of each browser tab. A browser signs in by
+ * redeeming the token of a one-time link for a lasting token. A `GrantHolder` is the signed-in user, with name and
+ * role.
+ */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';

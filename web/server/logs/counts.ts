@@ -1,4 +1,8 @@
-/** Counts the matches of a log query in equal time buckets, for the histogram of the log view. */
+/**
+ * Counts the matches of a log query in equal time buckets, for the histogram of the log view. An empty `since` or
+ * `until` means no bound. The search request calls the buckets `spans`, and `gaps` are the times whose lines are
+ * missing.
+ */
 import { parseTime, SECOND, type Millis } from '../../../lib/clock.js';
 import { toLogStamp } from '../../../lib/log-stamp.js';
 import type { LogCounts, LogQuery } from '../../protocol/logs.js';

@@ -1,6 +1,6 @@
 /**
- * Converts log lines and timeline entries from the managers to the entries of the log view. Each entry gets a position:
- * a timestamp with a tie-breaker, which sorts as text.
+ * Converts log lines, and entries of the cluster's event history (the timeline), to the entries of the log view. Each
+ * entry gets a position: a timestamp with a tie-breaker, which sorts as text.
  */
 import { FIRST_STAMP, parseLogStamp } from '../../../lib/log-stamp.js';
 import { maskTimelineEntry } from '../../../model/access/passwords.js';
@@ -56,7 +56,8 @@ export interface LogEventQuery extends Partial<Pick<TimelineRequest, 'since' | '
 }
 
 /**
- * Calls `onEntry` for each timeline entry that names the source. `event` is undefined if the entry should not be shown.
+ * Calls `onEntry` for each timeline entry that names the source (the task, service or stack whose log is shown).
+ * `event` is undefined if the entry should not be shown.
  */
 export function readEvents(
   { cluster, call, user }: Pick<WebUiCallContext, 'cluster' | 'call' | 'user'>,

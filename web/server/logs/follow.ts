@@ -1,6 +1,8 @@
 /**
- * Streams new log lines from the engines, and new timeline events, to a browser tab. They are batched at a rate that
- * the tab can display.
+ * Streams new log lines from the engines, and new events of the cluster's history, to a browser tab. They are batched
+ * at a rate that the tab can display.
+ * The `source` is the task, service or stack whose log is shown. A position (`at`) is a timestamp with a tie-breaker,
+ * and sorts as text. Notices tell the user why lines are missing. `mirror` is the server's cache of the cluster state.
  */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
@@ -26,10 +28,13 @@ import { describeLogTask, toLogsTarget, listSourceServices, TAIL_MIN, computeTai
 const BATCH_INTERVAL_MS: Millis = 100;
 /** Reading pauses when a batch reaches either limit. */
 const [BATCH_LINES, BATCH_BYTES] = [1_000, 256 * 1024];
-/** If every batch has been full for this long, the follower skips ahead to the present. */
+/** If every batch has been full for this long, the stream skips ahead to the present. */
 export const LAG_MAX_MS: Millis = 10_000;
 const EVENTS_MAX = 200;
-/** The tab keeps the notices of its previous call for this long, so that the managers have time to repeat them. */
+/**
+ * An empty list of notices is sent only after this time. Until then the tab keeps those of its previous call, so that
+ * the managers have time to repeat them.
+ */
 const NOTICE_GRACE_MS: Millis = 3_000;
 const RETRY_DELAY_MS: Millis = 1_000;
 
@@ -150,6 +155,7 @@ class LogFollower {
     this.#batch.bytes += stored.data.length;
   }
 
+  /** Tells the user that lines are missing, when a task's new stream begins after the last line that the tab has. */
   #addGap({ task, at }: LogLine): void {
     const { name } = describeLogTask(task, this.#request.query, this.#context.mirror.state);
     const text = `some lines of ${name} are left out here, since they arrived faster than the web UI could load them`;

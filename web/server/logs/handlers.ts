@@ -1,4 +1,7 @@
-/** Handles the calls of the web UI's log view. */
+/**
+ * Handles the calls of the web UI's log view. A position identifies a log entry: it is a timestamp of 30 characters,
+ * followed by a tie-breaker.
+ */
 import * as v from 'valibot';
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { resolveLogRetention } from '../../../model/logs/retention.js';
@@ -44,7 +47,11 @@ export const logHandlers: CallHandlerMap<LogCalls> = {
   logRemoved: defineQuery('view', emptySchema, (_, context) => listRemovedServices(context)),
 };
 
-/** Returns the services that were removed within the log retention period, whose logs may therefore still exist. */
+/**
+ * Returns the services that were removed within the log retention period, whose logs may therefore still exist. They
+ * are found in the cluster's event history (`timeline`). Those that exist again in the cached cluster state (`mirror`)
+ * are left out.
+ */
 async function listRemovedServices({ cluster, call, clock, mirror }: WebUiCallContext): Promise<RemovedService[]> {
   await mirror.waitUntilLoaded(call.signal);
   const { age } = resolveLogRetention((await cluster.getCluster({}, call)).spec.log_retention);

@@ -14,7 +14,10 @@ import type { LogQuery } from '../../protocol/logs.js';
 import type { WebUiCallContext } from '../context.js';
 import { toLogsTarget, computeTail } from './source.js';
 
-/** Returns the matches among the last lines that the engines have, oldest first. Throws PAGE_SEARCH_TOO_NEW. */
+/**
+ * Returns the matches among the last lines that the engines have, oldest first. Throws PAGE_SEARCH_TOO_NEW for a
+ * regular expression or the log of HTTP requests, which need a newer manager.
+ */
 export async function searchEngines(
   query: LogQuery,
   { cluster, call, mirror }: WebUiCallContext,

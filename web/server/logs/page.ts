@@ -1,6 +1,8 @@
 /**
  * Reads one page of a log, before or after a position (a timestamp with a tie-breaker). A page has the lines that the
- * nodes retain, notices about gaps in them, and the timeline events of the same period.
+ * nodes retain, notices about gaps in them, and the events of the same period from the cluster's history (the
+ * timeline). Its `edge` is the position at which the next page begins, or null if there is none. The `source` is the
+ * task, service or stack whose log is read.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { FIRST_STAMP, LAST_STAMP, incrementLogStamp, parseLogStamp } from '../../../lib/log-stamp.js';
@@ -116,8 +118,8 @@ const GAP_CAUSES: Record<LogGap['cause'], string> = {
 };
 
 /**
- * Returns an event at the end of the gap, or as close to it as the window allows. Returns undefined if the gap is
- * outside the window.
+ * Returns an event at the end of the gap, or as close to it as the page's range allows. Returns undefined if the gap is
+ * outside that range.
  */
 function toGapEvent(window: PositionRange, gap: LogGap, state: MirrorState): LogEvent | undefined {
   const [since, until] = [parseLogStamp(gap.since) ?? FIRST_STAMP, parseLogStamp(gap.until) ?? LAST_STAMP];

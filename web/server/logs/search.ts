@@ -20,14 +20,20 @@ const PAGE_BYTES = 1024 * 1024;
 const SEARCH_LIMIT = PAGE_LINES + 200;
 export const NOTICES_MAX = 20;
 
-/** Everything in a search response except its lines. */
+/**
+ * Everything in a search response except its lines: a description of each task that wrote them (`origins`), the times
+ * whose lines are lost (`gaps`), and messages that say why lines are missing.
+ */
 export interface SearchMetadata {
   origins: Map<string, LogOrigin>;
   gaps: LogGap[];
   notices: string[];
 }
 
-/** Passes each response to `onResponse`, until that returns false. */
+/**
+ * Passes each response to `onResponse`, until that returns false. `spans` asks for the number of matches in that many
+ * time buckets. A `limit` of 0 means none.
+ */
 export async function searchLogs(
   query: LogQuery,
   options: Partial<Pick<SearchLogsRequest, 'newest_first' | 'limit' | 'spans'>>,
@@ -101,6 +107,7 @@ export async function findLines(
     return limit > 0 || page.next === undefined; // the metadata may come last
   });
   if (page.next === undefined && limit > 0 && page.stored.length === limit) return findLines(query, toward, context, 0);
+  /** Each line gets a position: its timestamp with a tie-breaker, which identifies it. */
   const positioners = new Map<string, LinePositioner>();
   const lines = (toward === 'earlier' ? page.stored.reverse() : page.stored).map((stored): LogLine => {
     const positioner = positioners.get(stored.task_id) ?? new LinePositioner();

@@ -1,6 +1,6 @@
 /**
- * Resolves a log source (a task, service or stack) against the cluster state. The source may have been removed, since
- * logs and events outlive it.
+ * Resolves a log source (a task, service or stack) against the server's cache of the cluster state (`MirrorState`). The
+ * source may have been removed, since logs and events outlive it.
  */
 import { shortenId } from '../../../lib/human.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -70,6 +70,10 @@ export function describeLogTask(
   return { id, name: source.kind === 'stack' ? stripStackPrefix(source.name, name) : name, node };
 }
 
+/**
+ * Returns what the log view shows about its source: the title, the service and stack, the equivalent command, and
+ * whether HTTP requests are logged (`none` if there are no routes).
+ */
 export function describeLogSubject(query: LogQuery, state: MirrorState, origins = NO_ORIGINS): LogSubject {
   const { kind, name } = query.source;
   const [origin] = origins.values();

@@ -1,5 +1,7 @@
 /**
  * Builds the details that the web UI shows for one node: its properties, the progress of its drain, and its volumes.
+ * `shortcomings` are the requirements that the host does not meet. `allowed` are the privileges that tasks may use
+ * there. `MirrorState` is the server's cache of the cluster state.
  */
 import { compareNaturally } from '../../../lib/human.js';
 import { listRemainingTasks, listUndrainedServices } from '../../../model/convergence/drain.js';
@@ -43,6 +45,10 @@ function computeDrainProgress(node: Node, state: MirrorState): DrainProgress {
   };
 }
 
+/**
+ * Returns the volumes that have a copy on the node. The state `true` marks the authoritative copy, which tasks use. It
+ * is on the volume's `node_id`.
+ */
 export function listNodeVolumes(nodeId: string, volumes: readonly Volume[]): NodeVolumeCopy[] {
   return volumes
     .flatMap(({ id, node_id, copies, services }): NodeVolumeCopy[] => {

@@ -1,3 +1,7 @@
+/**
+ * Handles the web UI's calls about nodes. The calls that end in `.use` return resource usage. `mirror` is the server's
+ * cache of the cluster state.
+ */
 import * as v from 'valibot';
 import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import type { NodeViewCalls } from '../../protocol/nodes.js';

@@ -1,4 +1,7 @@
-/** Reads the current resource usage of all nodes from the latest samples of the usage history. */
+/**
+ * Reads the current resource usage of all nodes from the latest samples of the usage history. The history has one
+ * `line` of samples for each node and resource (`measure`).
+ */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { getNodeName } from '../../../model/node/name.js';
 import type { UsageLine } from '../../../model/usage/history.js';

@@ -11,7 +11,7 @@ import type { Task } from '../../../proto/types.js';
 import type { TaskUsageSummary } from '../../protocol/nodes.js';
 import type { WebUiCallContext } from '../context.js';
 
-/** Each measurement opens its own tunnel to the node, and takes the engine a second or two. */
+/** Each measurement opens its own connection from a manager to the node, and takes the engine a second or two. */
 const CONCURRENCY = 25;
 /** An engine never responds for a container that it cannot reach, for example because its disk hangs. */
 const MEASURE_TIMEOUT_MS: Millis = 10_000;

@@ -1,4 +1,7 @@
-/** Handles the call `picture`, which streams the cluster summary to a browser tab: first a snapshot, then updates. */
+/**
+ * Handles the call `picture`, which streams the cluster summary (nodes, services, tasks and health) to a browser tab:
+ * first a snapshot, then updates.
+ */
 import { once } from 'node:events';
 import type { PictureCalls, ClusterSummaryUpdate } from '../../protocol/picture.js';
 import { emptySchema, type CallHandlerMap } from '../call-handler.js';
@@ -9,6 +12,10 @@ export const pictureHandlers: CallHandlerMap<PictureCalls> = {
     request: emptySchema,
     // No updates are queued for a slow tab. If the tab has missed one, it gets a new snapshot once it has caught up.
     async serve(_, { picture, call }, channel) {
+      /**
+       * `behind`: the socket is full, but the tab has been sent every update. `missed`: an update was dropped while the
+       * socket was full.
+       */
       let state: 'current' | 'behind' | 'missed' = 'current';
       const send = (update: ClusterSummaryUpdate): void => {
         if (state !== 'current') state = 'missed';

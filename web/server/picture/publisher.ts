@@ -41,7 +41,9 @@ export class ClusterSummaryPublisher {
   readonly #listeners = new Set<(update: ClusterSummaryUpdate) => void>();
   #health: ClusterSummaryUpdate['health'];
   #traffic: NonNullable<ClusterSummaryUpdate['traffic']> = [];
+  /** Set while this server cannot confirm that the summary is current. */
   #outage: SummaryOutage | null = null;
+  /** When the summary was last known to be current. */
   #confirmedAt: Millis | null = null;
   #cancelBatchTimer: Cancel | undefined;
 
@@ -124,6 +126,7 @@ export class ClusterSummaryPublisher {
     return { ...(nodes && { nodes }), ...(services && { services }), ...(tasks && { tasks }) };
   }
 
+  /** `is_own_copy` means that the manager has no quorum, and has answered from its own replica of the store. */
   async #pollHealth(signal: AbortSignal): Promise<void> {
     const { cluster, clock } = this.#backend;
     const cancel = clock.after(HEALTH_TIMEOUT_MS, () =>

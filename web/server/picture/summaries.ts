@@ -1,4 +1,7 @@
-/** Reduces nodes, services and tasks to the summaries that every browser tab keeps. */
+/**
+ * Reduces nodes, services and tasks to the summaries that every browser tab of the web UI keeps. `MirrorState` is the
+ * server's cache of the cluster state.
+ */
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { formatFamiliarImage } from '../../../lib/human.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
@@ -109,7 +112,8 @@ export function getTaskPhase(task: Task, state: MirrorState): TaskDisplayPhase {
   if (isOnLostNode(task, state)) return 'lost';
   if (!isDesiredToRun(task)) return 'stopping';
   if (taskState === 'running') return isTaskUp(task) ? 'running' : 'unready';
-  // In a crash loop, the replacement task spends most of its time in the restart delay, so it is shown as failed.
+  // The desired state `ready` means that the task may not start yet. In a crash loop, the replacement task spends most
+  // of its time in the restart delay, so it is shown as failed.
   if (task.desired_state === 'ready') return task.crashes > 0 ? 'failed' : 'waiting';
   return 'starting';
 }

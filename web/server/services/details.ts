@@ -1,4 +1,7 @@
-/** Builds the details that the web UI shows for one service: its settings, and the objects that it uses. */
+/**
+ * Builds the details that the web UI shows for one service: its settings, and the objects that it uses. `hasView` says
+ * whether the web UI has a view of such an object to link to. `MirrorState` is the server's cache of the cluster state.
+ */
 import { parseTime } from '../../../lib/clock.js';
 import { maskValue } from '../../../model/access/passwords.js';
 import { withNetworkNames } from '../../../model/network/targets.js';
@@ -45,7 +48,7 @@ export function buildServiceDetails(service: Service, state: MirrorState, role: 
   };
 }
 
-/** The `deploy` keys come last, as in most stack files. */
+/** Gets all settings by comparing the spec with none. The `deploy` keys come last, as in most stack files. */
 function listSettings(spec: ServiceSpec, role: Role): ServiceSetting[] {
   const rank = ({ key }: ServiceSetting): number => Number(key.startsWith('deploy.'));
   return diffServiceSpecs(null, spec)
@@ -70,6 +73,10 @@ function listNotes(service: Service): string[] {
   return notes.flatMap((note) => note || []);
 }
 
+/**
+ * All scheduled times up to `settled` have been handled, so the next one follows it. It is unknown while the status is
+ * of an earlier schedule.
+ */
 function toScheduleSummary(
   cron: string,
   status: { schedule: string; settled: string } | null,

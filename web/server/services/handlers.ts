@@ -1,3 +1,7 @@
+/**
+ * Handles the calls of a service's view in the web UI. A live query responds again whenever its result changes.
+ * Revisions are the stored versions of the service's spec.
+ */
 import * as v from 'valibot';
 import type { ServiceCalls } from '../../protocol/services.js';
 import type { RefreshInterval } from '../repeat.js';

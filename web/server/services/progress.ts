@@ -1,6 +1,8 @@
 /**
  * Computes the progress of a service's update or of a job's run, with a waterfall of the time that each task spent in
- * each stage. Whether the service has converged is decided by model/convergence.
+ * each stage. Whether the service has converged is decided by model/convergence, whose result is a `verdict`. In the
+ * state `holding`, canaries are up and wait for a user to promote them. `MirrorState` is the server's cache of the
+ * cluster state.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -101,6 +103,10 @@ function assessConvergence(service: Service, tasks: readonly Task[], { nodes }: 
   return evaluateConvergence(observed, service.id);
 }
 
+/**
+ * Returns what keeps the service from converging. `loop` is the message about a crash loop, if the service waits only
+ * for that.
+ */
 const listObstacles = (verdict: ConvergenceVerdict): string[] =>
   verdict.loop === undefined ? listSlotErrors(verdict).slice(0, ERRORS_MAX) : [verdict.loop];
 

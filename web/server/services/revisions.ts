@@ -1,6 +1,7 @@
 /**
- * Converts a service's history to the revisions that the web UI lists, the newest first. They match `swarm service
- * history`.
+ * Converts the stored versions of a service's spec (its revisions) to the list that the web UI shows, the newest first.
+ * It matches `swarm service history`. `restores` is the revision that a rollback returned to. A revision has relapsed
+ * if it was stable at first, but its latest tasks failed repeatedly. It is in force if the service has its spec now.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { formatFamiliarImage } from '../../../lib/human.js';

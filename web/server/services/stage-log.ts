@@ -1,7 +1,7 @@
 /**
- * Records when each task entered each stage of its startup, for the waterfall chart. The store keeps only a task's
- * creation, start and last change, so the other times are known only for tasks that this server has watched. All times
- * are by the managers' clocks.
+ * Records when each task entered each stage of its startup, for the web UI's waterfall chart of an update. The store
+ * keeps only a task's creation, start and last change, so the other times are known only for tasks that this server has
+ * watched. All times are by the managers' clocks.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Task, TaskState } from '../../../proto/types.js';
@@ -54,7 +54,10 @@ export class StageLog {
   }
 }
 
-/** Returns the transitions that can be inferred from the task object alone. */
+/**
+ * Returns the transitions that can be inferred from the task object alone. The stage `unknown` stands for the startup
+ * stages that were not observed.
+ */
 function inferTransitions(task: Task): StageTransition[] {
   const [stage, created, updated] = [getStage(task), parseTime(task.created_at), parseTime(task.updated_at)];
   // States only move forward, so a waiting task has never been in another stage.

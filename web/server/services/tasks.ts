@@ -1,6 +1,7 @@
 /**
- * Builds the details of a service's tasks that the cluster summary omits: recent failures, start times, and terminated
- * tasks.
+ * Builds the details of a service's tasks for the web UI: recent failures, start times, and terminated tasks. They add
+ * to the cluster summary that each browser tab keeps, which has only the current tasks (`isInSummary`). `MirrorState`
+ * is the server's cache of the cluster state.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -74,6 +75,7 @@ function buildTaskNote(task: Task, slotTasks: readonly Task[], now: Millis): Tas
   };
 }
 
+/** `crashes` counts the consecutive failures in the slot before this task. */
 const describeFailure = (task: Task): NonNullable<TaskNote['failure']> => ({
   task: task.id,
   at: getEndTime(task),

@@ -1,6 +1,8 @@
 /**
  * Handles the web UI's stack calls. They return what `swarm stack ls`, `history` and `diff` show, and the dependencies
- * between a stack's services.
+ * between a stack's services. A revision is a numbered version of a stack, which a deploy or a rollback stores. In a
+ * diff, the number 0 is an empty stack, and null is the current services. Tiers group the services by their start
+ * order. `mirror` is the server's cache of the cluster state.
  */
 import * as v from 'valibot';
 import { nextTurn } from '../../../lib/clock.js';
@@ -48,6 +50,10 @@ export const stackHandlers: CallHandlerMap<StackCalls> = {
     async ({ stack }, context) => {
       const { variables } = await fetchStoredVariables(context, stack);
       const services = listMirroredStackServices(stack, context.mirror.state);
+      /**
+       * Only a user who may change the stack's variables may see their values. The action is only a probe for that
+       * right, and is not run.
+       */
       const canSeeValues = canRunAction(context.user, { kind: 'remove-variable', stack, name: '' }, () => stack);
       return variables.map((entry) =>
         computeVariableUsage(canSeeValues ? entry : { ...entry, value: HIDDEN }, services),
@@ -110,6 +116,10 @@ export const stackHandlers: CallHandlerMap<StackCalls> = {
 const toServiceChanges = ({ action: verb, name: service }: ServiceDiff): StackServiceChange[] =>
   verb === 'unchanged' ? [] : [{ verb, name: service }];
 
+/**
+ * A volume `isTracked` if the managers keep a record under its name. They do not for a templated name. `engineNetworks`
+ * are local to an engine, such as "host".
+ */
 function toStackMember({ spec }: Service): StackMemberSummary {
   const { networks, container_spec: container } = spec.task_template;
   return {

@@ -1,5 +1,7 @@
 /**
- * Streams the progress of a stack's revision to the web UI until the revision ends, as `swarm stack deploy` shows it.
+ * Streams the progress of a stack's revision (the version that a deploy or a rollback has stored) to the web UI until
+ * its rollout ends, as `swarm stack deploy` shows it. A revision has one step for each service that it changes, and a
+ * `verdict` says how far a service has converged. A `faulty` revision has succeeded, but went wrong later.
  */
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -41,6 +43,10 @@ export function toStackRevisionSummary(revision: StackRevision): StackRevisionSu
   };
 }
 
+/**
+ * A `standing` event has the rollout's current state. Any other event names an `obstacle`, such as a lost connection,
+ * because of which that state may be outdated.
+ */
 export async function streamDeployProgress(
   { stack, revision: number }: { stack: string; revision: number },
   context: WebUiCallContext,

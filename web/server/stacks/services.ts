@@ -1,3 +1,4 @@
+/** Finds the services of a stack in the web UI server's cache of the cluster state (the mirror). */
 import { compareNaturally } from '../../../lib/human.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { Service } from '../../../proto/types.js';

@@ -1,3 +1,7 @@
+/**
+ * Handles the web UI's calls about one task: its details, and why the scheduler has placed it on its node, or on none.
+ * `mirror` is the server's cache of the cluster state.
+ */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -25,7 +29,10 @@ export const taskHandlers: CallHandlerMap<TaskCalls> = {
   }),
 };
 
-/** Asks the manager why each node can or cannot run the task, and groups the nodes that have the same reasons. */
+/**
+ * Asks the manager why each node can or cannot run the task, and groups the nodes that have the same reasons (`says`).
+ * The task's own node comes first, then the nodes with the fewest reasons against them (`refusals`).
+ */
 async function explainPlacement(id: string, { cluster, call }: WebUiCallContext): Promise<TaskPlacementReport> {
   const { task, summary, nodes } = await cluster.explainTask({ ref: id }, call);
   const placement = { node_id: task?.node_id ?? '' };
@@ -43,7 +50,10 @@ async function explainPlacement(id: string, { cluster, call }: WebUiCallContext)
   return { summary, verdicts };
 }
 
-/** Builds the details that the web UI shows for one task. Throws NOT_FOUND. */
+/**
+ * Builds the details that the web UI shows for one task, from the server's cache of the cluster state. Throws
+ * NOT_FOUND.
+ */
 function buildTaskDetails(id: string, state: MirrorState): TaskDetails {
   const task = state.tasks.get(id);
   if (!task) throw swarmError('NOT_FOUND', { kind: 'task', ref: id });

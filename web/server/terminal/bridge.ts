@@ -1,6 +1,6 @@
 /**
  * Pipes data between a shell and a browser tab. Both directions have flow control, so neither side can make the server
- * buffer more than a few chunks.
+ * buffer more than a few chunks. Each side acknowledges the bytes that it has processed with a `confirmation` message.
  */
 import type { Readable } from 'node:stream';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
@@ -17,7 +17,10 @@ import type { TaskShell } from './shell.js';
 type TerminalChannel = CallChannel<TerminalItem, TerminalInput>;
 
 const CTRL_C = 3;
-/** Skipping output ends when the shell has been quiet for SKIP_IDLE_MS, and after SKIP_MAX_MS at the latest. */
+/**
+ * After Ctrl-C, a backlog of output is skipped. Skipping ends when the shell has been quiet for SKIP_IDLE_MS, and after
+ * SKIP_MAX_MS at the latest.
+ */
 const [SKIP_IDLE_MS, SKIP_MAX_MS]: [Millis, Millis] = [150, 3_000];
 const SKIP_TAIL_BYTES = 8 * 1024;
 

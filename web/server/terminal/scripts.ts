@@ -14,8 +14,8 @@ export const SHELL_SCRIPT = 'echo $$; command -v bash >/dev/null && exec bash; e
 export const GUARD_SCRIPT = 'read shell; read _ || kill -HUP $shell # ends the terminal with its connection';
 
 /**
- * The timeline records an exec for each of the two scripts. This turns them into one "terminal" entry, since no user
- * has typed them.
+ * The cluster's event history (the timeline) records an exec (`task.visited`) for each of the two scripts. This turns
+ * them into one "terminal" entry, since no user has typed them.
  */
 export function collapseTerminalEntries(entries: readonly TimelineEntry[]): TimelineEntry[] {
   const isScriptRun = ({ type, facts }: TimelineEntry, script: string): boolean =>

@@ -46,6 +46,7 @@ export async function openShell(context: ShellContext, taskId: string, size: She
   }
 }
 
+/** Asks swarmd which node has the task's container. `closed` says why users may not access it. */
 async function locateContainer({ docker }: ShellContext, taskId: string): Promise<ContainerLocation> {
   const containers = await docker.get<ContainerLocation[]>('/containers/where', { filters: { ref: [taskId] } });
   const container = containers.find((candidate) => candidate.taskId === taskId);

@@ -1,4 +1,7 @@
-/** Builds the web UI's charts from the resource usage history. */
+/**
+ * Builds the web UI's charts from the resource usage history. The history has a `series` for each service, stack or
+ * node, with a line of samples for each `measure`, such as CPU or memory.
+ */
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import type { StoredMeasure, UsageLine, UsageSeries } from '../../../model/usage/history.js';
 import type { UsageChart, UsageChartSet, ChartsRequest, ChartLine, ChartValues } from '../../protocol/timeline.js';
@@ -29,6 +32,7 @@ const OPTIONAL_CHARTS: readonly ChartDefinition[] = [
   { title: 'Fullest disk', unit: 'bytes', names: { disk: '' } },
 ];
 
+/** Without a `name`, the charts compare the services with the highest usage. */
 export async function fetchCharts(
   request: ChartsRequest,
   { cluster, call, clock }: WebUiCallContext,

@@ -1,4 +1,7 @@
-/** Finds the changes that preceded a failure, for the timeline's button "What changed before?". */
+/**
+ * Finds the changes that preceded a failure in the cluster's event history (the timeline), for the web UI's button
+ * "What changed before?". The keys of entries sort in chronological order, and `failure.id` is such a key.
+ */
 import { HOUR, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import {
   POSSIBLE_CAUSE_TYPES,

@@ -1,4 +1,4 @@
-/** Reads timeline entries from the manager, for the web UI's timeline calls. */
+/** Reads entries of the cluster's event history (the timeline) from the manager, for the web UI. */
 import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { MOMENT_FORMS, parsePointInTime } from '../../../lib/moment.js';

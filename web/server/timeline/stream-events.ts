@@ -1,6 +1,8 @@
 /**
- * Keeps a browser tab's copy of the timeline up to date (the call `timeline.story`). Each call begins with a full
- * snapshot, so a reconnect creates no duplicates.
+ * Keeps a browser tab's copy of the cluster's event history (the timeline) up to date, for the call `timeline.story`.
+ * The manager stores single entries. They are grouped into items, such as all entries of one deploy, and each item is
+ * sent as one event. Each call begins with a full snapshot, so a reconnect creates no duplicates. `cutAt` tells the tab
+ * that some events before that time were omitted.
  */
 import { DAY, parseTime, formatRfc3339, type Cancel, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -33,8 +35,8 @@ export async function streamTimelineEvents(
   context: WebUiCallContext,
   channel: CallChannel<TimelineEventsUpdate>,
 ): Promise<void> {
-  // The grouped timeline only grows, so it is read afresh when it reaches its limit. By then, the manager has merged
-  // the repetitions.
+  // The grouped entries in memory only grow, so they are dropped and read afresh when they reach their limit. By then,
+  // the manager has merged the repetitions.
   while ((await streamUntilFull(request, context, channel)) === 'full') await waitForDrain(channel);
 }
 
@@ -58,6 +60,7 @@ async function streamUntilFull(
   const tracker = new UpdateTracker(request, history.cutAt);
   tracker.add(history.entries);
 
+  /** `quiet`: nothing waits to be sent. `gathering`: a batch is being collected. `behind`: the socket is full. */
   let state: 'quiet' | 'gathering' | 'behind' = 'quiet';
   let cancel: Cancel | undefined;
   const full = new AbortController();

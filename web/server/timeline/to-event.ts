@@ -1,6 +1,6 @@
 /**
- * Converts grouped timeline entries to the events that the web UI shows. The entries of a deploy become sub-events
- * (`parts`) of one event. Pure.
+ * Converts grouped entries of the cluster's event history (the timeline) to the events that the web UI shows. The
+ * entries of a deploy become sub-events (`parts`) of one event. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToWidth } from '../../../lib/human.js';
@@ -88,6 +88,10 @@ const EDGE_BY_TYPE: ReadonlyMap<string, readonly [state: string, is: 'begin' | '
   ['incident.closed', ['incident', 'end']],
 ]);
 
+/**
+ * Returns which condition (`of`) the entry begins or ends. A node that has left the cluster on purpose (the fact
+ * `left`) begins none.
+ */
 function findEdge({ type, subject, facts }: TimelineEntry): TimelineEvent['edge'] {
   const [state, is] = EDGE_BY_TYPE.get(type) ?? [];
   return is && !facts['left'] ? { of: `${state}/${subject?.id ?? ''}`, is } : undefined;

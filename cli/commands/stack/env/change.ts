@@ -45,6 +45,7 @@ export async function changeVariables(
     ? preview
     : await commitVariables(context, { ...request, isStaged: flags.stage });
 
+  /** The variables that got a new value. Each value is stored under a new `secret_id`. */
   const changed = stored.variables.filter(
     ({ name, secret_id }) =>
       set.some((variable) => variable.name === name) &&
@@ -65,6 +66,7 @@ export async function changeVariables(
     printNote(
       `Plain, and not sealed: ${formatShortList(plainNames, LISTED_NAMES_MAX)}. Keys such as "image" get a plain value with the next deploy`,
     );
+  /** Variables that no service gets now, and that only a later deploy can use. */
   const pendingNames = flags.stage ? changedNames : unused.filter((name) => !plainNames.includes(name));
   if (pendingNames.length > 0)
     printNote(`For the next deploy, if its files use them: ${formatShortList(pendingNames, LISTED_NAMES_MAX)}`);

@@ -1,6 +1,8 @@
 /**
- * Checks a change of stored variables against the local stack files (the "checkout"). The files are optional, but show
- * where each variable is used, and so whether it can be sealed (only tasks get its value) or must be plain.
+ * The cluster can store the variables of a stack. This module checks a change of them against the local stack files
+ * (the "checkout"). The files are optional, but show where each variable is used, and so whether it can be sealed (only
+ * tasks get its value) or must be plain (readable, so that any key of a stack file can use it). The visibility
+ * 'as_before' keeps a variable as it is, and seals a new one.
  */
 import type { Command } from 'commander';
 import { SwarmError } from '../../../../lib/errors.js';
@@ -89,6 +91,10 @@ export async function unsealWhereRequired(
   request: VariablesRequest,
 ): Promise<VariablesRequest> {
   if (!input) return request;
+  /**
+   * Parses the stack files with the variables as they would be after the request. Its `misplaced` names are the sealed
+   * variables that the files use where only a plain one works.
+   */
   const examine = async ({ stack, set, remove, imported_file }: VariablesRequest) =>
     examineStack({
       ...input,

@@ -1,3 +1,9 @@
+/**
+ * `swarm stack env import`: stores the variables of an env file in the cluster, so that deploys of the stack no longer
+ * need the file. A stored variable is sealed (only tasks get its value) or plain (any key of a stack file can use it).
+ * The visibility 'as_before' keeps a variable as it is, and seals a new one. The local stack files (the "checkout")
+ * show which variables must be plain.
+ */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../../lib/errors.js';
 import { formatShortList } from '../../../../lib/short-list.js';
@@ -78,8 +84,9 @@ Examples:
 };
 
 /**
- * Treats even warnings as errors, because nobody can read a sealed value back to check it. No message quotes a line,
- * which may contain a secret. Throws USAGE.
+ * Returns the file's variables, and as `derivations` those that are built from other variables. Treats even warnings as
+ * errors, because nobody can read a sealed value back to check it. No message quotes a line, which may contain a
+ * secret. Throws USAGE.
  */
 function parseImportedFile(path: string, content: string, { env }: Io, { raw }: Options) {
   const text = content.replace(/\r\n?/g, '\n');

@@ -1,3 +1,7 @@
+/**
+ * `swarm stack env ls`: lists the variables that the cluster stores for a stack, and the services that use them
+ * (`users`). Only tasks get the value of a sealed variable, so it is null here.
+ */
 import { parseTime, type Millis } from '../../../../lib/clock.js';
 import { truncateToWidth, formatHumanDuration } from '../../../../lib/human.js';
 import { stripStackPrefix } from '../../../../model/labels.js';

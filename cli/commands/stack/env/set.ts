@@ -1,3 +1,9 @@
+/**
+ * `swarm stack env set`: stores variables of a stack in the cluster, and deploys the change. A stored variable is
+ * sealed (only tasks get its value) or plain (any key of a stack file can use it). The visibility 'as_before' keeps a
+ * variable as it is, and seals a new one. The local stack files (the "checkout"), if there are any, show which
+ * variables must be plain.
+ */
 import { Option } from 'commander';
 import { swarmError } from '../../../../lib/errors.js';
 import { validateStackName } from '../../../../model/stack/name.js';

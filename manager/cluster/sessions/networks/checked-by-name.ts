@@ -5,7 +5,8 @@ import type { StoreView } from '../../../store/kinds.js';
 
 /**
  * Whether the health check or the readiness command has one of these names in an argument, or in an environment
- * variable that an argument refers to.
+ * variable that an argument refers to. A container's `variables` are values that are stored as secrets, and fill
+ * placeholders in these texts.
  */
 export function isCheckedByName(
   { container_spec: container, ready }: TaskSpec,

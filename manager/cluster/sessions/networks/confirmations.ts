@@ -1,6 +1,8 @@
 /**
  * Before a task is stopped, the leader asks each manager whether the nodes of its sessions have applied the network
- * changes up to a store index. This class waits for those nodes, and then answers.
+ * changes up to a store index. This class receives that question (`InForceQuestion`), waits for those nodes, and then
+ * answers. It also waits until their HTTP proxies have no open request to the question's `task_ids`, for which `drain`
+ * is the time limit.
  */
 import type { Cancel, Clock } from '../../../../lib/clock.js';
 import type { Log } from '../../../../lib/log.js';

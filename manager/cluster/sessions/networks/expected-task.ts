@@ -1,6 +1,6 @@
 /**
- * Decides whether the proxy should hold the requests to a service that has no serving task, because one is expected
- * soon. Pure.
+ * Decides what the nodes' HTTP proxies do with requests to a service that has no task to serve them: they queue the
+ * requests if a task is expected soon. Pure.
  */
 import { getTaskReason, type TaskReason } from '../../../../model/reasons.js';
 import { isPortOverdue, isRunningButNotReady } from '../../../../model/task/readiness.js';
@@ -26,9 +26,10 @@ const BLOCKING_REASONS: readonly (TaskReason | undefined)[] = [
 ];
 
 /**
- * A task that should run counts unless it is stuck or gets no traffic, even if it has just exited or lost its node. So
- * the proxies already have the result when a task is withdrawn, and it stays true until the orchestrator has decided
- * about the replacement.
+ * Whether some task of the service should run, and is not stuck or excluded from traffic. One-off tasks (`run`), and
+ * tasks that an update has created before their turn (`prepared_ahead`), do not count. A task that has just exited or
+ * lost its node still counts. So the proxies already have the result when the task stops getting traffic, and it stays
+ * true until the orchestrator has decided about the replacement.
  */
 export function isTaskExpected(service: Service, view: StoreView): boolean {
   if (service.stopped) return false;
@@ -44,6 +45,10 @@ export function isTaskExpected(service: Service, view: StoreView): boolean {
   return false;
 }
 
+/**
+ * `task.crashes` counts the early failures in a row before this task. A port is overdue if the task has not begun to
+ * listen on it in time.
+ */
 function isStuck(task: Task): boolean {
   if (BLOCKING_REASONS.includes(getTaskReason(task.status)) || isPortOverdue(task)) return true;
   // Nothing replaces a task that has stopped being ready.

@@ -1,7 +1,8 @@
 /**
- * Tracks what one agent has been sent about networks, and computes what it lacks. Network records come in groups: one
- * for each network, one for peers, and one for proxies. The agent's "scope" is its groups and networks, and its
- * "position" is that scope together with a store index.
+ * Tracks what one agent has been sent about networks, and computes what it lacks. The `projection` holds the network
+ * records that all nodes need (endpoints, services, ports, peers), derived from the store. They come in groups, each
+ * with a log of its changes: one group for each network, one for peers, and one for HTTP proxies. The agent's "scope"
+ * is its groups and networks, and its "position" is that scope together with a store index.
  */
 import type { NetworkRecords } from '../../../../model/network/facts.js';
 import type { NetworkChanges } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -18,7 +19,7 @@ import type { RecordGroup } from './records.js';
 export interface NetworkDelta {
   /** Encoded fields of NetworkChanges, in the order in which they may be applied. */
   fields: Uint8Array[];
-  /** Items of `packed_records`, which follow `fields`. */
+  /** Records in a compact encoding (the field `packed_records`). They follow `fields`. */
   packed: Uint8Array[];
   /** The changes remove or replace nothing in use: they are new records, and endpoints that have not served before. */
   onlyAdds: boolean;
@@ -35,7 +36,7 @@ export class NodeNetworkCursor {
   readonly #source: string;
   /** Called when the node begins or ceases to get the records of a group. */
   onGroupChange: (group: RecordGroup, isMember: boolean) => void = () => undefined;
-  /** Set if the agent reads packed records. */
+  /** Set if the agent supports the compact encoding of records. */
   packer: SessionPacker | undefined;
   #groups: ReadonlySet<RecordGroup> = new Set();
   /**
@@ -49,7 +50,10 @@ export class NodeNetworkCursor {
   /** Whether the agent has been sent its current scope. */
   #isScopeSent = false;
 
-  /** `source` names the raft group and the manager's version. A position is only valid for the same source. */
+  /**
+   * `source` identifies the raft group and the manager's version, which together determine the records. A position is
+   * only valid for the same source.
+   */
   constructor(projection: NetworkProjection, nodeId: string, source: string) {
     this.#projection = projection;
     this.#nodeId = nodeId;
@@ -117,8 +121,8 @@ export class NodeNetworkCursor {
     return true;
   }
   /**
-   * Recomputes the scope. Returns the encoded network updates, which come before the records, and the network removals,
-   * which come after them.
+   * Recomputes the scope. Returns the encoded network updates, which are sent before the records (`first`), the network
+   * removals, which are sent after them (`last`), and whether either `replaces` a network that the agent has.
    */
   #refreshScope(): { first: Uint8Array[]; last: Uint8Array[]; replaces: boolean } {
     this.#isStale = false;

@@ -99,7 +99,7 @@ export class SessionPacker {
   add(version: PackableRecord, pages: PackedPages): boolean {
     const { number: dictionary, packer } = this.#packing.dictionary;
     if (dictionary !== this.#dictionary) {
-      this.#endRange(); // new words replace those that it uses
+      this.#endRange(); // its records use the old dictionary's words
       this.#sentWords.fill(0);
       this.#dictionary = dictionary;
     }

@@ -1,8 +1,8 @@
 /**
- * The projection: the network and route records that nodes need, derived from the store. Records come in groups, each
- * of which goes to the same nodes: one group for each network, PEERS for the nodes' addresses, and PROXY for routes.
- * The projection is built once from the whole store, and then updated by the events of each commit, at a cost in
- * proportion to what they change. Every manager derives the same records for a store index.
+ * The projection: the records that nodes need to configure overlay networks and their HTTP proxies, derived from the
+ * store. Records come in groups, each of which goes to the same nodes: one group for each network, PEERS for the nodes'
+ * addresses, and PROXY for routes. The projection is built once from the whole store, and then updated by the events of
+ * each commit, at a cost in proportion to what they change. Every manager derives the same records for a store index.
  */
 import { getClusterEncryptionMode, isBehindNat } from '../../../../model/network/encryption.js';
 import { isNetworkUsable } from '../../../../model/network/needs.js';
@@ -67,12 +67,13 @@ export class NetworkProjection {
   readonly #membershipCounts = new Map<string, Map<RecordGroup, number>>();
   readonly #attachedNetworks = new Map<string, readonly string[]>();
   /**
-   * The number of published ports, and of services with routes. With any of them, every node is in the routing mesh.
+   * The number of published ports, and of services with HTTP routes. With any of them, every node is in the routing
+   * mesh.
    */
   readonly #meshEntryCounts = { ports: 0, routes: 0 };
   /**
-   * The nodes that are down, and whose hosts answer. Whether their tasks serve depends on all other tasks of their
-   * services.
+   * The nodes that are down, and whose hosts answer. Whether their tasks get traffic depends on all other tasks of
+   * their services.
    */
   readonly #downButReachable = new Set<string>();
   #ingressId: string | undefined;
@@ -163,6 +164,7 @@ export class NetworkProjection {
     }
   }
 
+  /** A running test of network paths (`tests_paths`) also needs the ingress network on all nodes. */
   get #isMeshInUse(): boolean {
     return this.#meshEntryCounts.ports + this.#meshEntryCounts.routes > 0 || this.#view.cluster()?.tests_paths === true;
   }
@@ -217,6 +219,7 @@ export class NetworkProjection {
     if (action === 'remove') this.#replaceRecords('service', service.id, []);
     else this.#putService(service);
   }
+  /** A task's change also affects the "abandoned" tasks of its slot: those that must stop, on nodes that are down. */
   #handleTaskEvent(event: EventOf<'task'>): void {
     const { object: task, action } = event;
     const old = action === 'update' ? event.old : undefined;
@@ -233,6 +236,7 @@ export class NetworkProjection {
     const has = action !== 'remove' && hasOlderAliases(task, service);
     if (had !== has) this.#putService(service);
   }
+  /** `expects_task` tells proxies to queue requests, since the service will soon have a task. */
   #refreshExpectsTask(serviceId: string): void {
     const service = this.#view.services.get(serviceId);
     const routeRecord = this.#recordsByOrigin.service.get(serviceId)?.find((record) => record.kind === 'routes');
@@ -251,7 +255,7 @@ export class NetworkProjection {
     const changesRole =
       old !== undefined && [runsProxy, isBehindNat].some((predicate) => predicate(old) !== predicate(node));
     if (changesRole || !isSameMessage(old?.attachments, node.attachments)) this.#changes.nodes.add(node.id);
-    // Whether the node's tasks serve depends on its status, and their stable names on its description.
+    // Whether the node's tasks get traffic depends on its status, and their DNS names depend on its description.
     if (!old || !isSameState(old.status, node.status) || !isSameHost(old.description, node.description)) {
       const tasks = [...this.#view.tasks.byNode(node.id)];
       this.#putTasks(new Set(tasks.flatMap((task) => [task, ...listAbandonedInSlot(task, this.#view)])));

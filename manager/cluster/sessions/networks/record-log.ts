@@ -1,8 +1,8 @@
 /**
- * The change log of one group of network records (those that go to the same nodes), in the order of their last changes.
- * Removed records stay for a while as tombstones. So finding the changes since any recent store index costs time in
- * proportion to their number, and needs no state for each node. Each version of a record is encoded once, for all
- * nodes.
+ * The change log of one group of network records (endpoints, services, peers and routes that go to the same nodes), in
+ * the order of their last changes. Removed records stay for a while as tombstones. So finding the changes since any
+ * recent store index costs time in proportion to their number, and needs no state for each node. Each version of a
+ * record is encoded once, for all nodes.
  */
 import type { NetworkChangesInput } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import { getCodec } from '../../../../proto/messages.js';
@@ -53,7 +53,10 @@ class LogEntry implements PackableRecord {
     this.hasServed = this.replaces || record.kind !== 'endpoints' || record.value.serving || record.own.serving;
   }
 
-  /** Adds what the node needs of this entry. `hasEarlier`: the node may have an earlier version. */
+  /**
+   * Adds what the node needs of this entry. An endpoint has one value for its own node (`record.own`) and one for the
+   * others, which do not get it while it `isLocal`. `hasEarlier`: the node may have an earlier version.
+   */
   addTo(fields: EncodedChanges, nodeId: string, hasEarlier: boolean, pages: PackedPages): void {
     const { record } = this;
     const { removals, updates, packer } = fields;

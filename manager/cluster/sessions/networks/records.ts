@@ -1,6 +1,8 @@
 /**
- * Derives the network records of one stored object, as nodes receive them (proto/dispatcher.proto, NetworkChanges).
- * Pure.
+ * Derives from one stored object the records with which nodes configure their overlay networks (proto/dispatcher.proto,
+ * NetworkChanges). An endpoint is a task's address in a network. It is `serving` if it gets new connections, and
+ * `replaced` if its node is down and its open connections should be cut. Its `lasting_names` are DNS names that the
+ * task's successor inherits. One-off tasks (`task.run`) never serve. Pure.
  */
 import { limits } from '../../../../lib/limits.js';
 import { readStackLabel } from '../../../../model/labels.js';
@@ -37,8 +39,8 @@ import { awaitsReplacement, isReplaced } from './replaced.js';
 
 /**
  * The id of a group of records that go to the same nodes. A network's id: its records go to the nodes in that network.
- * PEERS: the records of nodes go to every node that is in any network. PROXY: the records of routes go to the nodes
- * that run a proxy.
+ * PEERS: the records of nodes go to every node that is in any network. PROXY: the records of HTTP routes go to the
+ * nodes that run a proxy.
  */
 export type RecordGroup = string;
 export const PEERS: RecordGroup = 'peers';
@@ -99,11 +101,13 @@ export function buildEndpointRecords(task: Task, view: StoreView): ProjectedReco
  * state is `running`.
  */
 export const isReadyAndDesired = (task: Task): boolean => canServe(task) && task.desired_state === 'running';
+/** A node sets `withdrawn` for a task that still runs, but must get no new connections. */
 const canServe = ({ status, run }: Task): boolean => !run && isReadyForPeers({ status }) && !status.withdrawn;
 
 /**
  * Whether all nodes send new connections to the task. As a rule, its node must be up, and must have reported the task
- * since it was last down. The task's own node ignores that rule: if the task runs, local clients can use it.
+ * since it was last down (else the task is `unheard`). The task's own node ignores that rule: if the task runs, local
+ * clients can use it.
  *
  * While the host of a node that is down answers, its tasks keep their clients until they or their data are replaced.
  * Some never are, such as a database with its volume. Nobody reports their health, so any other task that serves is
@@ -119,8 +123,8 @@ export function isServing(task: Task, view: StoreView): boolean {
 }
 
 /**
- * Whether the task's volumes are still the true (authoritative) copies. Writes would be lost once another copy begins
- * to replace them.
+ * Whether the volumes on the task's node are still the authoritative copies. Writes would be lost once a copy on
+ * another node begins to replace them: by a move, a restore, or the promotion of a database's standby.
  */
 function hasTrueCopies(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
@@ -192,7 +196,7 @@ function listAliases(networkId: string, aliases: readonly string[], olderTasks: 
 }
 
 /**
- * Returns the node's peer record, and the endpoints of its containers that were started by hand. `encrypts`: some
+ * Returns the node's peer record, and the endpoints of its containers that were started by hand. `needsWireguard`: some
  * network is encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes needlessly.
  */
 export function buildNodeRecords(node: Node, view: StoreView, encrypts: boolean): ProjectedRecord[] {
@@ -265,8 +269,8 @@ export function buildNetworkRecord(network: Network, nodeId: string, view: Store
 }
 
 /**
- * Returns the node's addresses in the ingress network, or in one of its extensions. They are valid in all of these
- * networks.
+ * Returns the node's addresses in the ingress network, or in one of its extensions (networks that add addresses to it).
+ * They are valid in all of these networks.
  */
 const listIngressAddresses = ({ attachments }: Node, view: StoreView): string[] =>
   attachments.flatMap(({ network_id, addresses }) => (view.networks.get(network_id)?.spec.ingress ? addresses : []));

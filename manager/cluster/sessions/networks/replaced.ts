@@ -7,7 +7,7 @@ import type { Task } from '../../../../proto/types.js';
 import { hasTerminated, mayHaveContainer, isOnLostNode, listSlotTasks } from '../../../rules/tasks/task.js';
 import type { StoreView } from '../../../store/types.js';
 
-/** Whether the task must stop, but its node is down and cannot get the order. */
+/** Whether the task is "abandoned": it must stop, but its node is down and cannot get the order. */
 const isAbandoned = (task: Task, view: StoreView): boolean =>
   !isDesiredToRun(task) && !hasTerminated(task) && isOnLostNode(task, view);
 
@@ -26,7 +26,10 @@ export function isReplaced(task: Task, view: StoreView): boolean {
 export const awaitsReplacement = (task: Task, view: StoreView): boolean =>
   isAbandoned(task, view) && !isReplaced(task, view);
 
-/** Returns the tasks for which a change of this task, or of its node, may change `isReplaced`. */
+/**
+ * Returns the tasks for which a change of this task, or of its node, may change `isReplaced`. Slot 0 is that of a
+ * global service's tasks, whose slot is in effect their node.
+ */
 export function listAbandonedInSlot(task: Task, view: StoreView): Task[] {
   if (task.slot === 0 && !isOnLostNode(task, view)) return []; // avoids reading all tasks of the node
   return listSlotTasks(view, task).filter((other) => isAbandoned(other, view));

@@ -1,4 +1,7 @@
-/** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
+/**
+ * Derives from stored objects the records that configure the HTTP reverse proxy on each node (proto/route.proto): its
+ * settings, each service's routes (host and path), the targets (tasks that get requests), and TLS certificates. Pure.
+ */
 import { millisToNanos } from '../../../../lib/clock.js';
 import { findSystemImage } from '../../../../model/image/system-images.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
@@ -32,6 +35,11 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
   return { group: PROXY, kind: 'proxies', value };
 }
 
+/**
+ * Returns the record with a service's routes. `expects_task` tells proxies to queue requests, since a task will soon
+ * serve. If the routes have rules that older proxies cannot enforce, the record gets the key "ID.guarded". Those
+ * proxies then find no targets for it, instead of serving it without the rules.
+ */
 export function buildRouteRecords(service: Service, view: StoreView): ProjectedRecord[] {
   const { name, labels, sticky } = service.spec;
   const routes = getServedRoutes(service);
@@ -60,6 +68,7 @@ export function buildRouteRecords(service: Service, view: StoreView): ProjectedR
 const toProxyRoute = (route: Route): Route =>
   route.tls === 'acme' && isWildcard(route.host) ? { ...route, tls: 'internal' } : route;
 
+/** Returns the users and password hashes for routes with basic authentication. */
 function buildUserLists(routes: readonly Route[], view: StoreView): UserList[] {
   return [...new Set(routes.flatMap(({ users }) => users?.secret_id ?? []))].flatMap((secret_id) => {
     const parsed = readUsersFromSecret(view.secrets.get(secret_id));
@@ -67,6 +76,10 @@ function buildUserLists(routes: readonly Route[], view: StoreView): UserList[] {
   });
 }
 
+/**
+ * Returns the address at which proxies reach the task, if it should get requests. `port` is 0, unless the task listens
+ * on the port of an earlier version of the route. For a task on a node that is down, returns a `lost` record.
+ */
 export function buildTargetRecords(task: Task, view: StoreView): ProjectedRecord[] {
   if (isLostTarget(task, view)) return [{ group: PROXY, kind: 'lost', value: { key: task.id } }];
   const service = view.services.get(task.service_id);
@@ -93,7 +106,10 @@ const isLostTarget = (task: Task, view: StoreView): boolean =>
   !isTerminal(task.status.state) &&
   isRouted(task, view);
 
-/** Whether proxies may have sent requests to the task. */
+/**
+ * Whether proxies may have sent requests to the task. `route_ports` are the ports to which its service's routes led
+ * while the task had the service's current version.
+ */
 export const isRouted = (task: Task, view: StoreView): boolean =>
   task.route_ports.length > 0 || (view.services.get(task.service_id)?.spec.routes.some(leadsToTasks) ?? false);
 

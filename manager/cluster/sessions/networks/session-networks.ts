@@ -1,7 +1,10 @@
 /**
- * Distributes network records to this manager's sessions: finds the sessions that a change of the projection (the
- * records derived from the store) affects. Also delays each task's stop order until its endpoints are withdrawn, that
- * is, until no node sends it new connections.
+ * Distributes network records (endpoints, services, ports and peers, derived from the store by the `projection`) to the
+ * agents that have a session with this manager. Records come in groups that go to the same nodes.
+ *
+ * Also delays each task's stop order until its endpoints are withdrawn, that is, until no node sends it new
+ * connections. For that, this manager sends the leader a "question". The leader passes it to all managers, and sends
+ * the "answer" once their nodes have applied the change.
  */
 import { must } from '../../../../lib/assert.js';
 import type { Clock, Millis } from '../../../../lib/clock.js';
@@ -36,7 +39,10 @@ export interface NetworkDistributorOptions {
   view: StoreView;
   clock: Clock;
   log: Log;
-  /** Names the raft group and the manager's version. An agent can only resume from a position of the same source. */
+  /**
+   * Identifies the raft group and the manager's version. An agent can keep the records of an earlier session only if
+   * they have the same source.
+   */
   source: string;
   applied: AppliedIndexNotifier;
   sendToLeader: (message: Partial<ToLeader>) => void;
@@ -158,7 +164,7 @@ export class NetworkDistributor {
     else session.networkAcks.acknowledge(sequence);
   }
 
-  /** Called when a new link to the leader is established. */
+  /** Called when a new stream to the leader is established. */
   handleNewLink(): void {
     this.#confirmer.clear();
     this.#withdrawals.resendQuestions();
@@ -235,6 +241,7 @@ export class NetworkDistributor {
     const timeout = computeWithdrawalTimeout({ task_ids: routedIds, drain }, view);
     return { id: task.id, networkIds: listNetworkIds(task), routedIds, drain, linger, timeout, onWithdrawn };
   }
+  /** Returns the tasks that may have open requests from the HTTP proxies. */
   #listRoutedTaskIds(tasks: readonly Task[]): string[] {
     return tasks.filter((task) => isRouted(task, this.#options.view)).map(({ id }) => id);
   }

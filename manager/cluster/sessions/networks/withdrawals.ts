@@ -2,7 +2,7 @@
  * Connection draining ("withdrawal"): delays a task's stop order until no node sends it new connections. Every node
  * first removes the task's endpoint. This manager sends the leader a "question", which the leader answers once the
  * nodes of all managers have done so. SIGTERM follows a moment later, so that connections which are still opening
- * succeed. A routed task also waits until the proxies have no open request to it.
+ * succeed. A routed task (one behind the HTTP proxies) also waits until the proxies have no open request to it.
  *
  * The state is only in this manager's memory: another manager starts over, and an agent that has received a stop order
  * does not undo it.

@@ -23,7 +23,10 @@ import type { ArchiveMemory } from './state.js';
 
 const needsReconciliation = (volume: Volume): boolean => volume.backup_status.archive !== null || needsArchive(volume);
 
-/** The fields of each kind of object whose change triggers a reconciliation. Most of the loop's own writes do not. */
+/**
+ * The fields of each kind of object whose change triggers a reconciliation. Most of the loop's own writes do not. A
+ * volume's `generation` rises whenever its data is replaced.
+ */
 const pickVolumeFields = ({ in_use, policy, generation, backup_status }: Volume) => ({
   in_use,
   policy,
@@ -45,6 +48,7 @@ const hasRelevantChange = <Kind>(event: ChangeEvent<Kind>, pick: (object: Kind) 
 export class ArchiveLoop extends KeyedLoop<ArchiveReconcileOptions> {
   readonly name = 'archive';
   protected override readonly concurrency = limits.archive_reconciliations_max;
+  /** What the loop remembers between reconciliations, for each volume that has an archive. */
   readonly #memoryByVolume = new Map<string, ArchiveMemory>();
 
   override async stop(): Promise<void> {
@@ -95,6 +99,7 @@ export class ArchiveLoop extends KeyedLoop<ArchiveReconcileOptions> {
     for (const volume of this.options.store.view.volumes.values())
       if (needsReconciliation(volume)) this.enqueue(volume.id);
   }
+  /** If the service or secret belongs to a receiver, enqueues the volume that the receiver is for. */
   #enqueueOwner(object: Service | Secret): void {
     const id = findReceiverVolumeId(object);
     if (id !== undefined) this.enqueue(id);

@@ -1,7 +1,8 @@
 /**
- * Decides the step that follows the result or the failure of a node call while a database's WAL archive is reconciled.
- * A "receiver" streams the WAL to another node, which ships it to the backup target in "parts". A "chain" is one
- * unbroken history of WAL. state.ts describes the calls. Pure.
+ * Part of the leader's loop that archives a database's write-ahead log (WAL): decides the step that follows the result
+ * or the failure of a call to a node. A "receiver" service streams the WAL to another node, which ships it to the
+ * backup target in pieces ("parts"). A "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that
+ * proves that history. Pure.
  */
 import { parseTime } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
@@ -16,6 +17,12 @@ import { startNewChain } from './chain.js';
 import { getReceiverName } from './receiver.js';
 import type { ArchiveCall, ArchiveCallResult, ArchiveState, ArchiveStep } from './state.js';
 
+/**
+ * The calls: `seal` fingerprints the WAL of a terminated task, `examine` queries the database, `ship` stores WAL,
+ * `close` stores the end of an old chain, `clear` cleans up the node of an earlier receiver, `list` and `forget` find
+ * and delete obsolete parts, and `release` drops the replication slot. A step's `next` is the delay until the next
+ * reconciliation.
+ */
 export function handleCallResult(state: ArchiveState, outcome: ArchiveCallResult): ArchiveStep {
   const { status } = state;
   switch (outcome.kind) {
@@ -102,8 +109,8 @@ function handleListResult(
   const { chain } = status;
   const bases = result.backups.flatMap(({ base }) => base ?? []);
   const obsolete = listObsoleteParts(result.parts, bases, chain).map(({ snapshot }) => snapshot);
-  // A restore uses the last base backup. After the managers were restored from a backup, that base backup may belong to
-  // a chain that they no longer know.
+  // A restore uses the last base backup that is not suspect (unusually small). After the managers were restored from a
+  // backup, that base backup may belong to a chain that they no longer know.
   const last = result.backups.findLast(({ time, suspect }) => !suspect && parseTime(time) <= now);
   const { last_good_at: lastGoodAt, last_snapshot: snapshot, suspect } = volume.backup_status;
   const isOvertaken =
@@ -125,6 +132,7 @@ export function listObsoleteParts(
   bases: readonly BaseBackup[],
   chain: string,
 ): ArchivePart[] {
+  /** For each chain, the first WAL segment that is still needed. "" keeps the whole chain. */
   const chainStarts = [...groupBy(bases, (base) => base.chain)].map(([chain, chainBases]) => ({
     chain,
     first: chainBases.map(({ first }) => first).sort()[0] ?? '',

@@ -24,6 +24,8 @@ export type ChainBreak = keyof typeof BREAK_REASONS;
 
 /**
  * Returns why the database cannot continue the chain, or undefined if it can. `baseRepository` holds its base backups.
+ * The volume's `generation` rises whenever its data is replaced, and `report.history` says whether the database still
+ * has the WAL that the chain is known to contain.
  */
 export function findChainBreak(
   { volume, status, progress }: ArchiveState,
@@ -65,8 +67,9 @@ export function startNewChain(
 }
 
 /**
- * Records that the volume contains a different database than before, or its former one again. An image creates an empty
- * database whenever it finds no data, and backups of that would look as good as any.
+ * Records that the volume contains a different database than before, or its former one again. `facts.system` is
+ * PostgreSQL's system identifier. An image creates an empty database whenever it finds no data, and backups of that
+ * would look as good as any.
  */
 export function detectDatabaseReplacement(
   { volume, status, now }: ArchiveState,

@@ -1,6 +1,7 @@
 /**
  * Node calls that store a database's write-ahead log (WAL) in its backup target, shared by the archive loop and by
- * restores. The WAL comes from the "receiver", a service that streams it into a spool volume.
+ * restores. The WAL comes from the "receiver", a service that streams it into a spool volume. The archive's `chain`
+ * names the current unbroken history of WAL, and its `fingerprint` is a checksum that proves that history.
  */
 import { formatRfc3339, type Clock } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -102,8 +103,8 @@ export async function flushArchive(caller: ArchiveCaller, volume: Volume): Promi
 }
 
 /**
- * Returns the database's report if the receiver has all of its WAL. Returns undefined otherwise, or if the database
- * does not respond.
+ * Returns the database's report if the receiver has all of its WAL. Returns undefined otherwise, and also if the
+ * database is not ready, does not respond, or has another WAL history than the archive.
  */
 async function examineIfReceiverCurrent(caller: ArchiveCaller, volume: Volume): Promise<DatabaseReport | undefined> {
   const status = getArchiveStatus(volume);

@@ -3,8 +3,9 @@
  * streams the WAL to another node, which ships it to the backup target in "parts". A "chain" is one unbroken history of
  * WAL, and a "fingerprint" is a checksum that proves that history.
  *
- * Each rule returns a step until its part of the state is as desired, so the reconciliation may safely stop after any
- * step. Pure: reconcile.ts executes the steps, and call-results.ts handles the results of calls.
+ * The archive belongs to one `generation` of the volume, which rises whenever its data is replaced. Each rule returns a
+ * step until its part of the state is as desired, so the reconciliation may safely stop after any step. Pure:
+ * reconcile.ts executes the steps, and call-results.ts handles the results of calls.
  */
 import { formatRfc3339 } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -69,6 +70,10 @@ export function decideArchiveStep(state: ArchiveState): ArchiveStep {
   return policy && progress.task ? decideWhileServing(state, policy, progress.task) : decideWhileIdle(state);
 }
 
+/**
+ * The first rule that returns a step wins. A step's `next` ends the reconciliation, and is the delay until the next
+ * one.
+ */
 function decideWhileServing(state: ArchiveState, policy: BackupPolicy, task: Task): ArchiveStep {
   const { report } = state.progress;
   const { secret } = findReceiver(state.view, state.volume.id);
@@ -120,11 +125,13 @@ function decideWhileIdle(state: ArchiveState): ArchiveStep {
   );
 }
 
+/** Ends the reconciliation until something changes in the store. */
 const SLEEP: ArchiveStep = { memory: { waitsSince: undefined }, next: 'on change' };
 
 const updateStatus = ({ status }: ArchiveState, change: Partial<ArchiveStatus>): OptionalStep =>
   isSameMessage({ ...status, ...change }, status) ? undefined : { status: change };
 
+/** Returns a step that makes the call, unless this reconciliation has already made a call of that kind. */
 const callOnce = ({ progress }: ArchiveState, call: ArchiveCall): OptionalStep =>
   progress.called.some(({ kind }) => kind === call.kind) ? undefined : { call };
 
@@ -137,7 +144,7 @@ function createPassword({ view, volume: { id }, random }: ArchiveState): Archive
 
 /**
  * Fingerprints the receiver's WAL after a task has terminated. The receiver may have more than the last reconciliation
- * saw, and the next task must prove that it has all of that.
+ * saw, and the next task must prove that it has all of that. The call for this is `seal`.
  */
 function fingerprintReceivedWal(state: ArchiveState): OptionalStep {
   const { view, volume, status, memory } = state;
@@ -164,7 +171,7 @@ function examineDatabase(
 
 /**
  * Records which chain the task continues or starts. From then on, its base backups are stored with this chain, and a
- * receiver may connect to it.
+ * receiver may connect to it. Before a new chain starts, the call `close` ships the rest of the old one.
  */
 function joinChain(state: ArchiveState, { target }: BackupPolicy, task: Task, report: DatabaseReport): OptionalStep {
   const { view, volume, status, progress, memory } = state;
@@ -194,6 +201,7 @@ function joinChain(state: ArchiveState, { target }: BackupPolicy, task: Task, re
 /** What the database has reported about its receiver does not apply to the next receiver. */
 const withReceiverAbsent = (report: DatabaseReport): DatabaseReport => ({ ...report, receiver: 'absent' });
 
+/** Ships and removes (`clear`) what earlier receivers have left on their nodes, which are listed in `left_nodes`. */
 function cleanUpFormerNode({ view, volume, status, progress }: ArchiveState): OptionalStep {
   for (const nodeId of status.left_nodes) {
     if (!view.nodes.get(nodeId) || !view.backupTargets.byName(status.target))
@@ -252,7 +260,10 @@ function recordReceivedPosition(state: ArchiveState, { receiver, recordEnd }: Da
   });
 }
 
-/** Ships the WAL to the target, unless nothing has changed. */
+/**
+ * Ships the WAL to the target, unless nothing has changed. `content` identifies what a shipment stores, and
+ * `memory.shipped` is that of the last one.
+ */
 function shipIfChanged(
   state: ArchiveState,
   { position, oldest, receiver, logBytes, segmentBytes }: DatabaseReport,
@@ -284,7 +295,10 @@ function awaitReceiver(state: ArchiveState, report: DatabaseReport): OptionalSte
   return { status: startNewChain(state, report, 'gap'), memory: { waitsSince: undefined }, next: 0 };
 }
 
-/** Removes the parts that no base backup needs. */
+/**
+ * Removes the parts that no base backup needs. The call `list` finds them (`progress.needless`), and the call `forget`
+ * deletes them.
+ */
 function pruneParts(state: ArchiveState): OptionalStep {
   const { view, volume, status, progress, memory, monotonic } = state;
   const { at = -Infinity, snapshot } = memory.tidied ?? {};

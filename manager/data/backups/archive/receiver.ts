@@ -48,11 +48,16 @@ export function getReceiverName(volumeId: string): string {
   return `swarm-archive-${isPlain ? volumeId : `${readable}-${computeShortHash(volumeId)}`}`;
 }
 
-/** A volume whose name contains the node id gets no volume record, so the spool does not pin the receiver to a node. */
+/**
+ * A volume whose name contains the node id is not tracked by the managers, so the spool does not pin the receiver to a
+ * node.
+ */
 export const getSpoolVolumeName = (volumeId: string, nodeId: string): string =>
   `${getReceiverName(volumeId)}-${nodeId}`;
 
-/** Returns the name by which the database knows the receiver. */
+/**
+ * Returns the name by which the database knows the receiver. `chain` is the id of the current unbroken history of WAL.
+ */
 export const getReceiverSessionName = ({ chain, node_id }: ArchiveStatus): string => `${chain}-${node_id}`;
 
 /** Returns the id of the volume whose receiver this service or secret belongs to, if any. */
@@ -91,7 +96,8 @@ export function listReceiverTasks(view: StoreView, volumeId: string, nodeId: str
 
 /**
  * Chooses the receiver's node: a node other than the database's, if one is eligible. The receiver stays where it is,
- * unless that is the database's node. Throws ARCHIVE_FAILED.
+ * unless that is the database's node. A node must have the feature level (version) for archives, and must not still
+ * have the spool of an earlier receiver (`left_nodes`). Throws ARCHIVE_FAILED.
  */
 export function chooseReceiverNode(view: StoreView, volume: Volume, database: Task, target: BackupTarget): Node {
   const status = getArchiveStatus(volume);

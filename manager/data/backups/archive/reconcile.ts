@@ -1,6 +1,7 @@
 /**
  * Reconciles the write-ahead log (WAL) archive of one database: commits the writes of each step, and makes its node
- * call. The decisions are in next-step.ts and call-results.ts.
+ * call. A "receiver" service streams the WAL into a spool volume on another node, which ships it to the backup target
+ * in pieces ("parts"). A "chain" is one unbroken history of WAL. The decisions are in next-step.ts and call-results.ts.
  */
 import type { Millis } from '../../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../../lib/errors.js';
@@ -31,7 +32,7 @@ export type ArchiveReconcileOptions = LoopOptions & { callNode: CallNode };
 
 /**
  * Returns when the next reconciliation is due. Throws VOLUME_CHANGED if another copy of the volume becomes the
- * authoritative one meanwhile.
+ * authoritative one meanwhile, which changes its `generation`.
  */
 export const reconcileArchive: typeof executeSteps = (options, volume, memory, signal) =>
   withResticPool(options, `archive ${volume.id}`, (pooled) => executeSteps(pooled, volume, memory, signal));
@@ -84,6 +85,11 @@ async function executeSteps(
   }
 }
 
+/**
+ * `examine` queries the database, and `release` drops its replication slot. `seal` computes a checksum of the
+ * receiver's WAL. `ship` stores that WAL, `close` does so at the end of a chain, and `clear` on the node of an earlier
+ * receiver. `list` and `forget` find and delete obsolete parts.
+ */
 async function performCall(caller: ArchiveCaller, volume: Volume, call: ArchiveCall): Promise<ArchiveCallResult> {
   const { view, callNode, signal } = caller;
   const status = getArchiveStatus(volume);

@@ -54,9 +54,11 @@ export interface ArchiveState {
   random: Random;
 }
 
+/** The calls to nodes that a step can make, each with its arguments and its result. */
 interface ArchiveCallSchema {
   /** Fingerprints the WAL that the receiver got from a terminated task. */
   seal: { call: object; result: NodeCallResult<'archive-fingerprint'> };
+  /** Queries the state of the database's WAL. `awaits` says why the database is not ready yet. */
   examine: { call: { task: Task; settings: ReplicationSettings }; result: DatabaseReport | { awaits: string } };
   /** Stores the end of a chain in its own target, before another chain begins. */
   close: { call: object; result: unknown };
@@ -64,7 +66,9 @@ interface ArchiveCallSchema {
   ship: { call: { content: string; segmentsMax?: number }; result: NodeCallResult<'archive-ship'> };
   /** Stores what an earlier receiver has left on a node, and removes its volume. */
   clear: { call: { nodeId: string }; result: unknown };
+  /** Lists the parts and the backups in the target. */
   list: { call: object; result: { parts: ArchivePart[]; backups: StoredBackup[] } };
+  /** Deletes parts, by their restic snapshot ids. */
   forget: { call: { snapshots: string[] }; result: unknown };
   /** Drops the replication slot and the role. */
   release: { call: { task: Task }; result: unknown };

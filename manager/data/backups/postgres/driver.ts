@@ -1,5 +1,7 @@
 /**
- * The leader's driver for the backup method `POSTGRES_DRIVER`: base backups and archiving of the write-ahead log (WAL).
+ * The leader's side of the backup method `postgres`: base backups and archiving of the write-ahead log (WAL). A
+ * "receiver" service streams the WAL to another node. A "chain" is one unbroken history of WAL, and a "fingerprint" is
+ * a checksum of the WAL's end, by which the leader recognizes that history later.
  */
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
@@ -126,6 +128,10 @@ function buildReport(
  */
 const PAGE_BYTES_MIN = 1024n;
 
+/**
+ * Returns whether the database has the WAL that the fingerprint describes. `matches` is null if it lacks the segment's
+ * file, which proves nothing if the segment is an old one.
+ */
 function compareHistory({ segment, matches }: ArchiveExamination, fingerprint: string): DatabaseReport['history'] {
   const knownFingerprint = parseFingerprint(fingerprint);
   if (!knownFingerprint || matches) return 'same';

@@ -1,6 +1,7 @@
 /**
  * Builds the psql input for the scripts in scripts.ts, which set up and examine the archiving of the write-ahead log
- * (WAL). The "receiver" is the service that streams the WAL. All statements are idempotent. Pure.
+ * (WAL). The "receiver" is the service that streams the WAL. A "fingerprint" is a checksum of a piece of WAL, by which
+ * the leader recognizes the same history later. All statements are idempotent. Pure.
  */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { limits } from '../../../../lib/limits.js';
@@ -52,6 +53,10 @@ SELECT format('ALTER ROLE ${name} LOGIN REPLICATION PASSWORD %L', ${verifier}) F
   AND NOT (rolcanlogin AND rolreplication AND rolpassword IS NOT DISTINCT FROM ${verifier}) \\gexec`;
 }
 
+/**
+ * Returns SQL that creates the receiver's role and replication slot, and lets the database drop the WAL before the
+ * segment `keepFrom`.
+ */
 export function buildPreparationSql({ keepFrom, ...settings }: ReplicationSettings): string {
   return `
 \\o /dev/null

@@ -1,6 +1,6 @@
 /**
- * Checks whether a PostgreSQL primary still has the write-ahead log (WAL) that an earlier examination has seen, that
- * is, has not gone back in time. Pure.
+ * Checks whether a PostgreSQL primary still has the write-ahead log (WAL) that the leader has seen at an earlier check,
+ * that is, has not gone back in time. Pure.
  */
 import {
   formatFingerprint,
@@ -12,9 +12,10 @@ import {
 
 /**
  * A point in a server's WAL, with a checksum of the bytes before it. The segment's name includes the timeline. The
- * checksum covers less WAL than the archive's does (see statements.ts).
+ * checksum (fingerprint) covers fewer bytes than the one that WAL archives use.
  */
 export interface WalHistory extends WalFingerprint {
+  /** PostgreSQL's system identifier. */
   system: string;
   position: string;
 }

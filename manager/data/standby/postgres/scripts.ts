@@ -92,8 +92,8 @@ grep -q '^ready' "$PGDATA/postmaster.pid" && ! has_standby &&
   { sed -n 4p "$PGDATA/postmaster.pid"; rule; } | tr '\\n' '|'`;
 
 /**
- * Removes the rule with the token $1. It checks the token again just before the rename, since the sync may have taken
- * long.
+ * Removes the rule with the token $1 (a random id that each rule contains), without a database connection. It checks
+ * the token again just before the rename, since the sync may have taken long.
  */
 export const RELEASE_OFFLINE_SCRIPT = `${OFFLINE_PREAMBLE}
 set -e

@@ -32,6 +32,9 @@ import * as sql from './statements.js';
 /** Runs a command in the primary's task. */
 export type PrimaryExec = ArchivedDatabase['run'];
 
+/**
+ * What a query of the primary has found. It also has the primary's `rule`, and `replica` if the standby is streaming.
+ */
 export interface PrimaryExamination extends PrimaryReport {
   port: number;
   /**
@@ -83,6 +86,10 @@ export async function examinePrimary(exec: PrimaryExec, id: string, knownHistory
   );
 }
 
+/**
+ * Examines a primary that accepts no connection, from its files. Returns undefined unless it has a rule and its standby
+ * is not connected.
+ */
 async function examineOffline(exec: PrimaryExec): Promise<PrimaryExamination | undefined> {
   const [port, setting = ''] = (await exec(toShellCommand(EXAMINE_OFFLINE_SCRIPT), '')).output.split('|');
   const rule = sql.parseRule(setting);
@@ -153,7 +160,10 @@ function parseExamination(output: string): sql.RawPrimaryExamination {
   }
 }
 
-/** Makes commits wait for the rule's clone. Returns the WAL position from which on they do. */
+/**
+ * Makes commits wait for the rule's clone. Returns the WAL position from which on they do, or 'refused' if another rule
+ * is set.
+ */
 export async function requireStandby(exec: PrimaryExec, rule: SyncRule): Promise<StandbyCallResult> {
   const position = await runSql(exec, QUERY_SCRIPT, sql.buildRequireSql(rule));
   return isWalPosition(position) ? { barrier: parseWalOffset(position) } : 'refused';

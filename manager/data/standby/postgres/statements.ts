@@ -21,7 +21,10 @@ const STORED_SETTING = `coalesce((SELECT setting FROM pg_file_settings WHERE nam
 /** Makes comparing and changing the setting atomic. */
 const LOCK = `SELECT pg_advisory_lock(hashtext('${STANDBY_ROLE}'));`;
 
-/** No standby ever has the second name in the list. It only stores the token in the same write as the rule. */
+/**
+ * No standby ever has the second name in the list. It only stores the token (a unique id of this rule) in the same
+ * write as the rule.
+ */
 const formatRuleSetting = ({ clone, token }: SyncRule): string => quoteLiteral(`"${clone}", ${STANDBY_ROLE}_${token}`);
 
 export function parseRule(setting: string): SyncRule | undefined {
@@ -42,6 +45,7 @@ SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELE
 
 /** The values that the SQL of `buildExaminationSql` prints. */
 export interface RawPrimaryExamination {
+  /** The value of `synchronous_standby_names`. */
   setting: string;
   weak_mode: string;
   folder: string;
@@ -53,12 +57,13 @@ export interface RawPrimaryExamination {
   segment: string;
   end: number;
   /**
-   * The checksum of the WAL before `position`, and whether the WAL matches the known fingerprint. Null if the file is
-   * missing.
+   * The checksum of the WAL before `position`, and whether the WAL matches the checksum (fingerprint) from an earlier
+   * examination. Null if the file is missing.
    */
   digest: string | null;
   matches: boolean | null;
   is_slot_lost: boolean;
+  /** The name of the clone that is streaming, and the position that it has flushed. Null if none is. */
   clone: string | null;
   flushed: string | null;
   /** Whether the standby has WAL that the primary has not written. */

@@ -1,3 +1,7 @@
+/**
+ * Sends alerts to Prometheus Alertmanager. Firing alerts are sent again every minute (`periodic: 'repeat'`), as
+ * Alertmanager expects.
+ */
 import { parseTime, formatRfc3339, type Millis } from '../../../../lib/clock.js';
 import { OUTAGE_RULE_CODE } from '../../../../model/health/outage.js';
 import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
@@ -29,7 +33,8 @@ export const alertmanager: ChannelDriver = {
       annotations: { summary: title, description: text },
       // `since` may be by the clock of another manager, and an alert that ends before it starts is refused.
       startsAt: formatRfc3339(Math.min(parseTime(since) || attempt.now, attempt.now)),
-      // Alertmanager notifies nobody of an alert that has ended before it arrives.
+      // An outage of the managers is reported only after it is over, and Alertmanager notifies nobody of an alert that
+      // has ended before it arrives. So that report gets the short lifetime of a test.
       endsAt: formatRfc3339(attempt.now + ALERT_LIFETIMES[rule === OUTAGE_RULE_CODE ? 'test' : kind]),
     };
     return sendHttpRequest(attempt, { url, body: JSON.stringify([alert]) });

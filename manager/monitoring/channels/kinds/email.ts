@@ -1,3 +1,4 @@
+/** Sends alerts by e-mail. The channel's URL names the SMTP server, and its query the sender and the recipients. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import os from 'node:os';

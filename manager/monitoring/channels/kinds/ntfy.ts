@@ -1,3 +1,4 @@
+/** Sends alerts as push notifications through an ntfy server. The channel's URL ends with the topic. */
 import { truncateToBytes } from '../../../../lib/truncate.js';
 import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
 import { toSingleLine } from '../messages.js';

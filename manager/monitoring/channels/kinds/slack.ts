@@ -1,7 +1,7 @@
 import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
 import type { ChannelDriver } from '../types.js';
 
-/** Slack's incoming webhooks. */
+/** Sends alerts to an incoming webhook of Slack. */
 export const slack: ChannelDriver = {
   protocols: HTTP_PROTOCOLS,
   recognizes: ({ hostname }) => hostname === 'hooks.slack.com',

@@ -8,6 +8,7 @@ import { slack } from './slack.js';
 import { telegram } from './telegram.js';
 import { webhook } from './webhook.js';
 
+/** The implementation of each kind of alert channel. `deadman` pings a dead man's switch. */
 export const CHANNEL_KINDS: Readonly<Record<AlertChannelSpec['kind'], ChannelDriver>> = {
   ntfy,
   slack,

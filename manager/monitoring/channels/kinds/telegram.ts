@@ -1,3 +1,4 @@
+/** Sends alerts through a Telegram bot. */
 import { truncateToBytes } from '../../../../lib/truncate.js';
 import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
 import type { ChannelDriver } from '../types.js';

@@ -11,7 +11,10 @@ export const generateSigningSecret = (random: Random): string =>
 /** Standard Webhooks asks for 24 to 64 bytes. */
 export const isSigningSecret = (text: string): boolean => /^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/.test(text);
 
-/** JSON, signed as Standard Webhooks specifies. It is the kind of every URL that no other kind recognizes. */
+/**
+ * Sends alerts as JSON, signed as Standard Webhooks specifies. It is the kind of every URL that no other kind
+ * recognizes.
+ */
 export const webhook: ChannelDriver = {
   protocols: HTTP_PROTOCOLS,
   recognizes: () => false,

@@ -1,4 +1,8 @@
-/** Searches a task's logs in its Docker Engine. Used for nodes of older versions, which keep no lines themselves. */
+/**
+ * Searches a task's logs in its Docker Engine. Used for nodes of older versions, which keep no lines themselves. With
+ * `spans` above 0, a search asks for a histogram: the number of matches in each of that many equal periods. `sieve`
+ * filters lines by the search's pattern.
+ */
 import { parseTime } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
@@ -14,6 +18,7 @@ import type { LogLineFilter } from './line-filter.js';
 /** The memory that a line takes besides its text. */
 const LINE_OVERHEAD_BYTES = 200;
 
+/** Returns the description of the task that a search response sends ahead of the task's lines. */
 export const toLogOrigin = (task: Task): LogOrigin => ({
   task_id: task.id,
   node_id: task.node_id,
@@ -40,6 +45,7 @@ export async function* searchEngineLogs(
   else for await (const lines of batches) yield { lines };
 }
 
+/** A limit of 0 means none. */
 const getLineLimit = ({ limit, task_limit }: ValidatedLogSearch): number =>
   Math.min(limit || Infinity, task_limit || Infinity);
 
@@ -53,7 +59,7 @@ async function* readMatchingLines(
   const { since: begin, until } = parseLogTimeRange(search.filter);
   const purgedBefore = findPurgeCutoff(source.store.view.cluster()?.log_purges ?? [], task.service_name);
   const since = purgedBefore > begin ? purgedBefore : begin;
-  // The engine applies `tail` before our filters, so it can only be used without them.
+  // The engine applies `tail` before our filters, so it can only be used without them. -1 means all lines.
   const canUseTail = search.newest_first && search.spans === 0 && pattern === '' && end === '' && stdout && stderr;
   const tail = canUseTail && getLineLimit(search) < Infinity ? getLineLimit(search) : -1;
   for await (const batch of readExistingLines(source, task, { follow: false, tail, since, stdout, stderr }, signal)) {

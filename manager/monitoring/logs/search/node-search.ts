@@ -1,4 +1,8 @@
-/** Asks a node to search the log lines that it keeps, and validates its responses, since a worker is not trusted. */
+/**
+ * Asks a node to search the log lines that it keeps, and validates its responses, since a worker is not trusted. A
+ * response names tasks (`origins`) before it sends their lines. `gaps` are periods whose lines the node lacks. With
+ * `spans` above 0, the search asks only for a histogram with that many periods.
+ */
 import { PassThrough } from 'node:stream';
 import { truncateToBytes } from '../../../../lib/truncate.js';
 import { swarmError } from '../../../../lib/errors.js';

@@ -14,7 +14,10 @@ export type PartialSearchResponse = Partial<SearchLogsResponse>;
 
 const DEFAULT_SCOPE: LogScope = { stack: '', service_names: [], task_ids: [], slot: 0 };
 
-/** Throws MISSING_FIELD, INVALID_FIELD, LIMIT_REACHED. */
+/**
+ * `spans` above 0 asks for a histogram of the matches, with that many equal periods. Throws MISSING_FIELD,
+ * INVALID_FIELD, LIMIT_REACHED.
+ */
 export function parseSearchRequest(request: SearchLogsRequest): ValidatedLogSearch {
   const { filter, spans } = request;
   const scope = request.scope ?? DEFAULT_SCOPE;

@@ -1,4 +1,8 @@
-/** Runs one log search: queries the nodes, merges their responses by time, and reports which lines are missing. */
+/**
+ * Runs one log search: queries the nodes, merges their responses by time, and reports which lines are missing. Nodes
+ * keep log lines and search them themselves. For nodes of older versions, which do not, the manager reads each task's
+ * logs from the engine. A purge is a user's deletion of a service's logs.
+ */
 import { setMaxListeners } from 'node:events';
 import { MINUTE } from '../../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../../lib/errors.js';
@@ -104,6 +108,7 @@ export class LogSearchRun {
       read: (signal) => searchNodeLogs({ callNode, view }, node.id, search, signal),
     }));
     const source = { ...this.#source, sieve: lineFilter };
+    /** A search for the proxies' HTTP request logs (`filter.requests`) finds nothing in engines. */
     const engineTargets = (search.filter.requests ? [] : olderNodes).flatMap((node) =>
       listMatchingTasks(node).map((task): SearchTarget => ({
         node,

@@ -1,4 +1,7 @@
-/** Timeline entries for grants: sign-in links, sign-ins and client certificates. Their hashes are not recorded. */
+/**
+ * Derives entries of the cluster's event history (the timeline) for grants: the stored records of sign-in links,
+ * sign-ins and client certificates. A grant is updated only when its link is used. Hashes are not recorded.
+ */
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
 const TYPES = { create: 'grant.created', update: 'grant.used', remove: 'grant.removed' } as const;

@@ -1,6 +1,7 @@
 /**
- * Timeline entries for incidents, silences and alert channels. Only a channel's name is recorded, since its URL is a
- * secret.
+ * Derives entries of the cluster's event history (the timeline) for incidents (open alerts), silences and alert
+ * channels. `facts` are an entry's details, and those that are false are left out. Only a channel's name is recorded,
+ * since its URL is a secret.
  */
 import { isSameMessage } from '../../../../proto/objects.js';
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';

@@ -1,6 +1,6 @@
 /**
- * Timeline entries for the TLS certificates of routed hosts, and their issuers. Keys are not recorded. `setback` is the
- * last failure.
+ * Derives entries of the cluster's event history (the timeline) for the TLS certificates of HTTP hosts, and for their
+ * issuers (ACME servers). Keys are not recorded. An object's `setback` is its last failure.
  */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { formatIssuerName } from '../../../../model/route/certificate-report.js';
@@ -33,7 +33,10 @@ export function deriveCertificateEntries(
   return [{ type: 'certificate.failed', ...common, facts: { message: setback.problem } }];
 }
 
-/** An issuer's outage gets one entry, however long it lasts. */
+/**
+ * An issuer's outage gets one entry, however long it lasts. `setback.count` numbers the failures in a row, and
+ * `past_setback` is the previous failure, once `setback` has been cleared.
+ */
 export function deriveIssuerEntries(event: StoreEventOfKind<'issuer'>): TimelineEntryDraft[] {
   const { id, directory, setback } = event.object;
   if (event.action !== 'update' || !setback) return [];

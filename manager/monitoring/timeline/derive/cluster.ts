@@ -1,4 +1,8 @@
-/** Timeline entries for the cluster object. For its tokens and keys, only the fact of a change is recorded. */
+/**
+ * Derives entries of the cluster's event history (the timeline) from changes of the cluster object. For its tokens and
+ * keys, only the fact of a change is recorded. The diff rules say how a changed setting is shown: `at(name, format)`
+ * gives its name and its format, `message` groups nested fields, and `hidden` omits one.
+ */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { getNodeName } from '../../../../model/node/name.js';
 import { getMaintenanceHosts } from '../../../../model/route/maintenance.js';

@@ -1,4 +1,8 @@
-/** Turns a commit of the store into timeline entries. Pure, so every manager derives the same entries. */
+/**
+ * Turns a commit of the store into entries of the cluster's event history (the timeline). Most entries are derived from
+ * the commit's writes. Its `notes` are entries that the writer has added explicitly, and its `origin` says when, and by
+ * which user or controller loop, it was made. Pure, so every manager derives the same entries.
+ */
 import { formatRfc3339, type Millis } from '../../../../lib/clock.js';
 import { truncateToBytes } from '../../../../lib/truncate.js';
 import { limits } from '../../../../lib/limits.js';
@@ -24,8 +28,9 @@ import { deriveBackupTargetEntries, deriveVolumeEntries } from './volumes.js';
 interface CommitPosition {
   /** The store right after the commit. */
   view: StoreView;
+  /** The commit's place in the timeline, from which the keys of its entries are built. */
   position: TimelinePosition;
-  /** Only used for removals below MONITORING_LEVEL, whose transactions record no time. */
+  /** Only used for removals in clusters of older versions, whose transactions record no time. */
   now: Millis;
 }
 
@@ -99,8 +104,8 @@ function deriveEventEntries(event: StoreEvent, context: DerivationContext): Time
 }
 
 /**
- * The first entry of a write carries its Docker API event. A write without any entry gets one of the hidden type
- * `touched` for that.
+ * The first entry of a write carries its Docker API event. A write without any entry gets one for that purpose, of the
+ * type `touched`, which the timeline does not show.
  */
 function withDockerEvent(write: StoreEvent, drafts: TimelineEntryDraft[]): TimelineEntryDraft[] {
   const event = toDockerEvent(write);

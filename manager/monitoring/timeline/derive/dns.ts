@@ -1,4 +1,8 @@
-/** Timeline entries for DNS zones. Their credentials, and the records that others own, are not recorded. */
+/**
+ * Derives entries of the cluster's event history (the timeline) for DNS zones, in which the cluster publishes its
+ * nodes' addresses. A takeover is a user's permission to replace the existing records of a name. Credentials, and the
+ * records that others own, are not recorded.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { listPublishedAddresses } from '../../../../model/dns/addresses.js';
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';

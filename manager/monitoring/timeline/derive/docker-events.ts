@@ -12,7 +12,7 @@ import { toUserVisibleEvent } from './resources.js';
 
 export function toDockerEvent(write: StoreEvent): DockerEvent | undefined {
   const { kind, action, object } = write;
-  // A write of `pulled_images` changes nothing that clients can see.
+  // A write of `pulled_images`, which is the managers' own bookkeeping, changes nothing that clients can see.
   if (kind === 'service' && action === 'update' && !isSameMessage(write.old.pulled_images, object.pulled_images))
     return undefined;
   if (kind === 'service')

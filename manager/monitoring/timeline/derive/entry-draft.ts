@@ -1,4 +1,7 @@
-/** Types and helpers for the functions that derive timeline entries from store events. */
+/**
+ * Types and helpers for the functions that derive entries of the cluster's event history (the timeline) from store
+ * events.
+ */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { formatTaskName } from '../../../../model/task/name.js';
 import type { TimelineNote } from '../../../../model/timeline/types.js';
@@ -9,8 +12,8 @@ import type { StoreEvent, StoreView } from '../../../store/types.js';
 import type { StoreKind } from '../../../store/kinds.js';
 
 /**
- * A timeline entry before it gets its key and time. Facts that are empty, zero or false are left out of the stored
- * entry.
+ * A timeline entry before it gets its key and time. `facts` are its details, and `differences` the settings that
+ * changed. Facts that are empty, zero or false are left out of the stored entry.
  */
 export interface TimelineEntryDraft extends Omit<TimelineNote, 'facts' | 'differences'> {
   facts?: Readonly<Record<string, string | number | boolean | undefined>>;

@@ -1,4 +1,7 @@
-/** Timeline entries for nodes. */
+/**
+ * Derives entries of the cluster's event history (the timeline) from changes of nodes. An entry's `facts` are its
+ * details, and `affected` lists the services and stacks in whose history it also appears.
+ */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { getNodeReason } from '../../../../model/reasons.js';
 import { isTerminal } from '../../../../model/task/state.js';

@@ -1,5 +1,6 @@
 /**
- * Timeline entries for secrets and configs (payloads), stored variables and networks. For payloads, only names and
+ * Derives entries of the cluster's event history (the timeline) for secrets and configs (together called "payloads"),
+ * for the variables that the cluster stores for a stack, and for networks. For secrets and configs, only names and
  * labels are recorded, not even a digest of their data.
  */
 import { STACK_LABEL } from '../../../../model/labels.js';
@@ -24,7 +25,10 @@ const getSubjectFields = (
   stack: spec.labels[STACK_LABEL] ?? '',
 });
 
-/** A removal counts from when the user asked for it, although the data may be kept for a while. */
+/**
+ * Returns the event as users see it. A removed secret or config may stay in the store for a while, and can be
+ * recovered. Users see a removal when they ask for it, and a creation when it is recovered.
+ */
 export function toUserVisibleEvent(
   event: PayloadEvent,
 ): { action: StoreEvent['action']; object: Secret | Config } | undefined {
@@ -48,7 +52,10 @@ export function derivePayloadEntries(event: PayloadEvent): TimelineEntryDraft[] 
   ];
 }
 
-/** Records the versions of the variables, and never a value. */
+/**
+ * Records the versions of the variables, and never a value. The set's id is the name of its stack, and each version is
+ * stored as a secret.
+ */
 export function deriveVariableEntries(event: StoreEventOfKind<'variable_set'>, view: StoreView): TimelineEntryDraft[] {
   const { action, object } = event;
   const versions: SettingFormatter<string[]> = (ids) =>

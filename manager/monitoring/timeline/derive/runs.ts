@@ -1,4 +1,8 @@
-/** Timeline entries for the tasks of `swarm run`. A task that never starts has run nothing, and gets no entry. */
+/**
+ * Derives entries of the cluster's event history (the timeline) for the one-off tasks of `swarm run`. Such a task is
+ * created with the desired state `ready`, and is then set to `running`. A task that never starts has run nothing, and
+ * gets no entry.
+ */
 import { shellQuote } from '../../../../lib/shell-quote.js';
 import { isAtLeast, isTerminal } from '../../../../model/task/state.js';
 import {

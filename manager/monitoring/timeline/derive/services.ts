@@ -1,4 +1,9 @@
-/** Timeline entries for services, their updates and their tasks, and the deploys of stacks. */
+/**
+ * Derives entries of the cluster's event history (the timeline) for services, their updates and their tasks, and for
+ * the deploys of stacks. An entry's `facts` are its details. A revision is a stored version of a service. A stack
+ * revision records one deploy, which is carried out in `steps`. For a rollback, `restores` is the number of the
+ * revision that it returns to.
+ */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { withNetworkNames } from '../../../../model/network/targets.js';
 import { getTaskReason, getUpdateReason } from '../../../../model/reasons.js';
@@ -136,6 +141,10 @@ function findOwningDeploy(
   return last?.number === number && isRevisionInProgress(last) ? { deploy: number } : {};
 }
 
+/**
+ * A revision with the cause `found` is no deploy: it records a state that existed before. `fault` is set if a deploy
+ * that had succeeded turns out to be faulty later.
+ */
 export function deriveDeployEntries(event: StoreEventOfKind<'stack_revision'>): TimelineEntryDraft[] {
   const { stack, number, author, cause, restores, state, steps, message, name, fault } = event.object;
   if (event.action === 'remove' || cause === 'found') return [];
@@ -150,7 +159,7 @@ export function deriveDeployEntries(event: StoreEventOfKind<'stack_revision'>): 
     return [{ ...common, type: 'deploy.failed', facts: { ...kind, faulty: true, message: fault.text } }];
   if (state === 'applying' || state === 'converging' || (event.action === 'update' && event.old.state === state))
     return start;
-  // The message of an untried deploy says so.
+  // `untried`: all of the deploy's services were stopped, so nothing shows whether it works. Its message says so.
   const facts = { ...(cause === 'rolled_back' && kind), message };
   return [...start, { ...common, type: `deploy.${state === 'untried' ? 'succeeded' : state}`, facts }];
 }
@@ -168,6 +177,7 @@ function describeOomKills(event: StoreEventOfKind<'task'>, { view }: DerivationC
   return kills > 0 ? [{ ...getTaskSubjectFields(view, event.object), type: 'task.oom_killed', facts: { kills } }] : [];
 }
 
+/** A task is `unheard` if it was lost with its node or engine, and so did not fail by itself. */
 function describeTaskExit(event: StoreEventOfKind<'task'>, { view }: DerivationContext): TimelineEntryDraft[] {
   const { object: task } = event;
   const { state, err, container_status: container, unheard } = task.status;

@@ -1,4 +1,7 @@
-/** Timeline entries for backups, restores and restore tests of whole stacks. */
+/**
+ * Derives entries of the cluster's event history (the timeline) for backups, restores and restore tests of whole
+ * stacks.
+ */
 import type { EntryType } from '../../../../model/timeline/types.js';
 import type { StackOperation } from '../../../../proto/types.js';
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
@@ -7,7 +10,8 @@ export function deriveStackBackupEntries(event: StoreEventOfKind<'stack_backup'>
   if (event.action === 'remove') return [];
   const { id, operation, history } = event.object;
   const toEntry = (type: EntryType, { kind, automatic, author, message, set }: StackOperation): TimelineEntryDraft => {
-    // A restore test is stored under the name of its temporary copy of the stack.
+    // A restore test is stored under the name of its temporary copy of the stack. `set`, the backup that is tested,
+    // names the real stack.
     const stack = kind === 'test' ? set.stack : id;
     const subject = { kind: 'stack_backup', id: stack, name: stack };
     const facts = { operation: kind, automatic, message };

@@ -1,4 +1,8 @@
-/** Timeline entries for operations on volumes, and for backup targets. */
+/**
+ * Derives entries of the cluster's event history (the timeline) for volumes: their operations (such as moves, backups
+ * and restores), and the standby servers of PostgreSQL volumes. Also for backup targets, the storage that backups go
+ * to. An entry's `facts` are its details.
+ */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { isPromoting } from '../../../../model/volume/activity.js';
 import { getOperationName } from '../../../../model/volume/operation-text.js';
@@ -48,7 +52,7 @@ function describeVolumeChange(old: Volume | undefined, current: Volume, view: St
       facts: { from: getNodeNameOrId(view, old.node_id), to: getNodeNameOrId(view, current.node_id) },
     });
   const ended = current.history.find(({ id }) => id === old?.operation?.id);
-  // An operation that is part of a stack's backup or restore has the stack's entry instead.
+  // An operation that is part of a stack's backup or restore (its `stack` is not empty) has the stack's entry instead.
   if (ended?.stack === '' && ended.state !== 'running')
     entries.push({ type: `volume.${ended.state}`, facts: toFacts(ended) });
   if (current.operation?.stack === '' && current.operation.id !== old?.operation?.id)
@@ -89,6 +93,10 @@ export function deriveBackupTargetEntries(event: StoreEventOfKind<'backup_target
   ];
 }
 
+/**
+ * Returns the entry for a scheduled backup of the managers' own state, if one has just ended. `last_turn` identifies
+ * the scheduled attempt.
+ */
 export function describeManagersBackup(
   { managers_status: old }: BackupTarget,
   { managers_status: current }: BackupTarget,

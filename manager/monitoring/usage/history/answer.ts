@@ -1,7 +1,8 @@
 /**
  * Answers a query for resource usage from the history on disk, one block after the other. The fine tier has blocks of
- * an hour in steps of a minute; the coarse tier has blocks of a day in steps of half an hour. A `UsagePlace` is a
- * block's time range, with how many minutes of each step it covers.
+ * an hour in steps of a minute; the coarse tier has blocks of a day in steps of half an hour. A series is the data of
+ * one node or service, with one point (a row of numbers) for each step. A measure is one quantity, such as CPU or
+ * requests per second. A `UsagePlace` is a block's time range, with how many minutes of each step it covers.
  */
 import { formatRfc3339, nextTurn, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
@@ -136,6 +137,10 @@ function buildLine(
   return withOverallStats(line, (i) => buckets.getMinutes(i, columns.mean));
 }
 
+/**
+ * The mean latency is the quotient of two stored rates: the sum of latencies (`waited`), and the requests whose latency
+ * is known (`timed`).
+ */
 function buildLatencyLine(buckets: PointAggregator): UsageLine | undefined {
   const [timedRate, latencySumRate] = [
     buckets.listValues(REQUEST_MEANS.timed),

@@ -1,8 +1,10 @@
 /**
  * The history of resource usage that one manager keeps on its disk. It runs on every manager, not only on the leader.
+ * The data is kept in blocks, at two resolutions ("tiers"). A `UsagePlace` identifies a block by its start and its
+ * step.
  *
- * Owns: the archive, and the exchange with the other managers. Watches: the minutes that the leader finishes. Writes:
- * only to its own database. Never: needs a majority; stops the manager; sends a minute again.
+ * Owns: the archive, and the exchange with the other managers. Watches: the usage that the leader sums up for each
+ * minute. Writes: only to its own database. Never: needs a majority; stops the manager; sends a minute again.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';
@@ -33,7 +35,7 @@ export class UsageHistory implements UsagePeerCalls {
   /** The latest minute that has arrived since the start. */
   #latestMinute: Millis = -Infinity;
 
-  /** Must be created before the manager's keys can change. */
+  /** Must be created before the keys that encrypt the manager's databases can change. */
   constructor(options: UsageHistoryOptions) {
     this.#options = options;
     this.#archive = new UsageArchive(options.openDb, () => void this.catchUp());

@@ -1,6 +1,7 @@
 /**
- * Turns a minute's usage sums into a block of the history, with the names and limits that the nodes and services have
- * now. Pure.
+ * Turns a minute's usage sums into a block of the resource usage history. The block has one data point for each node,
+ * each service, and each service's HTTP requests, under the names and with the limits that they have now. `covered`
+ * says that its one minute is known. Pure.
  */
 import { MINUTE } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';

@@ -1,8 +1,8 @@
 /**
  * A point is the resource usage of one node or service in one step of time, in 36 bytes. Pure.
  *
- * It is a row of 16-bit numbers, little-endian: the minutes that were measured, each measure's mean, each measure's
- * peak, and the limits. A zero is a missing value.
+ * It is a row of 16-bit numbers, little-endian: the minutes that were measured, the mean of each measure (such as CPU
+ * or memory), each measure's peak, and the limits. A zero is a missing value.
  */
 import { RESOURCE_MEASURES, type ResourceMeasure } from '../../../../model/usage/history.js';
 

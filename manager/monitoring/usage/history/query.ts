@@ -16,6 +16,7 @@ import type { StoreView } from '../../../store/types.js';
 import { buildSeriesKey, roundDown, parseSeriesKey } from './block.js';
 
 export interface UsageQuery {
+  /** The name or id of a service, stack or node. Empty: all of them. */
   ref: string;
   kinds: readonly SeriesKind[];
   since: Millis;

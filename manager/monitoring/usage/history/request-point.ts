@@ -1,7 +1,7 @@
 /**
- * The requests of a service, stored as a separate series in the same format as resource usage (point.ts). So only
- * services with routes need room for them, and managers that do not know these series keep and merge them like all
- * others. Pure.
+ * The HTTP requests of a service are stored as a separate time series, in the same format as resource usage: each point
+ * is a row of 16-bit numbers, with columns for means and peaks (point.ts). So only services with HTTP routes need room
+ * for them, and managers that do not know these series keep and merge them like all others. Pure.
  *
  * The mean of a latency must be weighted by requests, but points are merged by minutes. So a point holds two rates,
  * whose quotient is the latency.

@@ -1,6 +1,6 @@
 /**
- * Stores the blocks of one tier (resolution) of the usage history. A block holds the points of all series in a time
- * range.
+ * Stores the blocks of one tier (resolution) of the usage history. A block holds the data points of all series (nodes
+ * and services) in a time range, its `place`. A chunk is the part of a block that belongs to one series.
  *
  * It is stored as a summary, a list of its series' names, and pages with the points of 32 series each. So a reader of
  * one service decrypts one page of the block, and no name is in a database key, which is not encrypted.

@@ -1,4 +1,7 @@
-/** A client of ACME (RFC 8555) with renewal information (RFC 9773) and profiles. It keeps no state of orders. */
+/**
+ * A client of ACME (RFC 8555) with renewal information (RFC 9773) and profiles. It keeps no state of orders. "The
+ * authority" is the ACME server, such as Let's Encrypt.
+ */
 import type { Clock, Millis } from '../../../../lib/clock.js';
 import type { AcmeSettings } from '../../../../proto/gen/swarm/v1/AcmeSettings.js';
 import {
@@ -32,6 +35,7 @@ export class AcmeClient implements AcmeAuthority {
     this.#session = new AcmeSession(settings, clock, signal);
   }
 
+  /** Registers the account's key, or updates its contact address if it has a URL already. Returns the account's URL. */
   async register(account: AcmeAccount): Promise<string> {
     const { email, eab_id: id, eab_key: key } = this.#settings;
     const contact = email === '' ? [] : [`mailto:${email}`];
@@ -67,6 +71,10 @@ export class AcmeClient implements AcmeAuthority {
     return requireLocation(await this.#session.post(account, newOrder, content));
   }
 
+  /**
+   * Returns what to do next: answer a challenge (`challenged`), send the CSR (`ready`), download the certificate
+   * (`valid`), poll again (`busy`), or give up (`invalid`).
+   */
   async readOrder(account: AcmeAccount, url: string, type: ChallengeType): Promise<AcmeOrderState> {
     const reply = await this.#session.post(account, url);
     const { status, authorizations, finalize, certificate, error } = parseAcmeResponse(AcmeOrder, reply);

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../../lib/clock.js';
 import type { AcmeConnector } from '../authority.js';
 
-/** Loads the ACME client when the first route needs it. */
+/** Loads the ACME client when the first HTTPS route needs a certificate. */
 export const createAcmeConnector =
   (clock: Clock): AcmeConnector =>
   async (settings, signal) => {

@@ -93,6 +93,10 @@ export function toAuthorityFailure(reply: OutboundResponse, now: Millis): Author
   return new AuthorityFailure(classifyFailure(reply), `the authority answers: ${detail}`, parseRetryAfter(reply, now));
 }
 
+/**
+ * `no_account` and `unavailable` block all names. `postponed`: the same request may succeed later. `refused`: it would
+ * fail again.
+ */
 function classifyFailure(reply: OutboundResponse): AuthorityFailureKind {
   const type = getProblemType(reply);
   if (type === 'accountDoesNotExist') return 'no_account';

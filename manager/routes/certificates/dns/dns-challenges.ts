@@ -14,7 +14,7 @@ import type { AuthoritativeResolver } from './name-servers.js';
 
 const ALIASES_MAX = 8;
 
-/** The name for the TXT record, or why there is none. `digest` changes with the zone's credential. */
+/** The name for the TXT record, or why there is none (`obstacle`). `digest` changes with the zone's credential. */
 export type ChallengeLocation = { name: string; digest: string } | { obstacle: string };
 
 export interface DnsChallengeOptions {
@@ -35,7 +35,9 @@ export class DnsChallengeSolver {
   }
 
   /**
-   * Finds the name at which the swarm can answer a challenge for a host. If the swarm has no DNS zone, no query is
+   * Finds the name at which the swarm can answer a challenge for a host. It must be in a DNS zone for which the swarm
+   * has a credential. If only users with the role `deploy` ask for the host, the zone's settings must also allow them
+   * that name, unless its current certificate was already obtained by DNS. If the swarm has no DNS zone, no query is
    * made.
    */
   async findLocation({ host, issued }: SiteCertificate, signal: AbortSignal): Promise<ChallengeLocation> {
@@ -68,7 +70,10 @@ export class DnsChallengeSolver {
     return this.#change(name, { add: [], remove: [buildTxtRecord(name, value)] }, signal);
   }
 
-  /** Returns the zone's name servers that lack the record. Undefined: none answers the leader. */
+  /**
+   * Returns the zone's name servers that lack the record. Returns undefined if this manager gets no response from any
+   * of them.
+   */
   async listLaggingServers({ name, value }: DnsProof, signal: AbortSignal): Promise<string[] | undefined> {
     const answers = await (await this.#options.nameServers()).queryAll(name, signal);
     if (answers.length === 0) return undefined;

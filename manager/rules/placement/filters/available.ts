@@ -1,3 +1,7 @@
+/**
+ * Scheduler filters for whether a node takes new tasks at all. A "suspect" node has stopped responding, but is not yet
+ * considered down.
+ */
 import { isAwayForReboot } from '../../../../model/node/reboot.js';
 import { isSuspect } from '../../../../model/node/suspicion.js';
 import type { Availability } from '../../../../proto/types.js';
@@ -34,7 +38,7 @@ const NOT_REBOOTING: PlacementRequirement = {
 };
 
 /**
- * A task does not move to a node that is about to reboot. Tasks that are not moving may still need that node, for
- * example for their data.
+ * A task that moves (it `replaces` a running task on another node) must not go to a node that is about to reboot. Tasks
+ * that are not moving may still need that node, for example for their data.
  */
 export const requireNoPendingReboot: PlacementFilter = ({ replaces }) => (replaces === '' ? undefined : NOT_REBOOTING);

@@ -1,3 +1,7 @@
+/**
+ * The scheduler's filter that keeps a task away from nodes whose version is too old for it. Each version has a feature
+ * level: a number that says which features it supports.
+ */
 import type { FeatureDetector } from '../../../../model/features/features.js';
 import { FOREIGN_TEMPLATES, ROUTES_LEVEL } from '../../../../model/features/table.js';
 import { listTcpTargetPorts } from '../../../../model/route/ports.js';
@@ -8,6 +12,10 @@ import { formatNodeCount, type PlacementFilter } from './filter.js';
 
 /** No single field marks this feature: a readiness check that has no port, and takes it from a route. */
 const READY_BY_ROUTE = { name: 'x-ready without a port', level: ROUTES_LEVEL };
+/**
+ * Whether the task's HTTP readiness check has no port, and must use one to which the reverse proxy routes requests
+ * (`route_ports`).
+ */
 const checksRoutedPort = ({ spec: { ready }, ports, route_ports }: Task): boolean =>
   route_ports.length > 0 &&
   ready !== null &&

@@ -1,3 +1,7 @@
+/**
+ * The scheduler's filter for images that must not be pulled (`never_pull`), and related checks. The leader records for
+ * each node whether it has such an image. The record's `obstacle` says why the node cannot run it, and is "" if it can.
+ */
 import type { Node, Task } from '../../../../proto/types.js';
 import type { NodeInfo } from '../node-info.js';
 import { formatNodeCount, type PlacementFilter } from './filter.js';

@@ -65,8 +65,8 @@ const EXTENSION_SUPPORT: PlacementRequirement = {
 export const requireOverlaySupport: PlacementFilter = (task) => (needsAddresses(task) ? OVERLAY_SUPPORT : undefined);
 
 /**
- * If the task is in an overlay network, requires the kernel module that virtual IPs need. Older swarms are exempt,
- * since they may have tasks that use no virtual IP.
+ * If the task is in an overlay network, requires the kernel module that virtual IPs need. Swarms that keep the defaults
+ * of an older version are exempt, since they may have tasks that use no virtual IP.
  */
 export const requireBridgeFilter = (task: Task, cluster: Cluster | undefined): PlacementRequirement | undefined =>
   cluster && hasDefault(cluster, 'networks_need_bridge_filter') && needsAddresses(task) ? BRIDGE_FILTER : undefined;
