@@ -66,12 +66,12 @@ export class Agent {
   readonly #options: AgentOptions;
   readonly #taskFiles: TaskFileStore;
   readonly #tunnels: AgentTunnels | undefined;
-  readonly #keptLogs: LogKeeper | undefined;
+  readonly #logKeeper: LogKeeper | undefined;
   readonly #stopController = new AbortController();
   #state: AgentState | undefined;
   #worker: TaskWorker | undefined;
   #networks: NodeNetworkController | undefined;
-  readonly #imageSpace: ImageGarbageCollector;
+  readonly #imageGc: ImageGarbageCollector;
   readonly #journal: WriteJournal;
   #proxy: Proxy | undefined;
   #sessions: SessionClient | undefined;
@@ -86,17 +86,17 @@ export class Agent {
     this.#taskFiles = options.taskFiles ?? new TaskFolder({ path: options.tasksDir });
     const { nodeId, engine, allowed, logHost, clock, log } = options;
     this.#hostname = nodeId;
-    this.#keptLogs =
+    this.#logKeeper =
       logHost && new LogKeeper({ ...logHost, nodeId, hostname: () => this.#hostname, engine, clock, log });
-    this.#imageSpace = new ImageGarbageCollector({
+    this.#imageGc = new ImageGarbageCollector({
       ...options,
       isNeeded: (digest) => this.#worker?.needsImage(digest) ?? true,
     });
     const findRedactor = (id: string): TextRedactor => this.#worker?.findRedactor(id) ?? keepText;
-    const host = { nodeId, engine, puller: this.#imageSpace, allowed, taskFiles: this.#taskFiles, findRedactor };
+    const host = { nodeId, engine, puller: this.#imageGc, allowed, taskFiles: this.#taskFiles, findRedactor };
     const calls = {
-      ...this.#keptLogs?.calls,
-      ...this.#imageSpace.calls,
+      ...this.#logKeeper?.calls,
+      ...this.#imageGc.calls,
       ...createProxyCallHandlers(() => this.#proxy),
     };
     const onVolumeRemoved = (): Promise<void> => this.#journal.prune();
@@ -153,7 +153,7 @@ export class Agent {
           besides: (source, name) => engineNames.findAddresses(source, name),
         }),
       onEncryption: () => this.#sendDescription(),
-      onAttached: (containers) => networkChannel.reportAttached(containers),
+      onAttached: (containers) => networkSession.reportAttached(containers),
       onLeft: (containerId) => worker.handleNetworkDisconnect(containerId),
       onFaults: () => this.#sendDescription(),
       onHostSubnets: () => this.#sendDescription(),
@@ -164,7 +164,7 @@ export class Agent {
       sendProbe: this.#options.sendProbe,
       sendSyn: this.#options.sendSyn,
       onPaths: () => this.#sendDescription(),
-      onAvoided: () => networkChannel.updateAvoidedTasks(),
+      onAvoided: () => networkSession.updateAvoidedTasks(),
       onRepaired: () => shortcomings?.recheck(),
       clock,
       random,
@@ -199,7 +199,7 @@ export class Agent {
       {
         engine,
         runtime,
-        puller: this.#imageSpace,
+        puller: this.#imageGc,
         store,
         preparer,
         probes: this.#options.probes,
@@ -207,7 +207,7 @@ export class Agent {
         random,
         log,
         state,
-        logs: this.#keptLogs,
+        logs: this.#logKeeper,
         journal: this.#journal,
         keptVolumes: this.#tunnels?.keptVolumes,
         countCores: () => getEngineInfo().cpus,
@@ -240,13 +240,13 @@ export class Agent {
       reporter,
       handlers: {
         onAssignments: (assignments, reply) => {
-          networkChannel.handleAssignments(assignments, reply);
+          networkSession.handleAssignments(assignments, reply);
           void this.#tunnels?.projectMounts?.desiredFiles.assign(assignments);
           worker.assign(assignments);
         },
-        onNetworkCheck: (check, sequence, reply) => networkChannel.handleCheck(check, sequence, reply),
+        onNetworkCheck: (check, sequence, reply) => networkSession.handleCheck(check, sequence, reply),
         onSessionStarted: (welcome) => {
-          networkChannel.handleSessionStart();
+          networkSession.handleSessionStart();
           withdrawal.handleSessionStarted(welcome);
           samples.handleSessionStarted(welcome);
           shortcomings?.handleSessionStarted();
@@ -266,7 +266,7 @@ export class Agent {
             roots: roots.toString('utf8'),
             rootsWithin: roots_within,
           }),
-        onLogRules: (rules) => this.#keptLogs?.applyRules(rules),
+        onLogRules: (rules) => this.#logKeeper?.applyRules(rules),
         onLogRequest: (request, link) => void logs.publish(request, link.publishLogs()),
         onTunnelRequest: (request) => this.#tunnels?.open(request),
         onLogCancel: (subscriptionId) => logs.cancel(subscriptionId),
@@ -281,10 +281,10 @@ export class Agent {
     const send: SessionSender = (message) => void sessions.send(message);
     const proxy = this.#options.proxy?.({
       onStatus: () => this.#sendDescription(),
-      onOpenRequests: (taskIds) => networkChannel.reportOpenRequests(taskIds),
-      onRequests: (service, lines) => this.#keptLogs?.addRequests(service, lines),
+      onOpenRequests: (taskIds) => networkSession.reportOpenRequests(taskIds),
+      onRequests: (service, lines) => this.#logKeeper?.addRequests(service, lines),
     });
-    const networkChannel: NetworkSessionHandler = new NetworkSessionHandler({ networks, proxy, clock, send });
+    const networkSession: NetworkSessionHandler = new NetworkSessionHandler({ networks, proxy, clock, send });
     const withdrawal = new TaskWithdrawer({ worker, reporter, send, clock, log });
     const samples = new SampleOutbox(sessions, clock);
     const { signal } = this.#stopController;
@@ -318,7 +318,7 @@ export class Agent {
     const onInfo = (newInfo: EngineInfo): void => {
       engineInfo = newInfo;
       this.#hostname = newInfo.hostname;
-      void this.#imageSpace.watch(newInfo.imagesDir, signal);
+      void this.#imageGc.watch(newInfo.imagesDir, signal);
       isEngineUp = true;
       this.#sendDescription();
     };
@@ -337,7 +337,7 @@ export class Agent {
           isEngineUp = true;
           onInfo(newInfo);
           worker.handleEngineUp(containers);
-          this.#keptLogs?.handleEngineUp();
+          this.#logKeeper?.handleEngineUp();
         },
         onInfo,
         onEvent: (event) => worker.handleEngineEvent(event),
@@ -423,7 +423,7 @@ export class Agent {
     void this.#worker?.halt(); // do not wait for slow calls to the engine: the next agent finds their results
     await this.#sessionLoop;
     await this.#proxy?.stop();
-    await this.#keptLogs?.close();
+    await this.#logKeeper?.close();
     await this.#journal.close();
     await this.#networks?.close();
     await this.#state?.close();

@@ -21,7 +21,7 @@ export class HeartbeatPacer {
   interval: Millis = 0;
   /** The number of intervals since the oldest unanswered heartbeat, including the interval in which it was sent. */
   #unansweredIntervals = 0;
-  #skipped = 0;
+  #skippedHeartbeats = 0;
 
   /** Whether a response has been missing for more than one interval. */
   get isOverdue(): boolean {
@@ -42,8 +42,8 @@ export class HeartbeatPacer {
    */
   tick(): boolean {
     if (this.#unansweredIntervals > 0) return this.#unansweredIntervals++ % SILENT_INTERVALS === 0;
-    if (this.#skipped++ < Math.min(2, Math.floor(this.delay / this.interval))) return false;
-    this.#skipped = 0;
+    if (this.#skippedHeartbeats++ < Math.min(2, Math.floor(this.delay / this.interval))) return false;
+    this.#skippedHeartbeats = 0;
     this.#unansweredIntervals = 1;
     return true;
   }

@@ -99,7 +99,7 @@ export class ManagerPicker {
   #hasReachedAny = false;
   #lastConnectDuration: Millis = 0;
   /** Successive rounds in which no manager could be reached. */
-  #deadRounds = 0;
+  #unreachableRounds = 0;
 
   constructor(backoff: Backoff, random: Random) {
     this.#backoff = backoff;
@@ -117,12 +117,12 @@ export class ManagerPicker {
     const order = [this.#leader, ...others.slice(Math.floor(this.#startFraction * others.length)), ...others, ...known];
     const addr = order.find((candidate) => candidate !== undefined && !this.#tried.has(candidate));
     if (addr === undefined) {
-      this.#deadRounds = this.#hasReachedAny ? 0 : this.#deadRounds + 1;
+      this.#unreachableRounds = this.#hasReachedAny ? 0 : this.#unreachableRounds + 1;
       this.#beginRound();
-      return { pause: this.#backoff.next(), isDead: this.#deadRounds > 0 };
+      return { pause: this.#backoff.next(), isDead: this.#unreachableRounds > 0 };
     }
     this.#tried.add(addr);
-    const doublings = Math.min(this.#deadRounds, 3); // 2 ** 3 reaches the maximum
+    const doublings = Math.min(this.#unreachableRounds, 3); // 2 ** 3 reaches the maximum
     const baseTimeout = Math.max(
       CONNECT_TIMEOUT,
       this.requestedConnectTimeout,
@@ -141,7 +141,7 @@ export class ManagerPicker {
   /** Called when a manager is reachable again. Begins a new round without a backoff. */
   reset(): void {
     this.#backoff.reset();
-    this.#deadRounds = 0;
+    this.#unreachableRounds = 0;
     this.#beginRound();
   }
 
@@ -149,7 +149,7 @@ export class ManagerPicker {
   recordOutcome({ addr, reason, connectedAfter, lasted }: ConnectionOutcome): Millis {
     if (lasted >= STABLE_SESSION) {
       this.#backoff.reset();
-      this.#deadRounds = 0;
+      this.#unreachableRounds = 0;
       this.#beginRound();
       this.#lostManager = addr;
       this.#startFraction = this.#random.int(START_POSITIONS) / START_POSITIONS;

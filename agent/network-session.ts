@@ -46,8 +46,8 @@ export class NetworkSessionHandler {
   /** Sends to the manager of the current session. */
   readonly #send: SessionSender;
   /** The standalone containers that were last reported. Undefined before the first report. */
-  #attached: readonly AttachedContainer[] | undefined;
-  #openRequests: readonly string[] = [];
+  #standaloneContainers: readonly AttachedContainer[] | undefined;
+  #tasksWithOpenRequests: readonly string[] = [];
   /** Counts the received changes. An error for an earlier count is obsolete. */
   #receivedCount = 0;
   /**
@@ -96,8 +96,8 @@ export class NetworkSessionHandler {
   handleCheck(check: NetworkCheck, sequence: number, reply: SessionSender): void {
     const { check_id } = check;
     const runAndReply = async (): Promise<void> => {
-      const found = await this.#runCheck(check);
-      reply({ network_report: { check_id, sequence, ...found } });
+      const checkResult = await this.#runCheck(check);
+      reply({ network_report: { check_id, sequence, ...checkResult } });
     };
     runAndReply().catch((error: unknown) =>
       reply({ network_report: { check_id, sequence, facts: [], err: getErrorMessage(error) } }),
@@ -108,17 +108,17 @@ export class NetworkSessionHandler {
    * was no session.
    */
   handleSessionStart(): void {
-    if (this.#attached) this.#sendAttached(this.#attached);
-    if (this.#openRequests.length > 0) this.reportOpenRequests(this.#openRequests);
+    if (this.#standaloneContainers) this.#sendStandaloneContainers(this.#standaloneContainers);
+    if (this.#tasksWithOpenRequests.length > 0) this.reportOpenRequests(this.#tasksWithOpenRequests);
   }
   reportOpenRequests(taskIds: readonly string[]): void {
-    this.#openRequests = taskIds;
+    this.#tasksWithOpenRequests = taskIds;
     this.#send({ open_requests: { task_ids: [...taskIds] } });
   }
   reportAttached(containers: readonly AttachedContainer[]): void {
-    if (this.#attached && isSameMessage([...this.#attached], [...containers])) return;
-    this.#attached = containers;
-    this.#sendAttached(containers);
+    if (this.#standaloneContainers && isSameMessage([...this.#standaloneContainers], [...containers])) return;
+    this.#standaloneContainers = containers;
+    this.#sendStandaloneContainers(containers);
   }
 
   async #findForeignListeners(ports: readonly string[]): Promise<PortListener[]> {
@@ -135,10 +135,12 @@ export class NetworkSessionHandler {
       this.#networks.readAppliedFacts(),
       this.#networks.paths.test([]),
     ]);
-    const all = [...applied, ...facts];
-    return wants_coded_facts ? { coded_facts: all, notes } : { facts: all.map(toLegacyFactLine).sort(), notes };
+    const allFacts = [...applied, ...facts];
+    return wants_coded_facts
+      ? { coded_facts: allFacts, notes }
+      : { facts: allFacts.map(toLegacyFactLine).sort(), notes };
   }
-  #sendAttached(attached: readonly AttachedContainer[]): void {
+  #sendStandaloneContainers(attached: readonly AttachedContainer[]): void {
     this.#send({ attached: { containers: [...attached] } });
   }
   #acknowledge(

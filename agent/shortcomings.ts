@@ -83,10 +83,10 @@ export class ShortcomingMonitor {
       if (signal.aborted) return;
       const faults = shortcomings.flatMap(({ fault }) => fault ?? []);
       this.#faults.report('host', faults);
-      const found = shortcomings.map(({ line }) => line);
-      if (found.join('\n') === this.#lines.join('\n')) return;
-      this.#lines = found;
-      if (found.length > 0) log.warn({ found }, 'the check of this host has found problems');
+      const lines = shortcomings.map(({ line }) => line);
+      if (lines.join('\n') === this.#lines.join('\n')) return;
+      this.#lines = lines;
+      if (lines.length > 0) log.warn({ found: lines }, 'the check of this host has found problems');
       onChange();
     } catch (error) {
       log.warn({ err: getErrorMessage(error) }, 'cannot check what this host lacks');

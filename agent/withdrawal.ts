@@ -62,15 +62,19 @@ export class TaskWithdrawer {
 
   async #withdraw(): Promise<void> {
     const { worker, log } = this.#options;
-    const tasks = worker.withdraw();
-    if (tasks === 0) return;
-    if (await this.#waitUntilApplied()) log.info({ tasks }, 'the tasks of this node are withdrawn');
-    else log.warn({ tasks }, 'no manager has confirmed that the tasks of this node are withdrawn: requests may fail');
+    const taskCount = worker.withdraw();
+    if (taskCount === 0) return;
+    if (await this.#waitUntilApplied()) log.info({ tasks: taskCount }, 'the tasks of this node are withdrawn');
+    else
+      log.warn(
+        { tasks: taskCount },
+        'no manager has confirmed that the tasks of this node are withdrawn: requests may fail',
+      );
   }
   async #waitUntilApplied(): Promise<boolean> {
     const { reporter, send, clock } = this.#options;
     if (!this.#session) return false;
-    const { confirms, ended } = this.#session;
+    const { confirms: leaderConfirms, ended } = this.#session;
     const done = new AbortController();
     const signal = AbortSignal.any([ended.signal, done.signal]);
     const givenUp = pause(clock, limits.node_withdrawal_ms, signal).then(() => false);
@@ -78,7 +82,7 @@ export class TaskWithdrawer {
       Promise.race([givenUp, step.then(() => !signal.aborted)]);
     try {
       if (!(await finishesInTime(reporter.waitUntilStored()))) return false;
-      if (!confirms) return await finishesInTime(pause(clock, UNCONFIRMED_WAIT, signal));
+      if (!leaderConfirms) return await finishesInTime(pause(clock, UNCONFIRMED_WAIT, signal));
       const confirmed = new Promise<void>((resolve) => (this.#onConfirmed = resolve));
       send({ withdrawal_request: {} });
       return await finishesInTime(confirmed);

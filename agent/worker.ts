@@ -232,10 +232,10 @@ export class TaskWorker {
     if (!entry) {
       // `unheard` only says that the managers lost contact with the node. It is no part of the task's own status.
       const status = task.status.unheard ? { ...task.status, unheard: false, ...NO_ERROR } : task.status;
-      const fresh: TaskEntry = { task, status, isConfirmed: true, runner: undefined };
-      this.#entries.set(task.id, fresh);
+      const newEntry: TaskEntry = { task, status, isConfirmed: true, runner: undefined };
+      this.#entries.set(task.id, newEntry);
       state.put({ ...task, status });
-      if (this.#listedContainers) this.#startRunner(fresh);
+      if (this.#listedContainers) this.#startRunner(newEntry);
       return;
     }
     // The desired state only moves forward: a manager that lags behind may not know yet that this node was told to stop
@@ -274,12 +274,12 @@ export class TaskWorker {
     const { engine, runtime, preparer, probes, clock, random, log, state, logs, keptVolumes, journal } = this.#options;
     const report = (taskId: string, status: TaskStatus): void => {
       if (this.#isHalted) return;
-      const endsStart = !isAtLeast(entry.status.state, 'running');
+      const wasStarting = !isAtLeast(entry.status.state, 'running');
       entry.status = status;
       logs?.updateTask({ ...entry.task, status }, entry.runner?.container);
       if (!this.#entries.has(taskId)) return;
       state.put({ ...entry.task, status });
-      this.#report(entry, chooseReportDelay(entry.task, status, endsStart && this.#startLimiter.isBusy));
+      this.#report(entry, chooseReportDelay(entry.task, status, wasStarting && this.#startLimiter.isBusy));
     };
     const onWaiting = (): void => {
       if (!isAtLeast(entry.status.state, 'running')) this.#options.onWaiting?.(entry.task.id);
@@ -288,14 +288,25 @@ export class TaskWorker {
     const obstacle = (candidate: Task): string => this.#findBlockingContainer(candidate);
     const onFreed = (): void => [...this.#listRunners()].forEach((runner) => runner.handleContainerFreed());
     const gates = { gate: this.#startLimiter, checkGate: this.#checkLimiter };
-    const shared = { engine, preparer, probes, images: this.#images, ...gates, clock, log, obstacle, onFreed, journal };
+    const commonDeps = {
+      engine,
+      preparer,
+      probes,
+      images: this.#images,
+      ...gates,
+      clock,
+      log,
+      obstacle,
+      onFreed,
+      journal,
+    };
     const { task, status, isConfirmed } = entry;
     /** The managers have lost contact with the node, and need the task's status even if it has not changed. */
     const isAwaited = task.status.unheard;
-    const start = { task, status, isConfirmed, isAwaited, containerId: this.#listedContainers?.get(task.id) };
+    const runnerInit = { task, status, isConfirmed, isAwaited, containerId: this.#listedContainers?.get(task.id) };
     logs?.updateTask({ ...task, status });
-    const deps = { ...shared, runtime, pods: this.#pods, logs, keptVolumes, backoff, onStatus: report, onWaiting };
-    entry.runner = new TaskRunner(deps, start);
+    const deps = { ...commonDeps, runtime, pods: this.#pods, logs, keptVolumes, backoff, onStatus: report, onWaiting };
+    entry.runner = new TaskRunner(deps, runnerInit);
   }
   #report(entry: TaskEntry, delay: Millis = 0): void {
     const { task, status } = entry;

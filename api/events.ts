@@ -150,7 +150,7 @@ export class EventFeed {
       this.#attemptController = new AbortController();
       const { signal } = this.#attemptController;
       try {
-        await this.#listen(this.#getCluster(), signal);
+        await this.#listen(this.#getClusterReads(), signal);
       } catch (error) {
         this.#log.debug({ reason: getErrorMessage(error) }, 'cannot get events of the cluster now');
       }
@@ -158,7 +158,7 @@ export class EventFeed {
     }
   }
 
-  #getCluster(): ClusterReads {
+  #getClusterReads(): ClusterReads {
     try {
       return this.#reads();
     } catch (error) {

@@ -97,12 +97,12 @@ export class SocketRemounter {
   async #run(): Promise<void> {
     const { clock, log } = this.#options;
     const { signal } = this.#stop;
-    let hasStartedBlocked = false;
+    let hasStartedBlockedContainers = false;
     for (let attempt = 0; ; attempt++) {
       try {
         if (attempt > 0) await sleep(clock, RETRY_MS, signal);
-        if (!hasStartedBlocked) await this.#startBlockedContainers();
-        hasStartedBlocked = true;
+        if (!hasStartedBlockedContainers) await this.#startBlockedContainers();
+        hasStartedBlockedContainers = true;
         await this.#watch();
       } catch (error) {
         if (signal.aborted) return;
@@ -138,10 +138,10 @@ export class SocketRemounter {
    */
   async #remountAll(filters: Parameters<typeof formatFilters>[0]): Promise<void> {
     for (const container of await this.#listContainers(filters)) {
-      const folders = new Set(container.Mounts.map(({ Destination }) => Destination));
+      const mountPoints = new Set(container.Mounts.map(({ Destination }) => Destination));
       for (const { Source = '', Destination: path } of container.Mounts) {
         const socketPath = findCurrentSocketPath(Source, this.#options.socket);
-        if (socketPath !== undefined && folders.has(dirname(socketPath)))
+        if (socketPath !== undefined && mountPoints.has(dirname(socketPath)))
           await this.#remount(container.Id, socketPath, path);
       }
     }

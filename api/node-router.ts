@@ -29,7 +29,7 @@ import { toNamedNode, getContainerNode, type ApiRequest, type RequestDestination
 import { EnginePool, type EnginePoolOptions } from './routing/engines.js';
 import { ExecNodeTracker } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
-import { forwardConfinedLoad, isImageLoad, forwardAdminLoad } from './routing/image-loads.js';
+import { forwardNonAdminLoad, isImageLoad, forwardAdminLoad } from './routing/image-loads.js';
 import { RESTRICTED_HANDLERS } from './routing/restricted-handlers.js';
 import { findRedaction, relayRedactedEvents } from './sealed-values.js';
 
@@ -79,22 +79,23 @@ export class NodeRouter {
     if (subject?.kind === 'container' && subject.call.action === 'exec')
       return this.#createExec(incoming, response, destination, subject.container);
     if (isImageLoad(incoming)) return this.#loadImages(incoming, response, destination);
-    const holder = findRestrictedHolder(incoming.call.caller);
+    const restrictedUser = findRestrictedHolder(incoming.call.caller);
     const restrictedHandler = RESTRICTED_HANDLERS.get(target.path);
-    if (holder && restrictedHandler) {
+    if (restrictedUser && restrictedHandler) {
       const engine = this.#engines.getProxy(tunnel).client;
       return sendEngineReply({ response }, await restrictedHandler(incoming, { engine }));
     }
     this.#auditor.record(incoming, subject);
     const { request, call } = incoming;
     const engine = this.#engines.getProxy(tunnel ?? (otherNode && toNamedNode(otherNode)));
-    const isLimited = holder !== undefined || (call.caller.kind === 'local' && call.caller.isReader);
-    const isLimitedRead = isLimited && request.method === 'GET';
-    const redact = isLimitedRead ? findRedaction(target.path, engine.client, call) : undefined;
+    const isRestrictedOrReadOnly =
+      restrictedUser !== undefined || (call.caller.kind === 'local' && call.caller.isReader);
+    const needsRedaction = isRestrictedOrReadOnly && request.method === 'GET';
+    const redact = needsRedaction ? findRedaction(target.path, engine.client, call) : undefined;
     if (!tunnel)
       return handleLocally(target, otherNode && { engine, nodeStatus: () => toManagerStatus(otherNode) }, redact);
     const url = await this.#buildUrl(destination);
-    if (isLimitedRead && target.path === '/events') return relayRedactedEvents(engine.client, { url, response, call });
+    if (needsRedaction && target.path === '/events') return relayRedactedEvents(engine.client, { url, response, call });
     return redact
       ? forwardTranslated({ engine, response, url, apiVersion: undefined, call, redact })
       : engine.forward(request, response, url);
@@ -102,9 +103,9 @@ export class NodeRouter {
 
   /** Forwards a connection that its client wants to upgrade from HTTP to another protocol. */
   async handleUpgrade(incoming: ApiRequest, client: Duplex, head: Buffer): Promise<void> {
-    const holder = findRestrictedHolder(incoming.call.caller);
-    if (holder && !NON_ADMIN_UPGRADE_PATHS.test(incoming.target.path))
-      throw adminOnlyError(holder, `${incoming.request.method} ${incoming.target.path} with an upgrade`);
+    const restrictedUser = findRestrictedHolder(incoming.call.caller);
+    if (restrictedUser && !NON_ADMIN_UPGRADE_PATHS.test(incoming.target.path))
+      throw adminOnlyError(restrictedUser, `${incoming.request.method} ${incoming.target.path} with an upgrade`);
     const destination = await this.#findAndAuthorize(incoming);
     this.#auditor.record(incoming, destination.subject);
     await this.#engines
@@ -118,13 +119,13 @@ export class NodeRouter {
 
   async #findAndAuthorize({ request, target, call }: ApiRequest): Promise<RequestDestination> {
     const { method = '' } = request;
-    const holder = findRestrictedHolder(call.caller);
-    const endpoint = holder && authorizeEndpoint(holder, method, target);
+    const restrictedUser = findRestrictedHolder(call.caller);
+    const endpoint = restrictedUser && authorizeEndpoint(restrictedUser, method, target);
     const destination = await this.#finder.find(method, target, call);
     const { subject, tunnel } = destination;
-    if (holder && endpoint) {
+    if (restrictedUser && endpoint) {
       const engine = this.#engines.getProxy(tunnel).client;
-      await enforceConfinement(destination, { holder, endpoint, cluster: this.#cluster, engine, call });
+      await enforceConfinement(destination, { holder: restrictedUser, endpoint, cluster: this.#cluster, engine, call });
     }
     if (!subject) return destination;
     // On a worker, `containers` is undefined: it does not know which containers have `exec=off`, and only finds exec
@@ -147,8 +148,10 @@ export class NodeRouter {
   ): Promise<void> {
     const { request, call } = incoming;
     const url = await this.#buildUrl(destination);
-    const holder = findRestrictedHolder(call.caller);
-    const body = holder ? sanitizeExecBody(holder, await readRequestBody(request)) : await readRequestBody(request);
+    const restrictedUser = findRestrictedHolder(call.caller);
+    const body = restrictedUser
+      ? sanitizeExecBody(restrictedUser, await readRequestBody(request))
+      : await readRequestBody(request);
     this.#auditor.record(incoming, destination.subject, parseExecCommand(body));
     const reply = await this.#engines
       .getProxy(destination.tunnel)
@@ -164,8 +167,8 @@ export class NodeRouter {
     const record = (images: string[]): void =>
       this.#auditor.recordLoad(incoming, { images, nodeId }, this.#engines.containers);
     const load = { incoming, response, engine: this.#engines.getProxy(tunnel), record };
-    const holder = findRestrictedHolder(incoming.call.caller);
-    if (holder) return forwardConfinedLoad(load, holder, () => this.#cluster().holders);
+    const restrictedUser = findRestrictedHolder(incoming.call.caller);
+    if (restrictedUser) return forwardNonAdminLoad(load, restrictedUser, () => this.#cluster().holders);
     return forwardAdminLoad(load, { path: await this.#buildUrl(destination), isForAgent: tunnel !== undefined });
   }
 

@@ -14,20 +14,20 @@ import { canShowEnvironment } from './ps-args.js';
 /** What the placeholders of a request pattern match. All other placeholders match one path segment. */
 const PARAMETER_PATTERNS: Readonly<Record<string, string>> = { image: '.+', port: String.raw`\d+` };
 
-const REQUEST_PATTERNS = (Object.keys(DOCKER_REQUEST_ROLES) as DockerRequest[]).map((row) => ({
-  row,
+const REQUEST_PATTERNS = (Object.keys(DOCKER_REQUEST_ROLES) as DockerRequest[]).map((requestKey) => ({
+  row: requestKey,
   pattern: new RegExp(
-    `^${row.replace(/\{(\w+)\}/g, (_, parameter: string) => PARAMETER_PATTERNS[parameter] ?? '[^/]+')}$`,
+    `^${requestKey.replace(/\{(\w+)\}/g, (_, parameter: string) => PARAMETER_PATTERNS[parameter] ?? '[^/]+')}$`,
   ),
 }));
 
 /** Returns the request's key in the table of roles, if the user's role allows the request. Throws ACCESS_REFUSED. */
-export function authorizeEndpoint(holder: GrantHolder, method: string, { path, query }: RequestTarget): DockerRequest {
+export function authorizeEndpoint(user: GrantHolder, method: string, { path, query }: RequestTarget): DockerRequest {
   const requestLine = `${method} ${path}`;
-  const row = REQUEST_PATTERNS.find(({ pattern }) => pattern.test(requestLine))?.row;
-  if (row === undefined || canShowEnvironment(query)) throw adminOnlyError(holder, requestLine);
-  checkRole(holder, DOCKER_REQUEST_ROLES[row], requestLine);
-  return row;
+  const requestKey = REQUEST_PATTERNS.find(({ pattern }) => pattern.test(requestLine))?.row;
+  if (requestKey === undefined || canShowEnvironment(query)) throw adminOnlyError(user, requestLine);
+  checkRole(user, DOCKER_REQUEST_ROLES[requestKey], requestLine);
+  return requestKey;
 }
 
 /**
@@ -35,8 +35,8 @@ export function authorizeEndpoint(holder: GrantHolder, method: string, { path, q
  * a request on to the engine.
  */
 export function requireAdmin({ caller }: ClusterCall, action: string): void {
-  const holder = findRestrictedHolder(caller);
-  if (holder) throw adminOnlyError(holder, action);
+  const user = findRestrictedHolder(caller);
+  if (user) throw adminOnlyError(user, action);
 }
 
 export const adminOnlyError = ({ name, role }: GrantHolder, action: string): SwarmError =>

@@ -76,7 +76,7 @@ export function findRedaction(path: string, engine: EngineClient, call: ClusterC
    * Returns how much of a container's command lines to hide. A program may pass a value from its environment or its
    * files to another program as an argument.
    */
-  const findSealedPart = async (id: string): Promise<'nothing' | 'arguments' | 'all'> => {
+  const decideWhatToHide = async (id: string): Promise<'nothing' | 'arguments' | 'all'> => {
     const container = await engine.find<InspectedContainer>(`/containers/${encodeURIComponent(id)}/json`, {
       signal: call.signal,
     });
@@ -95,11 +95,11 @@ export function findRedaction(path: string, engine: EngineClient, call: ClusterC
       ProcessConfig,
       ContainerID = id,
     } = body as { Processes?: string[][]; ProcessConfig?: object; ContainerID?: string };
-    const part = (Processes ?? ProcessConfig) ? await findSealedPart(ContainerID) : 'nothing';
-    if (part === 'nothing') return false;
+    const partToHide = (Processes ?? ProcessConfig) ? await decideWhatToHide(ContainerID) : 'nothing';
+    if (partToHide === 'nothing') return false;
     for (const columns of Processes ?? [])
-      columns.fill(part === 'all' ? HIDDEN : (columns.at(-1) ?? '').replace(/\s[^]*/, ` ${HIDDEN}`), -1);
-    Object.assign(ProcessConfig ?? {}, { ...(part === 'all' && { entrypoint: HIDDEN }), arguments: [] });
+      columns.fill(partToHide === 'all' ? HIDDEN : (columns.at(-1) ?? '').replace(/\s[^]*/, ` ${HIDDEN}`), -1);
+    Object.assign(ProcessConfig ?? {}, { ...(partToHide === 'all' && { entrypoint: HIDDEN }), arguments: [] });
     return true;
   };
 }

@@ -160,7 +160,7 @@ export class DockerApi {
    * Serves clients on the network that have a certificate for this API. `names` returns the host names and addresses
    * for the server's certificate. `onListenResult` gets the error of each attempt to listen, or "".
    */
-  listenNetwork(at: HostPort, names: () => readonly string[], onOutcome?: (err: string) => void): void {
+  listenNetwork(at: HostPort, names: () => readonly string[], onListenResult?: (err: string) => void): void {
     const { cluster, clock, log } = this.#backend;
     const identifyCaller = async (socket: Duplex): Promise<Caller> => ({
       kind: 'user',
@@ -168,7 +168,7 @@ export class DockerApi {
     });
     const addHandlers = (server: TlsServer): void => this.#addHandlers(server, { ...FULL_ACCESS, identifyCaller });
     const listener = new TlsListener(
-      { at, cluster, names, onListenResult: onOutcome, clock, log, server: buildServerOptions(FULL_ACCESS) },
+      { at, cluster, names, onListenResult, clock, log, server: buildServerOptions(FULL_ACCESS) },
       addHandlers,
     );
     this.#tlsListener = listener;
@@ -221,7 +221,11 @@ export class DockerApi {
         (request, socket) => void handle(request, createResponseOnStream(socket, request)),
       );
     else
-      onUpgrade(server, isHijack, (request, socket, head) => void this.#handleUpgrade(request, socket, head, policy));
+      onUpgrade(
+        server,
+        isProtocolSwitch,
+        (request, socket, head) => void this.#handleUpgrade(request, socket, head, policy),
+      );
   }
 
   async #handleRequest(
@@ -316,14 +320,14 @@ const buildServerOptions = (
   maxHeaderSize: policy.maxHeaderBytes,
   ...limitPipelining(policy.maxPipelinedRequests),
   // Some clients offer another protocol with every request, but our own responses use HTTP/1.1.
-  shouldUpgradeCallback: (request) => !policy.readOnly && isHijack(request),
+  shouldUpgradeCallback: (request) => !policy.readOnly && isProtocolSwitch(request),
 });
 
 /**
  * Whether the client really wants to switch protocols. curl offers HTTP/2 with any request, but only BuildKit uses it
  * here. Requests that swarmd handles itself are never upgraded.
  */
-function isHijack({ method = '', url = '/', headers }: IncomingMessage): boolean {
+function isProtocolSwitch({ method = '', url = '/', headers }: IncomingMessage): boolean {
   const path = /^(?:\/v[\d.]+)?(\/[^?]*)/.exec(url)?.[1] ?? '/';
   const isHttp2 = /\bh2c\b/i.test(headers.upgrade ?? '');
   return isHttp2 ? path === '/session' || path === '/grpc' : findRoute(method, path) === undefined;

@@ -67,13 +67,13 @@ export const usesDockerSocket = ({ addr }: Pick<EngineClient, 'addr'>): boolean 
  */
 export async function writeSocketLinks(
   engine: Pick<EngineClient, 'fetch'>,
-  created: EngineReply,
+  createReply: EngineReply,
   links: readonly SocketLink[],
 ): Promise<EngineReply> {
-  const { Id: id } = JSON.parse(created.bytes.toString()) as { Id: string };
+  const { Id: id } = JSON.parse(createReply.bytes.toString()) as { Id: string };
   const body = await createLinkArchive(links);
   const archiveReply = await engine.fetch('PUT', `/containers/${id}/archive?path=%2F`, { body });
-  if (archiveReply.status === 200) return created;
+  if (archiveReply.status === 200) return createReply;
   await engine.fetch('DELETE', `/containers/${id}?v=1`);
   return archiveReply;
 }

@@ -159,8 +159,7 @@ export class TlsListener {
         () => done(''),
         (error: unknown) => {
           const reason = getErrorMessage(error);
-          if (reason !== this.#lastLoggedError)
-            log.warn({ reason: reason }, 'the Docker API is not served over the network');
+          if (reason !== this.#lastLoggedError) log.warn({ reason }, 'the Docker API is not served over the network');
           this.#lastLoggedError = reason;
           done(reason);
         },
@@ -182,7 +181,7 @@ export class TlsListener {
     } catch (error) {
       const reason = getErrorMessage(error);
       if (reason !== this.#lastLoggedError)
-        log.info({ reason: reason }, 'the managers have not said yet who may use the Docker API');
+        log.info({ reason }, 'the managers have not said yet who may use the Docker API');
       this.#lastLoggedError = reason;
       this.#stopWithoutManager(error);
       return;

@@ -52,8 +52,9 @@ function inspectProcess(pid: number, host: string): BackgroundDaemon | undefined
   const argv = readProcStrings(pid, 'cmdline');
   const mainIndex = argv.findIndex((entry) => entry.endsWith('/node/main.js'));
   const flags = argv.slice(mainIndex + 1);
-  const [first, stateDir = '', second, daemonHost] = flags;
-  if (first !== '--state-dir' || second !== '--host' || daemonHost !== host || !isOwnProcess(pid)) return undefined;
+  const [stateDirFlag, stateDir = '', hostFlag, daemonHost] = flags;
+  if (stateDirFlag !== '--state-dir' || hostFlag !== '--host' || daemonHost !== host || !isOwnProcess(pid))
+    return undefined;
   // File descriptor 2 (stderr) must be the log. Its path has a suffix if the log was renamed or deleted.
   if (!readlinkSync(`/proc/${pid}/fd/2`).startsWith(getDaemonLogPath(realpathSync(stateDir)))) return undefined;
   const variables = readProcStrings(pid, 'environ').map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
@@ -98,7 +99,7 @@ export async function stopForRestart(io: DaemonIo, { pid, host }: BackgroundDaem
     return !isRunning(pid);
   };
   /** Leaves a file beside the daemon's socket, which tells the daemon that this stop is a restart. */
-  const clearRestartMark = markRestart(parseSocketPath(host), pid);
+  const removeRestartNotice = markRestart(parseSocketPath(host), pid);
   try {
     sendSignal('SIGTERM');
     if (await waitForExit(SLOW_NOTICE_MS)) return;
@@ -107,6 +108,6 @@ export async function stopForRestart(io: DaemonIo, { pid, host }: BackgroundDaem
     sendSignal('SIGKILL');
     await waitForExit(STOP_TIMEOUT_MS); // otherwise the next daemon reports that the state is in use
   } finally {
-    clearRestartMark();
+    removeRestartNotice();
   }
 }

@@ -66,10 +66,10 @@ export function createUnreachableError(host: string, cause: unknown): SwarmError
 
 /** Returns an explanation if `host` is a socket of the Docker API rather than the control socket. */
 function explainWrongSocket(host: string): string | undefined {
-  const found = identifyDockerSocket(parseSocketPath(host));
-  if (!found) return undefined;
-  const control = shellQuote(found.control === undefined ? DEFAULT_HOST : `unix://${found.control}`);
-  const what = found.isReadOnly ? 'the read-only socket' : 'a socket';
+  const dockerSocket = identifyDockerSocket(parseSocketPath(host));
+  if (!dockerSocket) return undefined;
+  const control = shellQuote(dockerSocket.control === undefined ? DEFAULT_HOST : `unix://${dockerSocket.control}`);
+  const what = dockerSocket.isReadOnly ? 'the read-only socket' : 'a socket';
   return `${host} is ${what} of the Docker API, for clients such as the docker command. The swarm command needs the control socket of swarmd: use --host ${control}`;
 }
 

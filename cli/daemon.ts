@@ -115,8 +115,10 @@ async function ensureHostIsFit(io: Io, { engine, stateDir, host }: DaemonStartOp
   );
   for (const finding of findings.filter(({ level }) => level === 'poor'))
     io.err(`Warning: ${formatFinding(finding)}\n`);
-  const bad = findings.filter(({ level }) => level === 'bad').map(({ subject, found }) => `${subject}: ${found}`);
-  if (bad.length > 0) throw swarmError('HOST_UNFIT', { why: bad.join('; ') });
+  const fatalProblems = findings
+    .filter(({ level }) => level === 'bad')
+    .map(({ subject, found }) => `${subject}: ${found}`);
+  if (fatalProblems.length > 0) throw swarmError('HOST_UNFIT', { why: fatalProblems.join('; ') });
 }
 
 async function startAsService(io: Io, folder: string, options: DaemonStartOptions): Promise<void> {

@@ -31,9 +31,9 @@ interface AuthConfig {
 
 /** Returns the encoded credentials for the image's registry, or "" if there are none. Throws REGISTRY_CREDENTIALS. */
 export async function findRegistryAuth(io: CredentialSources, image: string): Promise<string> {
-  const found =
+  const authConfig =
     readFromEnvironment(io, parseImageRegistry(image)) ?? (await readFromDockerConfig(io, parseImageRegistry(image)));
-  return found ? Buffer.from(JSON.stringify(found)).toString('base64url') : '';
+  return authConfig ? Buffer.from(JSON.stringify(authConfig)).toString('base64url') : '';
 }
 
 /** Reads $DOCKER_AUTH_CONFIG, with which a CI pipeline passes credentials without a file. */
@@ -79,17 +79,21 @@ function readAuths(auths: Json, server: string, path: string): AuthConfig | unde
   if (key === undefined) return undefined;
   const entry = asRecord(auths[key]);
   const getString = (name: string): string => (typeof entry[name] === 'string' ? entry[name] : '');
-  const found: AuthConfig = { username: getString('username'), password: getString('password'), serveraddress: key };
+  const authConfig: AuthConfig = {
+    username: getString('username'),
+    password: getString('password'),
+    serveraddress: key,
+  };
   if (getString('auth') !== '') {
     const [, user, password] = /^([^:]+):(.*)$/s.exec(Buffer.from(getString('auth'), 'base64').toString()) ?? [];
     if (user === undefined || password === undefined) {
       throw swarmError('REGISTRY_CREDENTIALS', { server, path, detail: '"auth" is not base64 of user:password' });
     }
-    Object.assign(found, { username: user, password: password.replace(/\0+$/, '') });
+    Object.assign(authConfig, { username: user, password: password.replace(/\0+$/, '') });
   }
-  if (getString('identitytoken') !== '') found.identitytoken = getString('identitytoken');
-  if (getString('registrytoken') !== '') found.registrytoken = getString('registrytoken');
-  return found.username || found.identitytoken || found.registrytoken ? found : undefined;
+  if (getString('identitytoken') !== '') authConfig.identitytoken = getString('identitytoken');
+  if (getString('registrytoken') !== '') authConfig.registrytoken = getString('registrytoken');
+  return authConfig.username || authConfig.identitytoken || authConfig.registrytoken ? authConfig : undefined;
 }
 
 /**

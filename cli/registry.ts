@@ -363,7 +363,7 @@ const taskVerbs: readonly CommandVerb[] = [
   ),
 ];
 
-function createPayloadVerbs(kindName: PayloadClient['noun']): CommandVerb[] {
+function createSecretOrConfigVerbs(kindName: PayloadClient['noun']): CommandVerb[] {
   const loadClient = async () => (await import('./commands/payload/kind.js')).payloadClients[kindName];
   return [
     {
@@ -424,8 +424,8 @@ export const nouns: readonly CommandNoun[] = [
   { name: 'route', description: 'Manage the routes of the built-in reverse proxy', verbs: routeVerbs },
   { name: 'dns', description: 'Manage the DNS records of routes, with failover', verbs: dnsVerbs },
   { name: 'network', description: 'Manage networks', verbs: networkVerbs },
-  { name: 'secret', description: 'Manage secrets', verbs: createPayloadVerbs('secret') },
-  { name: 'config', description: 'Manage configs', verbs: createPayloadVerbs('config') },
+  { name: 'secret', description: 'Manage secrets', verbs: createSecretOrConfigVerbs('secret') },
+  { name: 'config', description: 'Manage configs', verbs: createSecretOrConfigVerbs('config') },
   { name: 'task', description: 'Inspect tasks, and explain why they wait', verbs: taskVerbs },
   { name: 'image', description: 'Manage images on all nodes', verbs: imageVerbs },
   { name: 'volume', description: 'List, back up, restore and move volumes', verbs: volumeVerbs, nouns: [volumeTarget] },

@@ -33,11 +33,11 @@ export function watchDisruptions(
   { cluster, call, clock }: DeployContext<'countDisruptions'>,
   services: readonly Service[],
 ): () => Promise<DisruptedRequests[]> {
-  const routed = services.filter((service) => getServedRoutes(service).some(leadsToTasks));
-  if (routed.length === 0) return () => Promise.resolve([]);
+  const routedServices = services.filter((service) => getServedRoutes(service).some(leadsToTasks));
+  if (routedServices.length === 0) return () => Promise.resolve([]);
   const fetchCounts = () =>
     cluster
-      .countDisruptions({ service_ids: routed.map(({ id }) => id) }, call)
+      .countDisruptions({ service_ids: routedServices.map(({ id }) => id) }, call)
       .catch(() => ({ disruptions: [], proxies: 0 }));
   const initialCounts = fetchCounts();
   return async () => {
@@ -52,7 +52,7 @@ export function watchDisruptions(
       latest = next;
     }
     const { disruptions, proxies } = latest;
-    return routed
+    return routedServices
       .map(({ id, spec }) => {
         const counters = disruptions.filter(
           (counter) => counter.service_id === id && baseline.has(getCounterKey(counter)),

@@ -49,13 +49,13 @@ interface FollowOptions {
 /** Waits for the revision. The leader decides whether it succeeds; the verdicts only show why. */
 export async function followRevision(
   context: DeployContext<'watch'>,
-  { revision: started, until, deployed = [] }: FollowOptions,
+  { revision: initialRevision, until, deployed = [] }: FollowOptions,
   report: (progress: FollowProgress) => void,
 ): Promise<ServiceWaitResult & DeployState> {
-  const { stack, number, created_at, timeout } = started;
+  const { stack, number, created_at, timeout } = initialRevision;
   let state: DeployState = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
   const warningCollector = new WaitWarningCollector();
-  let cached: { key: string; judge: ConvergenceChecker } | undefined;
+  let cachedChecker: { key: string; judge: ConvergenceChecker } | undefined;
   /**
    * Runs when the watched state changes. Returns how many milliseconds the state must last for the wait to end, or
    * undefined to keep waiting.
@@ -65,34 +65,36 @@ export async function followRevision(
     // Revision numbers restart at 1 if a stack is removed and deployed again, so the creation time is compared too.
     const stored = observed.revisions.get(number);
     const revision = stored?.created_at === created_at ? stored : undefined;
-    const next = observed.revisions.get(number + 1);
+    const nextRevision = observed.revisions.get(number + 1);
     const idByName = new Map([...observed.services.values()].map(({ id, spec }) => [spec.name, id]));
     const names = revision ? listChangedServices(revision) : [];
     const serviceIds = names.map((name) => idByName.get(name) ?? '');
     const key = serviceIds.join();
     const rollback = revision?.cause === 'rolled_back';
-    if (cached?.key !== key)
-      cached = {
+    if (cachedChecker?.key !== key)
+      cachedChecker = {
         key,
         judge: new ConvergenceChecker(context.clock, {
           serviceIds,
           rollback,
           deployed,
-          endsEarly: !started.rollback_on_failure,
+          endsEarly: !initialRevision.rollback_on_failure,
         }),
       };
-    const { verdicts, holdMs } = cached.judge.evaluate(observed);
+    const { verdicts, holdMs } = cachedChecker.judge.evaluate(observed);
     const isRolledBack = revision?.state === 'failed' && revision.rollback_on_failure;
-    state = { revision, rollback: isRolledBack ? next : undefined, names, verdicts };
+    state = { revision, rollback: isRolledBack ? nextRevision : undefined, names, verdicts };
     report({ type: 'standing', ...state });
-    if (isRolledBack && !next) return undefined; // the rollback's revision comes next
+    if (isRolledBack && !nextRevision) return undefined; // the rollback's revision comes next
     if (!revision || !isRevisionInProgress(revision) || (until === 'stored' && revision.state !== 'applying')) return 0;
     const phases = new Set(verdicts.map(({ phase }) => phase));
     return until !== 'over' && phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;
   };
   const onDisconnect = (obstacle: TransientErrorKind): void => report({ type: 'reconnecting', obstacle });
   // Without a leader, nobody enforces the revision's time limit.
-  const outageMs = hasProgressDeadline(started) ? limits.deploy_progress_ms : nanosToMillis(timeout) || Infinity;
+  const outageMs = hasProgressDeadline(initialRevision)
+    ? limits.deploy_progress_ms
+    : nanosToMillis(timeout) || Infinity;
   const result = await watchUntil(context, { serviceIds: [], stack, evaluate, onDisconnect, outageMs });
   return { ...state, interrupted: result === 'interrupted', warnings: warningCollector.listWarnings() };
 }

@@ -106,12 +106,12 @@ function watchOnce(
     const streamController = new AbortController();
     let cancelDebounce: Cancel | undefined;
     let cancelIdleTimer: Cancel | undefined;
-    let holdTimer: { at: Millis; cancel: Cancel } | undefined;
+    let stabilityTimer: { at: Millis; cancel: Cancel } | undefined;
     const finish = (settle: () => void): void => {
       signal.removeEventListener('abort', abort);
       cancelDebounce?.();
       cancelIdleTimer?.();
-      holdTimer?.cancel();
+      stabilityTimer?.cancel();
       streamController.abort();
       settle();
     };
@@ -125,13 +125,13 @@ function watchOnce(
       if (holdMs === undefined && !streamController.signal.aborted)
         cancelIdleTimer = clock.after(IDLE_INTERVAL_MS, evaluateNow);
       const at = clock.monotonic() + (holdMs ?? 0);
-      if (holdMs !== undefined && holdTimer && holdTimer.at <= at) return;
-      holdTimer?.cancel();
-      holdTimer = holdMs === undefined ? undefined : { at, cancel: clock.after(holdMs, confirm) };
+      if (holdMs !== undefined && stabilityTimer && stabilityTimer.at <= at) return;
+      stabilityTimer?.cancel();
+      stabilityTimer = holdMs === undefined ? undefined : { at, cancel: clock.after(holdMs, confirm) };
     };
     /** Runs when the desired state has lasted long enough. */
     const confirm = (): void => {
-      holdTimer = undefined;
+      stabilityTimer = undefined;
       if (evaluate(observed) !== undefined) finish(resolve); // events may have arrived meanwhile
     };
     const write = (event: WatchEventInput): boolean => {

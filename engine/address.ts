@@ -43,7 +43,7 @@ export const getReadOnlySocketPath = (controlSocket: string): string =>
  * swarmd could not listen while the engine runs, and would take over the path while the engine is stopped.
  */
 export function avoidEngineSocket(engine: string, controlSocket: string): void {
-  if (isOwnSocket(engine, controlSocket)) ensureFolder(controlSocket + DEDICATED_FOLDER_SUFFIX, 0o755);
+  if (isSwarmdDockerSocket(engine, controlSocket)) ensureFolder(controlSocket + DEDICATED_FOLDER_SUFFIX, 0o755);
 }
 
 /** Returns the engine address in DOCKER_HOST, or undefined if the variable is unset or points at this daemon itself. */
@@ -52,11 +52,11 @@ export function findEngineInEnv(
   controlSocket: string,
 ): string | undefined {
   const { DOCKER_HOST: dockerHost } = env;
-  return !dockerHost || isOwnSocket(dockerHost, controlSocket) ? undefined : dockerHost;
+  return !dockerHost || isSwarmdDockerSocket(dockerHost, controlSocket) ? undefined : dockerHost;
 }
 
 /** Whether the address is one of the two sockets on which swarmd serves the Docker API. */
-function isOwnSocket(addr: string, controlSocket: string): boolean {
+function isSwarmdDockerSocket(addr: string, controlSocket: string): boolean {
   const path = addr.replace(/^unix:\/\//, '');
   const ownSockets = [getDockerSocketPath(controlSocket), getReadOnlySocketPath(controlSocket)];
   return path.startsWith('/') && ownSockets.map(resolveSymlinks).includes(resolveSymlinks(path));

@@ -15,12 +15,12 @@ import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 
 /** Where the folder with swarmd's socket is mounted in containers that get a symlink. */
-const LINKED_FOLDER = '/run/swarm-docker-api';
+const SOCKET_FOLDER_FOR_SYMLINKS = '/run/swarm-docker-api';
 /**
  * Where that folder is mounted in containers that keep their mount. It is not below /run, because a tmpfs at /var/run
  * would hide it in images where /var/run is a symlink to /run.
  */
-const MOUNTED_FOLDER = '/var/lib/swarm-docker-api';
+const SOCKET_FOLDER_FOR_BIND_MOUNTS = '/var/lib/swarm-docker-api';
 
 /** On current hosts and in most images, /var/run is a symlink to /run. */
 const RUN_FOLDERS = ['/run', '/var/run'];
@@ -56,37 +56,37 @@ export interface SocketPlan {
 }
 
 /** Returns which of swarmd's two sockets (full access or read-only) a mount with this source stands for, if any. */
-function findSwarmdSocket(source: string, mainSocket: string): string | undefined {
+function findSwarmdSocket(source: string, fullAccessSocket: string): string | undefined {
   const path = normalizeRunPath(source);
-  if (isDefaultDockerSocket(path) || path === normalizeRunPath(mainSocket)) return mainSocket;
-  const readOnly = toReadOnlySocketPath(mainSocket);
+  if (isDefaultDockerSocket(path) || path === normalizeRunPath(fullAccessSocket)) return fullAccessSocket;
+  const readOnly = toReadOnlySocketPath(fullAccessSocket);
   return path === normalizeRunPath(readOnly) ? readOnly : undefined;
 }
 
 /** Returns the path of one of swarmd's sockets inside a container, given the mount point of its folder. */
-const toContainerPath = (folder: string, swarmdSocket: string, mainSocket: string): string =>
-  `${folder}${swarmdSocket === mainSocket ? '' : '-read-only'}/${basename(swarmdSocket)}`;
+const toContainerPath = (folder: string, swarmdSocket: string, fullAccessSocket: string): string =>
+  `${folder}${swarmdSocket === fullAccessSocket ? '' : '-read-only'}/${basename(swarmdSocket)}`;
 
 /**
  * For a container that keeps its bind mount of `source`: returns the path, inside that container, of the socket on
  * which swarmd listens now.
  */
-export function findCurrentSocketPath(source: string, mainSocket: string): string | undefined {
-  const swarmdSocket = findSwarmdSocket(source, mainSocket);
-  return swarmdSocket && toContainerPath(MOUNTED_FOLDER, swarmdSocket, mainSocket);
+export function findCurrentSocketPath(source: string, fullAccessSocket: string): string | undefined {
+  const swarmdSocket = findSwarmdSocket(source, fullAccessSocket);
+  return swarmdSocket && toContainerPath(SOCKET_FOLDER_FOR_BIND_MOUNTS, swarmdSocket, fullAccessSocket);
 }
 
 /**
  * Plans the symlinks and folder mounts. If another mount would hide them, the container just keeps the mount that it
  * asked for: the engine's own socket, or a socket that stops working when swarmd restarts. Throws INVALID_FIELD.
  */
-export function planSocketAccess({ isReadOnly, mounts }: ContainerFileSystem, mainSocket: string): SocketPlan {
+export function planSocketAccess({ isReadOnly, mounts }: ContainerFileSystem, fullAccessSocket: string): SocketPlan {
   const plan: SocketPlan = { links: [], folders: [] };
-  let count = 0;
+  let socketMountCount = 0;
   for (const mount of mounts) {
-    const swarmdSocket = findSwarmdSocket(mount.source, mainSocket);
+    const swarmdSocket = findSwarmdSocket(mount.source, fullAccessSocket);
     if (swarmdSocket === undefined) continue;
-    if (++count > limits.socket_mounts_max)
+    if (++socketMountCount > limits.socket_mounts_max)
       throw swarmError('INVALID_FIELD', {
         field: 'mount target',
         value: mount.target,
@@ -94,13 +94,17 @@ export function planSocketAccess({ isReadOnly, mounts }: ContainerFileSystem, ma
       });
     const otherMounts = mounts.filter(({ target }) => target !== mount.target);
     const parentMounts = otherMounts.filter(({ target }) => hidesPath(target, mount.target));
-    const isLinked = !isReadOnly && parentMounts.length === 0;
-    const containerPath = toContainerPath(isLinked ? LINKED_FOLDER : MOUNTED_FOLDER, swarmdSocket, mainSocket);
+    const canUseSymlink = !isReadOnly && parentMounts.length === 0;
+    const containerPath = toContainerPath(
+      canUseSymlink ? SOCKET_FOLDER_FOR_SYMLINKS : SOCKET_FOLDER_FOR_BIND_MOUNTS,
+      swarmdSocket,
+      fullAccessSocket,
+    );
     const isHidden = [...parentMounts, ...otherMounts.filter(({ target }) => hidesPath(target, containerPath))].some(
       ({ isMemory }) => !isMemory,
     );
     if (isHidden) continue;
-    if (isLinked) plan.links.push({ path: mount.target, to: containerPath });
+    if (canUseSymlink) plan.links.push({ path: mount.target, to: containerPath });
     const folder = { source: dirname(swarmdSocket), target: dirname(containerPath) };
     if (!plan.folders.some(({ target }) => target === folder.target)) plan.folders.push(folder);
   }

@@ -7,7 +7,7 @@ import { toUnreachableError, type ApiVersionSelector, type EngineClient } from '
 import {
   parseMinorVersion,
   NEWEST_API_VERSION,
-  NEWEST_FOR_TASKS,
+  NEWEST_AGENT_API_VERSION,
   OLDEST_API_VERSION,
   formatApiVersion,
 } from './versions.js';
@@ -37,7 +37,7 @@ export class VersionNegotiator implements ApiVersionSelector {
   readonly #options: NegotiatorOptions;
   #range: Promise<VersionRange | undefined> | undefined;
   #fetchedAt: Millis = -Infinity;
-  #lastNewest: number | undefined;
+  #lastFetchedNewest: number | undefined;
 
   private constructor(options: NegotiatorOptions) {
     this.#options = options;
@@ -47,7 +47,7 @@ export class VersionNegotiator implements ApiVersionSelector {
   static forTasks(unversionedClient: EngineClient): VersionNegotiator {
     return new VersionNegotiator({
       fetchRange: () => fetchRangeByPing(unversionedClient),
-      defaultVersion: NEWEST_FOR_TASKS,
+      defaultVersion: NEWEST_AGENT_API_VERSION,
     });
   }
   /** For clients of the Docker API, each of which requests its own version. */
@@ -88,7 +88,7 @@ export class VersionNegotiator implements ApiVersionSelector {
   }
   /** The newest supported version as last fetched, for callers that cannot wait. */
   get lastNewest(): number | undefined {
-    return this.#lastNewest;
+    return this.#lastFetchedNewest;
   }
 
   async #getSupportedRange(): Promise<VersionRange | undefined> {
@@ -99,7 +99,7 @@ export class VersionNegotiator implements ApiVersionSelector {
     }
     try {
       const range = await this.#range;
-      this.#lastNewest = range?.newest;
+      this.#lastFetchedNewest = range?.newest;
       return range;
     } catch (error) {
       this.invalidate();

@@ -6,7 +6,7 @@ export const OLDEST_API_VERSION = 24;
 /** The newest version whose responses swarmd knows. */
 export const NEWEST_API_VERSION = 57;
 /** The newest version whose responses the agent knows. Later versions may respond differently to the same request. */
-export const NEWEST_FOR_TASKS = 51;
+export const NEWEST_AGENT_API_VERSION = 51;
 
 export const formatApiVersion = (minor: number): string => `1.${minor}`;
 

@@ -25,8 +25,8 @@ export const isProblem = ({ level }: HostCheckFinding): boolean => level === 'po
 export const formatFinding = ({ subject, found, fix }: HostCheckFinding): string =>
   `${subject}: ${found}${fix === undefined ? '' : ` (to fix it: ${fix})`}`;
 
-const API_MIN = 41; // Docker Engine 20.10 has API 1.41
-const { disk_free_least_bytes: DISK_BAD, disk_free_advised_bytes: DISK_POOR } = limits;
+const ENGINE_API_MINOR_MIN = 41; // Docker Engine 20.10 has API 1.41
+const { disk_free_least_bytes: FREE_BYTES_MIN, disk_free_advised_bytes: FREE_BYTES_ADVISED } = limits;
 const MTU_MIN = 1280; // the minimum of IPv6, and the MTU of some VPNs
 
 interface EngineInfoJson extends EngineStorage {
@@ -55,8 +55,8 @@ export async function checkHost(view: HostView, stateDir: string): Promise<HostC
     checkWireguard(view),
     checkClock(view),
   ]);
-  const node = [checkNodejs(view.node), ...(await checkSelinux(view))];
-  return [...node, ...engine, ...otherFindings, checkMtu(view), checkDisk(view, 'state', stateDir)];
+  const runtimeFindings = [checkNodejs(view.node), ...(await checkSelinux(view))];
+  return [...runtimeFindings, ...engine, ...otherFindings, checkMtu(view), checkDisk(view, 'state', stateDir)];
 }
 
 /**
@@ -103,7 +103,7 @@ async function checkEngine(view: HostView): Promise<HostCheckFinding[]> {
   const firewall = info.FirewallBackend?.Driver ?? 'iptables';
   const found = `${info.ServerVersion}, API ${api}, firewall ${firewall}`;
   const findings: HostCheckFinding[] = [
-    Number(api.split('.')[1]) >= API_MIN
+    Number(api.split('.')[1]) >= ENGINE_API_MINOR_MIN
       ? { subject, level: 'good', found }
       : { subject, level: 'bad', found: `${found}: Docker Engine 20.10 or later is needed` },
     checkDisk(view, 'images', getImagesFolder(info)),
@@ -161,14 +161,14 @@ async function hasIptablesRules(view: HostView): Promise<boolean | undefined> {
  */
 async function hasNftablesRules(view: HostView): Promise<boolean | undefined> {
   const bridge = (await listEngineNetworks(view, 'bridge')).find(({ Name }) => Name === 'bridge')?.Options?.[
-    BRIDGE_NAME
+    BRIDGE_NAME_OPTION
   ];
   if (bridge === undefined) return true; // the engine has no default bridge
   const { code, output } = await view.run('nft', ['list', 'table', 'ip', 'docker-bridges']);
   if (code !== 0 && isPermissionError(output)) return undefined;
   return code === 0 ? output.includes(`"${bridge}"`) : !/No such file/.test(output);
 }
-const BRIDGE_NAME = 'com.docker.network.bridge.name';
+const BRIDGE_NAME_OPTION = 'com.docker.network.bridge.name';
 
 /**
  * An engine that uses nftables does not turn on IP forwarding, and creates no network while it is off. The
@@ -233,7 +233,9 @@ async function checkWireguard(view: HostView): Promise<HostCheckFinding> {
     return createUnableFinding('the program wg is missing', adviseTool(view.packaging, 'wg'));
   const inKernel = await testWireguardKey(view, KERNEL_DEVICE);
   if (!inKernel.hasDevice && isPermissionError(inKernel.output)) return createNotPermittedFinding(subject);
-  const { hasDevice, hasKey, output } = inKernel.hasDevice ? inKernel : await testWireguardKey(view, GO_DEVICE);
+  const { hasDevice, hasKey, output } = inKernel.hasDevice
+    ? inKernel
+    : await testWireguardKey(view, WIREGUARD_GO_DEVICE);
   if (!hasDevice)
     return createUnableFinding(
       `the kernel does not support it: ${inKernel.output}`,
@@ -250,13 +252,13 @@ async function checkWireguard(view: HostView): Promise<HostCheckFinding> {
 }
 
 /** How the WireGuard test creates its device, and the namespaces with which the device disappears. */
-interface TrialDevice {
+interface WireguardTestDevice {
   namespaces: readonly string[];
   create: string;
 }
-const KERNEL_DEVICE: TrialDevice = { namespaces: ['--net'], create: 'ip link add swarm-check type wireguard' };
+const KERNEL_DEVICE: WireguardTestDevice = { namespaces: ['--net'], create: 'ip link add swarm-check type wireguard' };
 /** wireguard-go keeps running in the background, and has a socket below /run. */
-const GO_DEVICE: TrialDevice = {
+const WIREGUARD_GO_DEVICE: WireguardTestDevice = {
   namespaces: ['--net', '--mount', '--pid', '--kill-child'],
   create: 'mount -n -t tmpfs tmpfs /run && wireguard-go swarm-check </dev/null >/dev/null 2>&1',
 };
@@ -264,17 +266,17 @@ const GO_DEVICE: TrialDevice = {
  * This key protects nothing. WireGuard leaves it as it is, whereas it would change the first and last bits of most
  * other keys (RFC 7748, section 5).
  */
-const TRIAL_KEY = Buffer.alloc(32, 0x40).toString('base64');
+const TEST_KEY = Buffer.alloc(32, 0x40).toString('base64');
 /** An exit code that neither unshare nor a shell uses. */
-const KEY_FAILED = 70;
+const KEY_FAILED_EXIT_CODE = 70;
 
 /** Gives a new device a key and reads it back, with the commands that swarmd uses. */
-async function testWireguardKey(view: HostView, { namespaces, create }: TrialDevice) {
-  const script = `${create} && { "$@" && wg show swarm-check dump || exit ${KEY_FAILED}; }`;
+async function testWireguardKey(view: HostView, { namespaces, create }: WireguardTestDevice) {
+  const script = `${create} && { "$@" && wg show swarm-check dump || exit ${KEY_FAILED_EXIT_CODE}; }`;
   const args = [...namespaces, 'sh', '-c', script, 'sh', ...buildSetKeyCommand('swarm-check')];
-  const { code, output } = await view.run('unshare', args, `${TRIAL_KEY}\n`);
-  const hasKey = code === 0 && output.startsWith(TRIAL_KEY);
-  return { hasDevice: code === 0 || code === KEY_FAILED, hasKey, output: output.trim().replace(/\s+/g, ' ') };
+  const { code, output } = await view.run('unshare', args, `${TEST_KEY}\n`);
+  const hasKey = code === 0 && output.startsWith(TEST_KEY);
+  return { hasDevice: code === 0 || code === KEY_FAILED_EXIT_CODE, hasKey, output: output.trim().replace(/\s+/g, ' ') };
 }
 
 async function checkClock(view: HostView): Promise<HostCheckFinding> {
@@ -312,6 +314,10 @@ function checkDisk(view: HostView, what: string, folder: string): HostCheckFindi
   }
   const free = view.freeBytes(folder);
   const found = `${(free / 1e9).toFixed(1)} GB free for ${folder}`;
-  if (free >= DISK_POOR) return { subject, level: 'good', found };
-  return { subject, level: free < DISK_BAD ? 'bad' : 'poor', found: `${found}: ${DISK_POOR / 1e9} GB should be free` };
+  if (free >= FREE_BYTES_ADVISED) return { subject, level: 'good', found };
+  return {
+    subject,
+    level: free < FREE_BYTES_MIN ? 'bad' : 'poor',
+    found: `${found}: ${FREE_BYTES_ADVISED / 1e9} GB should be free`,
+  };
 }

@@ -51,9 +51,9 @@ export interface DistributionFamily {
 }
 
 /** needrestart would restart the host's services, including an engine that already runs. */
-const UNATTENDED = 'export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
+const APT_UNATTENDED_ENV = 'export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
 
-const WIREGUARD = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
+const WIREGUARD_PACKAGES = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
 
 const APT: PackageManager = {
   name: 'apt',
@@ -65,13 +65,13 @@ const APT: PackageManager = {
     ip: 'iproute2',
     tc: 'iproute2',
     sysctl: 'procps',
-    ...WIREGUARD,
+    ...WIREGUARD_PACKAGES,
   },
   libatomic: 'libatomic1',
   refresh: 'apt-get update -qq',
   offered: `apt-cache show --no-all-versions "$@" | awk '/^Package:/ { name = $2 } /^Version:/ { print name, $2 }'`,
   // After a power failure during dpkg, apt refuses to work until dpkg has resumed. apt repairs what dpkg cannot finish.
-  install: `${UNATTENDED}
+  install: `${APT_UNATTENDED_ENV}
 dpkg --force-confold --configure --pending >/dev/null 2>&1
 apt-get install -qq --fix-broken --no-remove --no-install-recommends -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@"`,
   busy: /Could not get lock .*/,
@@ -88,7 +88,7 @@ const DNF: PackageManager = {
     ip: 'iproute',
     tc: 'iproute-tc',
     sysctl: 'procps-ng',
-    ...WIREGUARD,
+    ...WIREGUARD_PACKAGES,
   },
   libatomic: 'libatomic',
   refresh: 'dnf -q -y makecache',
@@ -98,10 +98,13 @@ const DNF: PackageManager = {
   busy: /Failed to obtain rpm transaction lock.*/,
 };
 
-const UPSTREAM_NAMES = { ...APT.tools, conntrack: 'conntrack-tools', sysctl: 'procps-ng' };
-const ZYPPER: DistributionPackaging = { command: 'zypper install', tools: { ...UPSTREAM_NAMES, sysctl: 'procps' } };
-const PACMAN: DistributionPackaging = { command: 'pacman -S', tools: UPSTREAM_NAMES };
-const APK: DistributionPackaging = { command: 'apk add', tools: UPSTREAM_NAMES };
+const UPSTREAM_PACKAGE_NAMES = { ...APT.tools, conntrack: 'conntrack-tools', sysctl: 'procps-ng' };
+const ZYPPER: DistributionPackaging = {
+  command: 'zypper install',
+  tools: { ...UPSTREAM_PACKAGE_NAMES, sysctl: 'procps' },
+};
+const PACMAN: DistributionPackaging = { command: 'pacman -S', tools: UPSTREAM_PACKAGE_NAMES };
+const APK: DistributionPackaging = { command: 'apk add', tools: UPSTREAM_PACKAGE_NAMES };
 
 export const START_ENGINE = 'systemctl enable --now docker';
 export const adviseDockerDocs = (page = ''): string => `see https://docs.docker.com/engine/install/${page}`;

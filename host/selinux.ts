@@ -12,7 +12,7 @@ import type { HostCheckFinding, HostView } from './check-types.js';
 export const SERVICE_LAUNCHER = '/usr/bin/env';
 
 /** The file types from which Fedora's policy transitions a service to `unconfined_service_t`. */
-const WORKING_TYPES = ['bin_t', 'usr_t'];
+const SUITABLE_FILE_TYPES = ['bin_t', 'usr_t'];
 const subject = 'selinux';
 
 export async function checkSelinux(view: HostView): Promise<HostCheckFinding[]> {
@@ -44,7 +44,7 @@ async function checkLabel(view: HostView, path: string): Promise<HostCheckFindin
   if (code !== 0 || type === undefined)
     return { subject, level: 'unknown', found: `cannot read the type of ${path}: ${output.trim()}` };
   const found = `enforcing, and the service starts ${path}, which has the type ${type}`;
-  if (WORKING_TYPES.includes(type)) return { subject, level: 'good', found };
+  if (SUITABLE_FILE_TYPES.includes(type)) return { subject, level: 'good', found };
   const fix =
     path === SERVICE_LAUNCHER
       ? `restorecon ${path}`
@@ -52,7 +52,7 @@ async function checkLabel(view: HostView, path: string): Promise<HostCheckFindin
   return {
     subject,
     level: 'poor',
-    found: `${found}: swarmd may fail to start without ${WORKING_TYPES.join(' or ')}`,
+    found: `${found}: swarmd may fail to start without ${SUITABLE_FILE_TYPES.join(' or ')}`,
     fix,
   };
 }

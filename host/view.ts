@@ -11,7 +11,7 @@ const ENGINE_TIMEOUT_MS = 5_000;
 const PATH = 'PATH=/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin';
 const NOT_FOUND = 127; // exit code of env(1)
 
-export function createHostView(runProgram: typeof runHelper, engine: string): HostView {
+export function createHostView(runProgram: typeof runHelper, engineAddress: string): HostView {
   return {
     node: {
       version: process.versions.node,
@@ -23,7 +23,7 @@ export function createHostView(runProgram: typeof runHelper, engine: string): Ho
       const { code, output } = await runProgram('/usr/bin/env', [PATH, program, ...args], input);
       return { code: code === NOT_FOUND ? undefined : code, output };
     },
-    fetchFromEngine: async (path) => new EngineClient(engine, { timeout: ENGINE_TIMEOUT_MS }).get(path),
+    fetchFromEngine: async (path) => new EngineClient(engineAddress, { timeout: ENGINE_TIMEOUT_MS }).get(path),
     read: (path) => (existsSync(path) ? readFileSync(path, 'utf8').trim() : undefined),
     freeBytes: readFreeBytes,
     isReadOnly,

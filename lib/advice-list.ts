@@ -27,10 +27,10 @@ export function splitAdvice(advice: string): AdviceSentence[] | undefined {
  * command, and with several steps or many alternatives, is split.
  */
 function splitSentence(sentence: string): AdviceSentence {
-  const [first = '', ...rest] = splitOutsideQuotes(sentence, [', ']);
-  const condition = CONDITION_PATTERN.test(first) && rest.length > 0 ? first : '';
-  const steps = splitOutsideQuotes(condition ? rest.join(', ') : sentence, [', then ', ', and then ']).map((step) =>
-    splitOutsideQuotes(step, [', or ']),
+  const [firstClause = '', ...otherClauses] = splitOutsideQuotes(sentence, [', ']);
+  const condition = CONDITION_PATTERN.test(firstClause) && otherClauses.length > 0 ? firstClause : '';
+  const steps = splitOutsideQuotes(condition ? otherClauses.join(', ') : sentence, [', then ', ', and then ']).map(
+    (step) => splitOutsideQuotes(step, [', or ']),
   );
   const isList = hasCommand(sentence) && (steps.length > 1 || steps.flat().length >= MIN_LIST_ITEMS);
   return isList ? { text: condition && `${condition}:`, steps } : { text: `${sentence}.`, steps: [] };

@@ -59,9 +59,9 @@ export function suggestIds(
 
 /** Removes duplicates. Returns an empty set if there are too many names. */
 function collectCandidates(names: Iterable<string>): ReadonlySet<string> {
-  const found = new Set<string>();
-  for (const name of names) if (found.add(name).size > CANDIDATES_MAX) return new Set();
-  return found;
+  const candidates = new Set<string>();
+  for (const name of names) if (candidates.add(name).size > CANDIDATES_MAX) return new Set();
+  return candidates;
 }
 
 /** Whether an error's message ends with a suggestion. */

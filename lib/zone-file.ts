@@ -34,9 +34,20 @@ function readDataBlock(file: Buffer, at: number, timeBytes: number): DataBlock |
   const start = at + HEADER_BYTES;
   if (file.length < start || file.toString('latin1', at, at + 4) !== 'TZif') return undefined;
   const count = (index: number): number => file.readUInt32BE(at + 20 + 4 * index);
-  const [flags, leaps, changeCount, typeCount, letters] = [count(0) + count(1), count(2), count(3), count(4), count(5)];
+  const [flagCount, leapSecondCount, changeCount, typeCount, abbreviationBytes] = [
+    count(0) + count(1),
+    count(2),
+    count(3),
+    count(4),
+    count(5),
+  ];
   const end =
-    start + changeCount * (timeBytes + 1) + typeCount * TYPE_BYTES + letters + leaps * (timeBytes + 4) + flags;
+    start +
+    changeCount * (timeBytes + 1) +
+    typeCount * TYPE_BYTES +
+    abbreviationBytes +
+    leapSecondCount * (timeBytes + 4) +
+    flagCount;
   return end <= file.length ? { start, end, changeCount, typeCount } : undefined;
 }
 

@@ -49,7 +49,7 @@ export interface AgentServices {
 export function serveAgents(
   options: ManagerOptions,
   foundation: ManagerFoundation,
-  asLeader: LoopOptions,
+  leaderLoopOptions: LoopOptions,
 ): AgentServices {
   const { transport: dialer, advertiseAddr, clock, random, log } = options;
   const { raft, store, server, usage, leaderAddr, barrier } = foundation;
@@ -66,7 +66,7 @@ export function serveAgents(
    * uses both.
    */
   const links = createAgentLinks({
-    ...asLeader,
+    ...leaderLoopOptions,
     self: { nodeId: identity.current.nodeId, addr: advertiseAddr },
     source: `${raft.group} ${BUILD}`,
     getManagerAddrs: () => listManagerAddrs(store.view, raft.status().leader),

@@ -55,9 +55,9 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
   const abort = (): void => stopping.abort(swarmError('CANCELLED', { why: 'the manager is stopped' }));
   if (signal?.aborted) abort();
   signal?.addEventListener('abort', abort, { once: true });
-  const shared = { dialer, store, view, clock, random, log };
+  const commonOptions = { dialer, store, view, clock, random, log };
   const admission = new RaftJoinClient({
-    ...shared,
+    ...commonOptions,
     addr: advertiseAddr,
     getManagerAddrs: () => [...(start.kind === 'found' ? [] : start.via()), ...listManagerAddrs(view, undefined)],
     signal: stopping.signal,
@@ -68,24 +68,24 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
     createPeerChecks(store, { leads: () => isLeader, membership: () => membership() }),
   );
   const timeline = new Timeline({
-    ...shared,
+    ...commonOptions,
     openDb: (onLost) => disk.history('timeline', onLost),
     peers: () => connectTimelinePeers(view, dialer),
   });
   const usage = new UsageHistory({
-    ...shared,
+    ...commonOptions,
     openDb: (onLost) => disk.history('usage', onLost),
     peers: () => connectUsagePeers(view, dialer),
   });
   let listening: Promise<unknown> | undefined;
   const listen = async (): Promise<void> => void (await (listening ??= server.listen()));
   try {
-    const isFounder = start.kind === 'found';
+    const createsCluster = start.kind === 'found';
     const group = await openGroup({
-      ...shared,
+      ...commonOptions,
       disk,
       advertiseAddr,
-      bootstrap: isFounder,
+      bootstrap: createsCluster,
       joinClient: admission,
       listen,
       onFatal,
@@ -96,7 +96,7 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
     const self = dialer.identity.current.nodeId;
     return {
       ...{ ...group, store, server, admission, timeline, usage, stopping, listen },
-      barrier: () => readBarrierWithDiagnosis({ ...shared, group: raft, joinClient: admission }),
+      barrier: () => readBarrierWithDiagnosis({ ...commonOptions, group: raft, joinClient: admission }),
       addressOf: (id) => (id === self ? advertiseAddr : raftTransport.findAddress(id)),
       leaderAddr: () => {
         const { leader } = raft.status();
@@ -120,9 +120,10 @@ function createPeerChecks(
   store: Store,
   group: { leads: () => boolean; membership: () => RaftMembership },
 ): NodeAuthState {
-  const departed = new RemovedNodeTracker(store);
+  const removedNodes = new RemovedNodeTracker(store);
   // Only the leader knows all removed nodes. Another manager may not have received a new node yet.
-  const isGone = (nodeId: string): boolean => departed.has(nodeId) || (group.leads() && !store.view.nodes.get(nodeId));
+  const isGone = (nodeId: string): boolean =>
+    removedNodes.has(nodeId) || (group.leads() && !store.view.nodes.get(nodeId));
   return {
     isRemoved: (nodeId) => isGone(nodeId) && !isRemovedVoterNeeded(nodeId, group.membership(), isGone),
     wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),

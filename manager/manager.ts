@@ -136,22 +136,29 @@ export class Manager {
     // waited.
     const startDelay = (): Millis =>
       raft.status().membership.members.length > 1 ? POST_ELECTION_DELAY + computeReconnectWindow(view) : 0;
-    const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
+    const leaderLoopOptions = {
+      store: store.asLeader(() => term.assertCurrent()),
+      clock,
+      random,
+      log,
+      onFatal,
+      startDelay,
+    };
     /**
      * Besides the dispatcher, this provides `questions` (network diagnostics), `dial` (opens a connection to a node),
      * `lines` (reads task logs) and `visits` (audit events for access to containers).
      */
-    const agents = serveAgents(options, foundation, asLeader);
+    const agents = serveAgents(options, foundation, leaderLoopOptions);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
     const pacer = new TransferPacer(clock);
     const baseCallNode = options.callNode ?? createNodeCaller({ dial, view, clock, pacer });
-    const contact = new LeaderContactTracker({
+    const leaderContact = new LeaderContactTracker({
       openDb: (onLost) => disk.history('contact', onLost),
       group: raft,
       clock,
       onFatal,
     });
-    const seen = new ProblemTracker();
+    const problemTracker = new ProblemTracker();
     const backup = (): Promise<Pieces> => this.backup();
     const { nodeId } = identity.current;
     const nodeAccess = { dial, callNode: baseCallNode, pacer };
@@ -164,32 +171,32 @@ export class Manager {
     const loopDependencies = {
       foundation,
       agents,
-      asLeader,
+      asLeader: leaderLoopOptions,
       term,
       callNode,
       images,
       pulls,
       filesets,
-      contact,
-      seen,
+      contact: leaderContact,
+      seen: problemTracker,
       backup,
     };
     const loops = createLeaderLoops(options, loopDependencies);
     this.#images = images;
     this.#filesets = filesets;
-    this.#contact = contact;
+    this.#contact = leaderContact;
     this.#options = options;
     this.#foundation = foundation;
     this.#agents = agents;
     this.#leadership = new LeaderLoopRunner(loops, term, onFatal);
     this.#autolock = new AutolockReconciler({ store, keys, reseal: () => storage.reseal(), log, onFatal });
-    const ask = createOutageQuery(view, dialer);
+    const queryManager = createOutageQuery(view, dialer);
     this.#noLeaderAlert = new NoLeaderAlerter({
-      ...asLeader,
+      ...leaderLoopOptions,
       store,
       send: createChannelSender(clock),
       group: raft,
-      queryManager: ask,
+      queryManager,
     });
     this.#logs = new LogBroker({ store, clock, lines, callNode });
     this.#leaderLink = new LeaderLink(dialer);
@@ -206,8 +213,8 @@ export class Manager {
       getUsage: usage.getUsage,
       group: raft,
       measured: recentUse,
-      findSince: seen.findSince,
-      wasExplained: seen.wasExplained,
+      findSince: problemTracker.findSince,
+      wasExplained: problemTracker.wasExplained,
     });
     this.control = createControlHandlers(this.api);
     this.signIns = new ClusterSignInStore(ca);
@@ -217,12 +224,12 @@ export class Manager {
     this.usage = usage;
     this.probe = { store, raft, dispatcher, recentUse, requests: recentUse.requests };
 
-    const hangUp = (nodeId: string): void => raftTransport.disconnect(nodeId);
+    const closeConnections = (nodeId: string): void => raftTransport.disconnect(nodeId);
     server.addService(Control.service, this.control);
     server.addService(NodeCa.service, createNodeCaHandlers(ca, recentUse.clocks));
     server.addService(
       Membership.service,
-      createMembershipHandlers({ ...asLeader, group: raft, dialer, closeConnections: hangUp }),
+      createMembershipHandlers({ ...leaderLoopOptions, group: raft, dialer, closeConnections }),
     );
     server.addService(TimelineCopies.service, createTimelineCopyHandlers(timeline));
     server.addService(UsageCopies.service, createUsageCopyHandlers(usage));

@@ -53,10 +53,10 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     'set restore': createSetRestoreProcedure({ ...options, callNode }),
     move: createMoveProcedure(callNode, options.pullOrCopy),
   };
-  const ask = createSurveyFunction(options);
-  const nodeSurveyor = new NodeSurveyor({ ...options, ask });
+  const queryNodeVolumes = createSurveyFunction(options);
+  const nodeSurveyor = new NodeSurveyor({ ...options, ask: queryNodeVolumes });
   return [
-    new VolumeSurveyor({ ...options, ask, onSkipped: (nodeId) => nodeSurveyor.survey(nodeId) }),
+    new VolumeSurveyor({ ...options, ask: queryNodeVolumes, onSkipped: (nodeId) => nodeSurveyor.survey(nodeId) }),
     nodeSurveyor,
     new VolumeOperationLoop({ ...options, procedures }),
     new BackupScheduler(options),

@@ -35,7 +35,7 @@ export class Daemon {
   }
 
   private constructor(options: SwarmdOptions) {
-    const { dockerApi, page, version, clock } = options;
+    const { dockerApi, page: webUi, version, clock } = options;
     /**
      * Collects this daemon's lasting problems, such as a port that it cannot open. The agent sends them to the
      * managers, which raise alerts.
@@ -47,8 +47,8 @@ export class Daemon {
       engineAddr: dockerApi?.engine,
       dockerSocket: dockerApi?.socket,
       apiAt: dockerApi?.at,
-      pageAt: page && getWebUiPublicAddress(page),
-      listeners: toOwnListeners({ '--api': dockerApi?.at, '--ui': page?.at, '--metrics': options.metricsAt }),
+      pageAt: webUi && getWebUiPublicAddress(webUi),
+      listeners: toOwnListeners({ '--api': dockerApi?.at, '--ui': webUi?.at, '--metrics': options.metricsAt }),
     });
     const addressRestarter = new AddressRestarter(membership);
     const localApi: LocalNodeApi = {

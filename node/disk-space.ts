@@ -64,9 +64,9 @@ export class DiskSpaceMonitor {
    * clear task logs on this host ('self'), since the others need a running manager.
    */
   get diskFullError(): SwarmError {
-    const fillers = this.#options.fillers?.().slice(0, 3) ?? [];
-    const logs = fillers.filter(({ kind }) => kind === 'task_log').slice(0, 1);
-    const sentences = fillers.length > 0 ? [`The largest parts: ${describeFillers(fillers)}`] : [];
+    const largestConsumers = this.#options.fillers?.().slice(0, 3) ?? [];
+    const logs = largestConsumers.filter(({ kind }) => kind === 'task_log').slice(0, 1);
+    const sentences = largestConsumers.length > 0 ? [`The largest parts: ${describeFillers(largestConsumers)}`] : [];
     return this.#createError(
       [...sentences, ...listFillerRemedies(logs, 'self')].map((sentence) => `. ${sentence}`).join(''),
     );

@@ -48,12 +48,12 @@ export class SwarmMember {
   /** Reads the swarm's state through another node's manager. */
   readonly remote: RemoteReader;
   readonly #clock: Clock;
-  readonly #file: NodeFile;
+  readonly #nodeFile: NodeFile;
   readonly #managerHost: ManagerHost;
   readonly #agentHost: AgentHost;
   readonly #clockCheck: ClockSkewChecker;
   readonly #cloneGuard: CloneGuard;
-  readonly #roles: RoleReconciler;
+  readonly #roleReconciler: RoleReconciler;
   readonly #parts: Required<LifecyclePart>;
 
   /** Starts all parts except a resumed manager, which opens after `commitMembership` or `finishResume`. */
@@ -61,9 +61,9 @@ export class SwarmMember {
     dependencies: MemberDependencies,
     state: NodeState,
     identity: Identity,
-    origin: ManagerBootstrap = {},
+    bootstrap: ManagerBootstrap = {},
   ): Promise<SwarmMember> {
-    const member = new SwarmMember(dependencies, state, new LiveIdentity(identity), origin);
+    const member = new SwarmMember(dependencies, state, new LiveIdentity(identity), bootstrap);
     await member.#parts.start();
     return member;
   }
@@ -72,11 +72,11 @@ export class SwarmMember {
     dependencies: MemberDependencies,
     state: NodeState,
     identity: LiveIdentity,
-    origin: ManagerBootstrap,
+    bootstrap: ManagerBootstrap,
   ) {
     const { stateDir, clock, random, log } = dependencies;
-    const file = new NodeFile(dependencies, state);
-    const identities = new IdentityStore(stateDir, identity, origin.keys?.cipher);
+    const nodeFile = new NodeFile(dependencies, state);
+    const identities = new IdentityStore(stateDir, identity, bootstrap.keys?.cipher);
     const diskMonitor: DiskSpaceMonitor = new DiskSpaceMonitor({
       folder: stateDir,
       freeBytes: dependencies.freeBytes ?? readFreeBytes,
@@ -84,45 +84,45 @@ export class SwarmMember {
       clock,
       log,
       onChange: () => {
-        roles.handleChange();
+        roleReconciler.handleChange();
         agentHost.agent.sendDescription();
       },
     });
     const manager: ManagerHost = new ManagerHost({
       ...dependencies,
-      ...origin,
+      ...bootstrap,
       identity,
       identities,
-      file,
+      file: nodeFile,
       diskMonitor,
-      onHalted: () => roles.handleHalted(),
-      onRemoved: () => roles.handleExpelled(),
-      onRoots: (stored) => roots.handleStoredRoots(stored),
+      onHalted: () => roleReconciler.handleHalted(),
+      onRemoved: () => roleReconciler.handleExpelled(),
+      onRoots: (stored) => rootReconciler.handleStoredRoots(stored),
     });
     const cloneGuard: CloneGuard = new CloneGuard({
       identity,
-      file,
+      file: nodeFile,
       manager,
-      onClosed: () => roles.handleChange(),
+      onClosed: () => roleReconciler.handleChange(),
       log,
     });
-    const sendToOtherManagers = createManagerCsrSender(identity, () => listOtherManagers(file.state));
+    const sendToOtherManagers = createManagerCsrSender(identity, () => listOtherManagers(nodeFile.state));
     const renewer: CertificateRenewer = new CertificateRenewer({
       identity,
       save: (next) => identities.save(next),
       // A manager signs its own certificate, since the old one may have expired. While its role changes, it asks the
       // other managers.
       send: (csr, signal) =>
-        manager.current && roles.step === 'rest'
+        manager.current && roleReconciler.step === 'rest'
           ? manager.current.renewCertificate(csr)
           : sendToOtherManagers(csr, signal),
       clock,
       random,
       log,
     });
-    const actions = createRoleActions({ identity, identities, renewer, file, manager, cloneGuard });
-    const roles = new RoleReconciler({ actions, faults: dependencies.faults, clock, random, log });
-    const roots = new RootReconciler({
+    const actions = createRoleActions({ identity, identities, renewer, file: nodeFile, manager, cloneGuard });
+    const roleReconciler = new RoleReconciler({ actions, faults: dependencies.faults, clock, random, log });
+    const rootReconciler = new RootReconciler({
       identity,
       renew: () => renewer.renewNow(),
       trust: (trusted) => identities.trust(trusted),
@@ -141,54 +141,54 @@ export class SwarmMember {
     const agentHost = new AgentHost({
       ...dependencies,
       identity,
-      file,
+      file: nodeFile,
       manager,
       cloneGuard,
       diskMonitor,
-      roles,
-      roots,
+      roles: roleReconciler,
+      roots: rootReconciler,
       remote,
     });
     const clockCheck = new ClockSkewChecker({
       identity,
-      managers: () => listOtherManagers(file.state),
+      managers: () => listOtherManagers(nodeFile.state),
       hasSession: () => agentHost.hasSession,
       clock,
     });
     identity.watch(() => {
-      roles.handleNewCertificate();
+      roleReconciler.handleNewCertificate();
       agentHost.agent.sendDescription();
     });
 
     // Started top to bottom, stopped in reverse. To add a part, create a file in member/, and list it here.
     this.#parts = composeInOrder([
-      file,
+      nodeFile,
       manager,
       agentHost,
       composeStoppingTogether([
         renewer,
         clockCheck,
         diskMonitor,
-        roots,
+        rootReconciler,
         { stop: () => manager.cancelJoin() },
         // Is started once node.json exists. Stops first, so that the steps interrupted next do not count as failures.
-        { stop: () => roles.stop() },
+        { stop: () => roleReconciler.stop() },
       ]),
     ]);
 
     this.identity = identity;
     this.remote = remote;
     this.#clock = clock;
-    this.#file = file;
+    this.#nodeFile = nodeFile;
     this.#managerHost = manager;
     this.#agentHost = agentHost;
     this.#clockCheck = clockCheck;
     this.#cloneGuard = cloneGuard;
-    this.#roles = roles;
+    this.#roleReconciler = roleReconciler;
   }
 
   get state(): NodeState {
-    return this.#file.state;
+    return this.#nodeFile.state;
   }
   get manager(): Manager | undefined {
     return this.#managerHost.current;
@@ -202,7 +202,7 @@ export class SwarmMember {
     if (this.isCopy) return this.#cloneGuard.reason;
     const wrongClock = this.#clockCheck.error ?? findNotYetValidError(this.identity.current, this.#clock.now());
     if (wrongClock) return wrongClock;
-    if (this.#roles.error || this.state.role === 'manager') return this.#roles.error; // managers renew locally
+    if (this.#roleReconciler.error || this.state.role === 'manager') return this.#roleReconciler.error; // managers renew locally
     return findExpiredError(this.identity.current, this.#clock.now());
   }
   /** A notice for the node's administrator, or "". */
@@ -231,20 +231,22 @@ export class SwarmMember {
    */
   async commitMembership(): Promise<void> {
     try {
-      await this.#file.create();
+      await this.#nodeFile.create();
     } catch (error) {
       await this.stop();
       throw error;
     }
-    this.#roles.start();
+    this.#roleReconciler.start();
   }
   /** For a host that was a member before. Resolves when its manager runs, or when it is known why it does not. */
   async finishResume(): Promise<void> {
-    this.#file.markExisting();
+    this.#nodeFile.markExisting();
     if (this.state.role === 'manager' && listOtherManagers(this.state).length > 0)
       await this.waitUntilConnected(AGENT_CONNECT_WAIT);
-    this.#roles.start();
-    await this.#roles.waitUntil(() => this.#roles.step === 'rest' || this.#roles.error !== undefined);
+    this.#roleReconciler.start();
+    await this.#roleReconciler.waitUntil(
+      () => this.#roleReconciler.step === 'rest' || this.#roleReconciler.error !== undefined,
+    );
   }
 
   /** Resolves to whether a manager has accepted this node's agent within `timeout`. */
@@ -254,7 +256,7 @@ export class SwarmMember {
   /** Resolves to whether this node has become a voter of the raft group within `timeout`. */
   waitUntilVoter(timeout: Millis): Promise<boolean> {
     const waitForVote = async (): Promise<void> => {
-      await this.#roles.waitUntil(() => this.manager !== undefined);
+      await this.#roleReconciler.waitUntil(() => this.manager !== undefined);
       await this.manager?.waitUntilVoter();
     };
     return resolvesWithin(this.#clock, timeout, waitForVote());
@@ -262,8 +264,8 @@ export class SwarmMember {
 
   /** Adds the address of a manager that has proved to belong to this cluster. It is tried first. */
   async addManagerAddress(addr: string): Promise<void> {
-    const saved = this.#file.update({ managers: [addr, ...this.state.managers.filter((known) => known !== addr)] });
-    this.#roles.handleChange();
+    const saved = this.#nodeFile.update({ managers: [addr, ...this.state.managers.filter((known) => known !== addr)] });
+    this.#roleReconciler.handleChange();
     await saved;
   }
 
@@ -276,7 +278,7 @@ export class SwarmMember {
     } catch (error) {
       return getErrorMessage(error);
     }
-    const done = this.#roles.waitUntil(() => this.manager === undefined);
+    const done = this.#roleReconciler.waitUntil(() => this.manager === undefined);
     if (await resolvesWithin(this.#clock, timeout, done)) return undefined;
     return getErrorMessage(this.error ?? `the others did not remove it within ${timeout / 1000} s`);
   }

@@ -90,7 +90,7 @@ for (const { flag, value, says } of Object.values(WEB_UI_FLAGS)) command.option(
  */
 async function run(flags: Flags): Promise<void> {
   checkApiName(flags.apiName?.join(), flags.api !== undefined);
-  const page = parseWebUiFlags(flags);
+  const webUi = parseWebUiFlags(flags);
   ensureFolder(flags.stateDir);
   const log = createLog(flags.logLevel, createRotatingLog(join(flags.stateDir, LOG_FILE_NAME), 2));
   const exitOnFatalError = (error: unknown): never => {
@@ -112,7 +112,7 @@ async function run(flags: Flags): Promise<void> {
   avoidEngineSocket(engine, socketPath);
   process.umask(0o077); // files are private to root from here on, even in another user's folder
   const clock = new SystemClock();
-  const unit = findEngineUnit(engine, clock, log);
+  const engineUnit = findEngineUnit(engine, clock, log);
   const daemon = await Daemon.start({
     stateDir: flags.stateDir,
     socketPath,
@@ -124,11 +124,11 @@ async function run(flags: Flags): Promise<void> {
       ...(flags.apiName && { names: flags.apiName }),
     },
     ...(flags.metrics && { metricsAt: flags.metrics }),
-    page,
+    page: webUi,
     engine: new DockerEngine({
       addr: engine,
       clock,
-      unit,
+      unit: engineUnit,
       infoCache: new EngineInfoCache(`${socketPath}.engine`, clock),
     }),
     ...getRuntimeFolders(flags.stateDir),
@@ -136,12 +136,12 @@ async function run(flags: Flags): Promise<void> {
     commands: new SystemCommandRunner({ clock }),
     meter: new KernelMeter(clock),
     shortcomings: async () => {
-      const view = createHostView(runHelper, engine);
+      const hostView = createHostView(runHelper, engine);
       const askEngine = async (path: string): Promise<unknown> => {
-        await unit?.guard();
-        return view.fetchFromEngine(path);
+        await engineUnit?.guard();
+        return hostView.fetchFromEngine(path);
       };
-      const findings = await checkHost({ ...view, fetchFromEngine: askEngine }, flags.stateDir);
+      const findings = await checkHost({ ...hostView, fetchFromEngine: askEngine }, flags.stateDir);
       return toShortcomings(findings);
     },
     interfaces: listInterfaceAddresses,

@@ -46,7 +46,7 @@ import type { RaftLogEntry, HardState, PeerMessage, MessageByKind, RaftSnapshot 
 import type { PeerStatus } from './progress.js';
 import { ReadTracker, type ConfirmedReads } from './read-state.js';
 import { areReadsDue, invalidateLease, onRead, onReadReply, sendReads, resendReads, requestRead } from './reads.js';
-import { countIdleTicks, updateRestOnMessage, tickRest } from './rest.js';
+import { countIdleTicks, updateHeartbeatPauseOnMessage, tickHeartbeatPause } from './rest.js';
 import {
   becomeFollower,
   getLeader,
@@ -130,8 +130,8 @@ const COMPACTION_TIMEOUT_FACTOR = 10;
 
 export class RaftCore {
   readonly #state: CoreState;
-  #saved: { term: number; vote: string };
-  #outstanding: Ready | undefined;
+  #savedVote: { term: number; vote: string };
+  #pendingReady: Ready | undefined;
   /** The driver's current write: its age in ticks, and the age after which the disk counts as hung. */
   #currentWrite: { ticks: number; readonly maxTicks: number } | undefined;
 
@@ -142,7 +142,7 @@ export class RaftCore {
       leaseTicks <= electionTicks - 2,
       'a lease ends before anybody else may be elected, at any phase of the ticks',
     );
-    this.#saved = { term, vote };
+    this.#savedVote = { term, vote };
     this.#state = {
       config,
       log: new RaftLog(stored.snapshot, stored.entries, stored.hardState.commit),
@@ -286,7 +286,7 @@ export class RaftCore {
     const { role, log, config } = this.#state;
     const voters = getVoters(log.membership);
     const isAlone = voters.size === 1 && voters.has(config.id);
-    if (role.name === 'leader' || !mayLead(this.#state) || (this.#hasPromised && !isAlone)) return;
+    if (role.name === 'leader' || !mayLead(this.#state) || (this.#hasPromisedNotToVote && !isAlone)) return;
     campaign(this.#state, 'pre-candidate');
   }
   /** Sets how many ticks late this member's ticks are, as measured by its driver. */
@@ -309,7 +309,7 @@ export class RaftCore {
     if (this.#currentWrite) this.#currentWrite.ticks++;
     tickForwards(state);
     if (state.role.name === 'leader') state.role.rounds.ticks++;
-    if (tickRest(state)) return;
+    if (tickHeartbeatPause(state)) return;
     if (state.role.name === 'leader') return tickLeader(state, state.role);
     if (state.leaderSilence % state.config.heartbeatTicks === 0) resendReads(state);
     if (++state.electionElapsed >= state.electionTimeout) return this.campaign();
@@ -317,8 +317,8 @@ export class RaftCore {
   }
   step(message: PeerMessage): void {
     const state = this.#state;
-    updateRestOnMessage(state, message);
-    if (message.kind === 'vote' && !message.transfer && this.#hasPromised) return;
+    updateHeartbeatPauseOnMessage(state, message);
+    if (message.kind === 'vote' && !message.transfer && this.#hasPromisedNotToVote) return;
     if (message.term > state.term && !this.#handleHigherTerm(message)) return;
     if (message.term < state.term) return this.#rejectStaleTerm(message);
     handle(state, message.kind, message);
@@ -327,7 +327,7 @@ export class RaftCore {
    * Whether a leader's read lease may rely on this member not to elect another (thesis, 6.4.1). A promise from before a
    * restart is unknown, so a start counts as a new promise.
    */
-  get #hasPromised(): boolean {
+  get #hasPromisedNotToVote(): boolean {
     const { leaseTicks = 0, electionTicks } = this.#state.config;
     return leaseTicks > 0 && this.#state.leaderSilence < electionTicks;
   }
@@ -379,7 +379,7 @@ export class RaftCore {
   }
   /** Returns the next steps for the driver, which must call `advance` before it takes the next Ready. */
   ready(): Ready {
-    assert(!this.#outstanding, 'the last Ready was advanced');
+    assert(!this.#pendingReady, 'the last Ready was advanced');
     const { role, reads, outbound } = this.#state;
     sendForwards(this.#state);
     const isRoundDue = sendReads(this.#state);
@@ -390,7 +390,7 @@ export class RaftCore {
     const entries = log.unstable;
     const snapshot = log.pendingSnapshot;
     const mustWrite = this.#mustSaveVote || snapshot !== undefined || entries.length > 0;
-    this.#outstanding = {
+    this.#pendingReady = {
       hardState: mustWrite ? { term, vote, commit: log.committed } : undefined,
       snapshot,
       entries,
@@ -405,7 +405,7 @@ export class RaftCore {
     outbound.outcomes = [];
     reads.newlyConfirmed = undefined;
     this.#state.outbox = [];
-    return this.#outstanding;
+    return this.#pendingReady;
   }
   /**
    * Removes heartbeats, their replies and snapshot replies from the next Ready, so that they can be sent at once, even
@@ -435,10 +435,10 @@ export class RaftCore {
   }
   /** Completes a Ready that was stored, sent and applied. */
   advance(ready: Ready): void {
-    assert(ready === this.#outstanding, 'the Ready that is advanced is the last one');
-    this.#outstanding = this.#currentWrite = undefined;
+    assert(ready === this.#pendingReady, 'the Ready that is advanced is the last one');
+    this.#pendingReady = this.#currentWrite = undefined;
     const { log } = this.#state;
-    if (ready.hardState) this.#saved = ready.hardState;
+    if (ready.hardState) this.#savedVote = ready.hardState;
     if (log.pendingSnapshot === ready.snapshot) log.pendingSnapshot = undefined;
     const written = ready.entries.at(-1);
     if (written) log.stableTo(written.index, written.term);
@@ -473,6 +473,6 @@ export class RaftCore {
     this.#state.log.compact(snapshot, trailingEntries, trailingBytes);
   }
   get #mustSaveVote(): boolean {
-    return this.#state.term !== this.#saved.term || this.#state.vote !== this.#saved.vote;
+    return this.#state.term !== this.#savedVote.term || this.#state.vote !== this.#savedVote.vote;
   }
 }

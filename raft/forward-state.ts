@@ -69,18 +69,18 @@ export class ForwardReplyCache {
    */
   getOrDecide(from: string, session: number, number: number, decide: () => ForwardAnswer): ForwardAnswer | undefined {
     const sender: SenderReplies = this.#senders.get(from) ?? { replies: new Map(), floors: new Map() };
-    const { replies, floors } = sender;
+    const { replies, floors: evictedBelow } = sender;
     this.#senders.set(from, sender);
     const key = `${session}/${number}`;
     const cached = replies.get(key);
-    if (cached || number < (floors.get(session) ?? 0)) return cached?.answer;
+    if (cached || number < (evictedBelow.get(session) ?? 0)) return cached?.answer;
     const answer = decide();
     replies.set(key, { session, number, answer });
     const [oldest] = replies;
     if (replies.size > this.#capacity && oldest) {
       const [discarded, reply] = oldest;
       replies.delete(discarded);
-      floors.set(reply.session, Math.max(floors.get(reply.session) ?? 0, reply.number + 1));
+      evictedBelow.set(reply.session, Math.max(evictedBelow.get(reply.session) ?? 0, reply.number + 1));
     }
     return answer;
   }

@@ -71,11 +71,11 @@ export class RaftNode<Result> {
   readonly #applier: EntryApplier;
   readonly #compactor: Compactor;
   #wasLeader = false;
-  #saving = false;
+  #isSaving = false;
   #stopped = false;
   #opening: { readonly until: number; resolve(): void; reject(error: Error): void } | undefined;
   #loop = Promise.resolve();
-  #encoding = Promise.resolve();
+  #snapshotEncoding = Promise.resolve();
   #wake: () => void = () => undefined;
   #cancelListen: Cancel = () => undefined;
 
@@ -218,7 +218,7 @@ export class RaftNode<Result> {
   async close(): Promise<void> {
     this.#halt(swarmError('RAFT_STOPPED', {}));
     await this.#loop;
-    await this.#encoding;
+    await this.#snapshotEncoding;
     await this.#options.storage.close();
   }
 
@@ -278,7 +278,7 @@ export class RaftNode<Result> {
       this.#ticker.catchUp();
       event();
       this.#ticker.reschedule();
-      if (this.#saving) this.#applyStored();
+      if (this.#isSaving) this.#applyStored();
       const urgent = this.#core.takeUrgent();
       if (urgent.length > 0) this.#options.transport?.send(urgent);
       this.#syncRole();
@@ -334,10 +334,10 @@ export class RaftNode<Result> {
     if (ready.hardState) {
       const hardState = { ...ready.hardState, owner: this.#options.id, ...(this.group && { group: this.group }) };
       const saving = storage.save({ ...ready, hardState });
-      this.#saving = true;
+      this.#isSaving = true;
       this.#applyStored();
       await saving;
-      this.#saving = false;
+      this.#isSaving = false;
     }
     if (this.#stopped) return;
     const remaining = ready.messages.filter((message) => !ready.early.includes(message));
@@ -351,8 +351,8 @@ export class RaftNode<Result> {
     }
     if (!(await this.#applyAll(ready.committed))) return;
     for (const outcome of ready.placements) this.#proposals.settle(outcome, this.#applied.index);
-    const lastOutcome = ready.placements.at(-1);
-    if (lastOutcome) this.#proposals.extendDeadlines(lastOutcome.number, this.#deadline);
+    const lastForwardOutcome = ready.placements.at(-1);
+    if (lastForwardOutcome) this.#proposals.extendDeadlines(lastForwardOutcome.number, this.#deadline);
     if (ready.reads) this.#reads.confirm(ready.reads);
     this.#reads.handleApplied(this.#applied.index);
     this.#core.advance(ready);
@@ -394,7 +394,7 @@ export class RaftNode<Result> {
 
   #compactIfDue(): void {
     if (!this.#compactor.isDue(this.#applied.index)) return;
-    this.#encoding = this.#compactor.takeSnapshot(this.#applied).then(
+    this.#snapshotEncoding = this.#compactor.takeSnapshot(this.#applied).then(
       () => this.#wake(),
       (error: unknown) => this.#fail(error),
     );

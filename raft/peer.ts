@@ -47,12 +47,12 @@ export class RaftPeer {
   #queue: PeerMessage[] = [];
   #queuedBytes = 0;
   /** The pending commit notice. */
-  #notice: PeerMessage | undefined;
-  #cancelNotice: Cancel | undefined;
+  #commitNotice: PeerMessage | undefined;
+  #cancelCommitNotice: Cancel | undefined;
   /** The current stream, open or connecting. */
   #link: PeerLink | undefined;
   /** A stream with a new certificate, which connects while `#link` is still in use. */
-  #successor: PeerLink | undefined;
+  #replacementLink: PeerLink | undefined;
   #cancelRetry: Cancel | undefined;
   #cancelRenewal: Cancel | undefined;
   #failures = 0;
@@ -67,20 +67,20 @@ export class RaftPeer {
   }
   /** Queues a message, or drops it if the queue is full. `flush` sends it. */
   queue(message: PeerMessage): void {
-    const notice = this.#notice;
-    this.#notice = undefined;
+    const notice = this.#commitNotice;
+    this.#commitNotice = undefined;
     if (isCommitNotice(message)) {
-      this.#notice = message;
-      this.#cancelNotice ??= this.#options.clock.after(COMMIT_NOTICE_DELAY_MS, () => this.#sendNotice());
+      this.#commitNotice = message;
+      this.#cancelCommitNotice ??= this.#options.clock.after(COMMIT_NOTICE_DELAY_MS, () => this.#sendCommitNotice());
       return;
     }
     if (notice && message.kind !== 'append') this.#push(notice);
     this.#push(message);
   }
-  #sendNotice(): void {
-    this.#cancelNotice = undefined;
-    if (this.#notice) this.#push(this.#notice);
-    this.#notice = undefined;
+  #sendCommitNotice(): void {
+    this.#cancelCommitNotice = undefined;
+    if (this.#commitNotice) this.#push(this.#commitNotice);
+    this.#commitNotice = undefined;
     this.flush();
   }
   #push(message: PeerMessage): void {
@@ -117,15 +117,15 @@ export class RaftPeer {
   }
   /** Replaces a stream with an earlier certificate by one that uses the current one, without interruption. */
   renew(): void {
-    if (!this.#link?.isAccepted || !this.#link.isOutdated || this.#successor) return;
-    const successor = this.#open(this.#link.addr, () => {
+    if (!this.#link?.isAccepted || !this.#link.isOutdated || this.#replacementLink) return;
+    const replacement = this.#open(this.#link.addr, () => {
       const previous = this.#link;
-      this.#successor = undefined;
-      this.#link = successor;
+      this.#replacementLink = undefined;
+      this.#link = replacement;
       previous?.end();
       this.flush();
     });
-    this.#successor = successor;
+    this.#replacementLink = replacement;
   }
   /** Closes the stream. Messages already written have `graceMs` to arrive. */
   async close(graceMs: Millis): Promise<void> {
@@ -133,8 +133,8 @@ export class RaftPeer {
     this.#clearQueue();
     this.#cancelRetry?.();
     this.#cancelRenewal?.();
-    this.#cancelNotice?.();
-    this.#successor?.destroy();
+    this.#cancelCommitNotice?.();
+    this.#replacementLink?.destroy();
     const link = this.#link;
     if (!link) return;
     const ended = new Promise<void>((resolve) => (this.#onIdle = resolve));
@@ -191,8 +191,8 @@ export class RaftPeer {
     return link;
   }
   #handleLinkEnd(link: PeerLink, end: PeerLinkEnd): void {
-    if (link === this.#successor) {
-      this.#successor = undefined;
+    if (link === this.#replacementLink) {
+      this.#replacementLink = undefined;
       this.#cancelRenewal?.();
       if (!this.#closed) this.#cancelRenewal = this.#options.clock.after(RETRY_RENEWAL_MS, () => this.renew());
     }

@@ -22,7 +22,7 @@ export function toRestField(ticks = 0): { rest?: number } {
 }
 
 /** Returns the rest that the leader may announce now. Followers of earlier versions allow none. */
-export function computeAllowedRest(state: CoreState, leader: LeaderRole): number {
+export function computeIdleHeartbeatPause(state: CoreState, leader: LeaderRole): number {
   if (!isGroupIdle(state, leader)) return 0;
   return Math.min(state.config.restTicks ?? 0, ...[...leader.progress.values()].map(({ restMax }) => restMax));
 }
@@ -53,7 +53,7 @@ function isResting(state: CoreState): boolean {
  * Call this for each incoming message. A leader ends its rest on any message but the reply to its latest heartbeat,
  * since the sender's election timeout may be running.
  */
-export function updateRestOnMessage(state: CoreState, message: PeerMessage): void {
+export function updateHeartbeatPauseOnMessage(state: CoreState, message: PeerMessage): void {
   const { role } = state;
   if (message.from === state.rested?.leader) state.rested.ticks = 0;
   if (role.name !== 'leader') return;
@@ -64,7 +64,7 @@ export function updateRestOnMessage(state: CoreState, message: PeerMessage): voi
  * Call this on a new leader. It counts the rest that has passed as time in which the old leader did not respond, so
  * that the rest does not delay declaring that member failed.
  */
-export function countRestAsSilence(state: CoreState, { progress }: LeaderRole): void {
+export function countIdleTimeAgainstOldLeader(state: CoreState, { progress }: LeaderRole): void {
   const { rested } = state;
   const oldLeader = rested && progress.get(rested.leader);
   if (oldLeader) oldLeader.silentTicks = rested.ticks;
@@ -72,7 +72,7 @@ export function countRestAsSilence(state: CoreState, { progress }: LeaderRole): 
 }
 
 /** Counts one tick. Returns true if the tick belongs to a rest, and so counts toward no timeout. */
-export function tickRest(state: CoreState): boolean {
+export function tickHeartbeatPause(state: CoreState): boolean {
   const { role } = state;
   if (!isResting(state)) {
     state.rest = role.name === 'leader' ? 0 : Math.max(0, state.rest - 1);

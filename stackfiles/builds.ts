@@ -7,7 +7,7 @@ import { listRouteSecrets } from '../model/route/secrets.js';
 import { getClusterObjectName } from './convert/objects.js';
 import { convertRoutes } from './convert/routes.js';
 import type { Project } from './project.js';
-import { readBuild, type BuildConfig, type BuildGrant } from './schema/build.js';
+import { readBuild, type BuildConfig, type BuildSecretReference } from './schema/build.js';
 import { findChild, type ReadContext } from './schema/read.js';
 import type { ServiceConfig } from './schema/service.js';
 import type { StackNode } from './yaml/parse.js';
@@ -44,15 +44,15 @@ export function readBuilds(tree: StackNode, project: Project, context: ReadConte
         findChild(node, 'platforms')?.at,
         `"platforms" lacks ${platform}, which is the "platform" of the service`,
       );
-    const secrets = (config.secrets ?? []).flatMap((grant) => {
-      const secret = resolveBuildSecret(grant, project);
-      const secretValue = project.source.variables.get(`secrets.${grant.source}.environment`) ?? '';
+    const secrets = (config.secrets ?? []).flatMap((secretRef) => {
+      const secret = resolveBuildSecret(secretRef, project);
+      const secretValue = project.source.variables.get(`secrets.${secretRef.source}.environment`) ?? '';
       for (const { name } of context.stored.listReferenced(secretValue))
         addProblem(
-          context.itemPositions.get(grant),
+          context.itemPositions.get(secretRef),
           `the build runs on this machine, which cannot read the sealed variable ${name}. Remove it with "swarm stack env rm", and set it here`,
         );
-      return typeof secret === 'string' ? (addProblem(context.itemPositions.get(grant), secret) ?? []) : secret;
+      return typeof secret === 'string' ? (addProblem(context.itemPositions.get(secretRef), secret) ?? []) : secret;
     });
     const constraints = deploy?.placement?.constraints ?? [];
     return { ...config, ...(platform !== undefined && { platforms: [platform] }), service, secrets, constraints };
@@ -60,7 +60,10 @@ export function readBuilds(tree: StackNode, project: Project, context: ReadConte
 }
 
 /** Returns the secret that a build refers to, or an error message if a build cannot use it. */
-function resolveBuildSecret({ source: key, target: id = key }: BuildGrant, project: Project): BuildSecret | string {
+function resolveBuildSecret(
+  { source: key, target: id = key }: BuildSecretReference,
+  project: Project,
+): BuildSecret | string {
   const definition = Object.hasOwn(project.secrets, key) ? project.secrets[key] : undefined;
   if (!definition) return `there is no secret "${key}": define it under the top-level key "secrets"`;
   if (definition.external) return `the secret "${key}" is external, but a build needs its "file" or "environment"`;

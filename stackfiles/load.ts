@@ -212,7 +212,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     secrets,
     configs,
     ...(backup && { backup }),
-    extensions: extensions,
+    extensions,
     source: {
       folder,
       projectPaths: context.projectPaths,
@@ -306,8 +306,8 @@ function collectVariables(
   const scope = addEnvFiles({ env, diagnostics: new Map(diagnostics) }, files, context.warnings);
   const template =
     nameInFiles === undefined ? undefined : interpolate(nameInFiles, createVariableLookup(scope, context.warnings));
-  const ownName = template && 'text' in template ? template.text : undefined;
-  const name = input.name ?? (getVariable(scope.env, 'COMPOSE_PROJECT_NAME') || ownName || input.defaultName);
+  const nameFromFiles = template && 'text' in template ? template.text : undefined;
+  const name = input.name ?? (getVariable(scope.env, 'COMPOSE_PROJECT_NAME') || nameFromFiles || input.defaultName);
   return name === undefined ? scope : { ...scope, env: { ...scope.env, COMPOSE_PROJECT_NAME: name } };
 }
 

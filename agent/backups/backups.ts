@@ -54,10 +54,10 @@ export class BackupService {
 
   /** Begins to stop and remove the containers that have outlived their call, because swarmd or the engine has ended. */
   async removeLeftovers(): Promise<void> {
-    const { engine, nodeId, containersInUse: used } = this.#deps;
+    const { engine, nodeId, containersInUse } = this.#deps;
     const containers = await engine.listContainers({ [BACKUP_LABEL]: nodeId });
     for (const { id, name } of containers.filter(isBackupContainer))
-      if (!used.has(name)) void this.#removeContainer(id);
+      if (!containersInUse.has(name)) void this.#removeContainer(id);
   }
 
   async #removeContainer(id: string): Promise<void> {

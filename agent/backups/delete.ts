@@ -24,16 +24,16 @@ import { withLockRecovery } from './unlock.js';
  * The host name of a deletion marker: a snapshot that names the stack until the data is pruned, so that a retry can
  * find an unfinished deletion.
  */
-const MARKER_HOST = 'deleting';
+const MARKER_HOSTNAME = 'deleting';
 /**
  * The host names of the snapshots that the cluster creates. Users may keep their own snapshots in the same repository.
  */
-const BACKUP_HOSTS = [CONFIRMED_HOST, UNCONFIRMED_HOST, SUSPECT_HOST, ARCHIVE_HOST];
+const BACKUP_HOSTNAMES = [CONFIRMED_HOST, UNCONFIRMED_HOST, SUSPECT_HOST, ARCHIVE_HOST];
 /** The maximum number of snapshots that one command removes. Their ids must fit into a command line. */
 const FORGET_BATCH_MAX = 1000;
 
-const isBackup = ({ hostname = '' }: ResticSnapshot): boolean => BACKUP_HOSTS.includes(hostname);
-const isMarker = ({ hostname }: ResticSnapshot): boolean => hostname === MARKER_HOST;
+const isBackup = ({ hostname = '' }: ResticSnapshot): boolean => BACKUP_HOSTNAMES.includes(hostname);
+const isMarker = ({ hostname }: ResticSnapshot): boolean => hostname === MARKER_HOSTNAME;
 
 export async function summarizeRepository(restic: Restic): Promise<NodeCallResult<'backup-summary'>> {
   const snapshots = (await ignoreMissingRepository(restic.listSnapshots())) ?? [];
@@ -49,20 +49,20 @@ export async function deleteBackups(
 ): Promise<object> {
   const archive = new Restic(restic.container, formatRepositoryFolder(toArchiveRepository(repository)));
   // Only the snapshots that exist now are deleted, however long the deletion takes.
-  const walParts = await ignoreMissingRepository(archive.listSnapshots());
+  const walSnapshots = await ignoreMissingRepository(archive.listSnapshots());
   const snapshots = await ignoreMissingRepository(restic.listSnapshots());
   const markers = snapshots?.filter(isMarker).map(({ id }) => id) ?? [];
   if (snapshots && markers.length === 0) markers.push(await storeMarker(restic, stack));
   // Delete base backups before the WAL: without its WAL, a base backup would restore older data than the user expects.
   if (snapshots) await forgetAndPrune(restic, snapshots);
-  if (walParts) await forgetAndPrune(archive, walParts);
+  if (walSnapshots) await forgetAndPrune(archive, walSnapshots);
   if (snapshots) await runExclusively(restic, ['forget', '--prune', '--', ...markers]);
   return {};
 }
 
 async function storeMarker(restic: Restic, stack: string): Promise<string> {
   const tags = toTagOptions({ 'set.stack': stack });
-  const args = ['backup', '--json', '--host', MARKER_HOST, '--stdin', '--stdin-filename', 'stack', ...tags];
+  const args = ['backup', '--json', '--host', MARKER_HOSTNAME, '--stdin', '--stdin-filename', 'stack', ...tags];
   const input = (): Readable => Readable.from([Buffer.from(`${stack}\n`)]);
   const { summary } = await withLockRecovery(restic, { exclusive: false }, () => restic.run(args, { input }));
   return must(summary.snapshot_id, 'the id of a new snapshot');

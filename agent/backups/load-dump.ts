@@ -30,7 +30,7 @@ export const loadDump: Restorer = (job) =>
     const deps = { ...job.deps, engine };
     const { signal } = job.context;
     await waitUntilReady(deps, containerId, ready, signal);
-    const load = {
+    const loadExec = {
       containerId,
       command,
       name: 'load',
@@ -39,7 +39,7 @@ export const loadDump: Restorer = (job) =>
     };
     // To interrupt `load`, remove the container. If its input just ended, `load` would needlessly commit a part of the
     // dump.
-    await runExec(deps, { ...load, interrupt: () => deps.engine.removeContainer(containerId) }, signal);
+    await runExec(deps, { ...loadExec, interrupt: () => deps.engine.removeContainer(containerId) }, signal);
     await stopLoader(deps, containerId, task, signal);
     await checkDataLoaded(volumes, signal);
     return {};

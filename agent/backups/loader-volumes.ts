@@ -56,17 +56,17 @@ export function checkNotShadowed({ volumes }: { volumes: LoaderVolumes }, path: 
 export async function checkDataLoaded(volumes: LoaderVolumes, signal: AbortSignal): Promise<void> {
   const { service, name, stagingFolder, startedAt } = volumes;
   if (!existsSync(stagingFolder)) return;
-  const written: LoaderVolumes['anonymous'] = [];
+  const writtenVolumes: LoaderVolumes['anonymous'] = [];
   for (const volume of volumes.anonymous)
-    if ((await measureWrites(volume.folder, volumes, () => signal.aborted)).bytes > 0) written.push(volume);
+    if ((await measureWrites(volume.folder, volumes, () => signal.aborted)).bytes > 0) writtenVolumes.push(volume);
   signal.throwIfAborted();
-  const shadow = written.find(({ isShadow }) => isShadow);
+  const shadow = writtenVolumes.find(({ isShadow }) => isShadow);
   if (shadow)
     throw createNotLoadedError(
       `${describeShadowing(volumes, shadow.target)}. ${formatCacheLabelAdvice([shadow.target])}`,
     );
   if (await hasNewData(stagingFolder, startedAt, signal)) return;
-  const [other] = written;
+  const [other] = writtenVolumes;
   const advice = other
     ? `${service} has written to ${other.target} instead. ${formatRemountAdvice(volumes, other.target)}`
     : `Check that it reads the dump from its standard input, and that ${service} mounts the volume where it keeps its data`;

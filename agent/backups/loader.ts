@@ -39,7 +39,7 @@ export async function withLoader<Result>(
 ): Promise<Result> {
   const { loader, staging } = request;
   if (!loader) throw createNotLoadedError('no service can load it');
-  const { nodeId, containersInUse: used, loaderRedactors, log } = deps;
+  const { nodeId, containersInUse, loaderRedactors, log } = deps;
   const volume = loader.volume ?? request.volume;
   const task = createIsolatedTask(loader.task, generateId(deps.random), volume);
   const name = `swarm-load-${task.id}`;
@@ -47,7 +47,7 @@ export async function withLoader<Result>(
   const redact = preparer.createRedactor(task);
   const engine = createRedactingEngine(deps.engine, redact);
   let containerId = '';
-  used.add(name);
+  containersInUse.add(name);
   try {
     const config = buildLoaderConfig(await preparer.buildConfig(task), { name, nodeId, volume, staging });
     containerId = await createLoaderContainer(
@@ -65,16 +65,16 @@ export async function withLoader<Result>(
     for (const result of await Promise.allSettled([engine.removeContainer(name), preparer.release(task)]))
       if (result.status === 'rejected')
         log.warn({ name, reason: getErrorMessage(result.reason) }, 'cannot remove what has loaded a backup');
-    used.delete(name);
+    containersInUse.delete(name);
     loaderRedactors.delete(containerId);
   }
 }
 
 async function createPreparer(deps: BackupDeps, { secrets, configs }: RestoreLoader): Promise<TaskPreparer> {
   const { nodeId, allowed, engine, taskFiles: folder, projectMounts } = deps;
-  const withData = <Payload extends { spec: object }>(payload: Payload, data: string): Payload => ({
-    ...payload,
-    spec: { ...payload.spec, data: Buffer.from(data, 'base64') },
+  const withData = <SecretOrConfig extends { spec: object }>(item: SecretOrConfig, data: string): SecretOrConfig => ({
+    ...item,
+    spec: { ...item.spec, data: Buffer.from(data, 'base64') },
   });
   const secretsById = new Map(secrets.map(({ secret, data }) => [secret.id, withData(secret, data)]));
   const configsById = new Map(configs.map(({ config, data }) => [config.id, withData(config, data)]));

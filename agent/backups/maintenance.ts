@@ -28,8 +28,8 @@ export async function confirmBackup(
   restic: Restic,
   { snapshot, keep, suspect, keptSets }: NodeCallRequest<'backup-confirm'>,
 ): Promise<NodeCallResult<'backup-confirm'>> {
-  const host = suspect ? SUSPECT_HOST : CONFIRMED_HOST;
-  const rewrite = () => restic.run(['rewrite', '--new-host', host, '--', snapshot]);
+  const newStatus = suspect ? SUSPECT_HOST : CONFIRMED_HOST;
+  const rewrite = () => restic.run(['rewrite', '--new-host', newStatus, '--', snapshot]);
   const { detail } = await withLockRecovery(restic, { exclusive: false }, rewrite);
   // The backup is already confirmed, so a failure to apply the retention policy is only a warning.
   const { snapshots, expired, unplanned } = await restic.planRetention(toKeepOptions(keep)).then(
@@ -51,7 +51,7 @@ export async function confirmBackup(
   const failure =
     unplanned ||
     (await removeExpiredSnapshots(restic, snapshots, {
-      expired: expired.filter((candidate) => candidate.hostname === host && !isPinned(candidate, keptSets)),
+      expired: expired.filter((candidate) => candidate.hostname === newStatus && !isPinned(candidate, keptSets)),
       newest: backup.snapshot,
     }).catch(getErrorMessage));
   return { backup, warnings: failure === '' ? [] : [`old backups were not removed: ${failure}`] };
@@ -69,10 +69,10 @@ async function removeExpiredSnapshots(
   { expired, newest }: RetentionPlan,
 ): Promise<string> {
   const spared = findExpiredChainStarts(toStoredBackups(snapshots), new Set(expired.map(({ id }) => id)));
-  const old = expired.filter(({ id }) => !spared.includes(id));
+  const removable = expired.filter(({ id }) => !spared.includes(id));
   const unconfirmed = snapshots.filter(({ hostname }) => hostname === UNCONFIRMED_HOST);
   // If another node's clock is ahead, the newest backup looks old to restic.
-  const ids = [...unconfirmed, ...old].map(({ id }) => id).filter((id) => id !== newest);
+  const ids = [...unconfirmed, ...removable].map(({ id }) => id).filter((id) => id !== newest);
   if (ids.length === 0) return '';
   return (
     await withLockRecovery(restic, EXCLUSIVE, () => restic.run(['forget', '--json', ...ids.slice(0, FORGET_BATCH_MAX)]))
@@ -83,8 +83,12 @@ async function removeExpiredSnapshots(
  * Checks the repository, and prunes it only if it is intact: in a damaged repository, data that seems unused may be
  * needed for a repair.
  */
-export async function checkRepository(restic: Restic, whole: boolean): Promise<NodeCallResult<'backup-check'>> {
-  const args = ['check', '--json', whole ? '--read-data' : `--read-data-subset=${await computeBytesToCheck(restic)}B`];
+export async function checkRepository(restic: Restic, readsAllData: boolean): Promise<NodeCallResult<'backup-check'>> {
+  const args = [
+    'check',
+    '--json',
+    readsAllData ? '--read-data' : `--read-data-subset=${await computeBytesToCheck(restic)}B`,
+  ];
   // Other failures, such as a lost connection, say nothing about the data.
   const isAcceptable = (failure: Error): boolean => hasCode(failure, 'RESTIC_FAILED');
   const { summary, detail, failure } = await withLockRecovery(restic, EXCLUSIVE, () =>

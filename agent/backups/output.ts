@@ -70,7 +70,7 @@ const REQUEST_SUCCEEDED = /^(?<request>\w+\(.*?\)) operation successful/;
 /** The request with which restic opens a repository. It has its own timeout. */
 const FIRST_REQUEST = 'Stat(<config/>)';
 const RESTIC_OWN_FILE = / \/(tmp|cache)\//;
-const VANISHED = /: no such file or directory$/;
+const FILE_VANISHED = /: no such file or directory$/;
 /** Lines that only introduce the line with the cause, or give advice for restic's own users. */
 const NOISE = /^(@|signal \w+ received|Is there a repository|the `unlock` command|\/|s3:|sftp:\S)|^$/;
 /**
@@ -78,7 +78,7 @@ const NOISE = /^(@|signal \w+ received|Is there a repository|the `unlock` comman
  * they go through a log file.
  */
 const SERVER_NOISE = /^(subprocess ssh:|\*\* )/;
-const LINES_MAX = 20;
+const ERROR_LINES_MAX = 20;
 
 /** Causes that restic, ssh and the servers report only as text. The first match wins. */
 const CAUSE_PATTERNS = [
@@ -119,7 +119,7 @@ export class ResticErrorCollector {
   readonly #fileErrors: string[] = [];
   /** The requests that restic is retrying, each with the time of its first failure and its last error. */
   readonly #failingRequests = new Map<string, { since: Millis; reason: string }>();
-  #haveAllVanished = true;
+  #haveAllFilesVanished = true;
 
   /** `address` is the repository's address as users know it. */
   constructor(command: string, address: string) {
@@ -129,7 +129,7 @@ export class ResticErrorCollector {
 
   /** Whether all file errors were about files that were removed while restic read the volume. */
   get hasOnlyVanishedFiles(): boolean {
-    return this.#fileErrors.length > 0 && this.#haveAllVanished;
+    return this.#fileErrors.length > 0 && this.#haveAllFilesVanished;
   }
   /** All collected errors, in one line. */
   get detail(): string {
@@ -193,9 +193,9 @@ export class ResticErrorCollector {
     const json = parseResticLine(line);
     const isFileError = json?.message_type === 'error';
     const text = cleanMessage(json ? (json.error?.message ?? json.message ?? '') : line);
-    if (isFileError) this.#haveAllVanished &&= VANISHED.test(text);
+    if (isFileError) this.#haveAllFilesVanished &&= FILE_VANISHED.test(text);
     const errors = isFileError ? this.#fileErrors : this.#generalErrors;
-    if (!NOISE.test(text) && errors.length < LINES_MAX && !errors.includes(text)) errors.push(text);
+    if (!NOISE.test(text) && errors.length < ERROR_LINES_MAX && !errors.includes(text)) errors.push(text);
   }
 
   #createRequestError(request: string, reason: string): SwarmError {

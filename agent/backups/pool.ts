@@ -51,7 +51,7 @@ export class ContainerPools<Container extends PooledContainer = ResticContainer>
   async close(pool: string): Promise<void> {
     const members = this.#listMembers(pool);
     for (const member of members) this.#members.delete(member);
-    await Promise.all(members.filter(({ cancelIdleTimer: wake }) => wake).map((member) => this.#remove(member)));
+    await Promise.all(members.filter(({ cancelIdleTimer }) => cancelIdleTimer).map((member) => this.#remove(member)));
   }
 
   #takeIdle({ pool, target, mounts = [], signal }: PoolRequest): PoolMember<Container> | undefined {

@@ -149,7 +149,7 @@ class ResticCommand {
   ) {
     const [name = ''] = args;
     const { clock } = container.deps;
-    const { program, containerAddress: inside, options: commonOptions } = container.access;
+    const { program, containerAddress, options: commonOptions } = container.access;
     const stallTimeout =
       LONG_RUNNING_COMMANDS.has(name) || args.includes('--prune')
         ? limits.restic_stall_ms
@@ -166,7 +166,7 @@ class ResticCommand {
     });
     this.#exec = {
       containerId: container.id,
-      command: [...program, '--repo', `${inside}/${folder}`, ...commonOptions, ...args],
+      command: [...program, '--repo', `${containerAddress}/${folder}`, ...commonOptions, ...args],
       name: 'restic',
       input: options.input && this.#pauseWatchdogDuringReads(options.input),
       onError: (line) => {

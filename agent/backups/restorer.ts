@@ -24,7 +24,7 @@ export interface RestoreJob {
 }
 
 /** Turns one kind of backup into the files of the staging volume. */
-export type Restorer = (restoring: RestoreJob) => Promise<Omit<NodeCallResult<'backup-restore'>, 'bytes'>>;
+export type Restorer = (job: RestoreJob) => Promise<Omit<NodeCallResult<'backup-restore'>, 'bytes'>>;
 
 export const RESTORE_ROOT = '/restored';
 /**

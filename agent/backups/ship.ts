@@ -77,9 +77,9 @@ async function storeChains(
   for (const chain of await spool.listChains()) {
     const gathered = await spool.gather(chain, chain === currentChain ? { until, position } : undefined);
     const { segments, awaited } = gathered;
-    const stored = parts.filter((part) => part.chain === chain);
-    const isContinuous = await continuesArchive(spool, gathered, stored);
-    if (isContinuous) await storePart(restic, spool, { ...gathered, chain, fingerprint }, stored);
+    const storedParts = parts.filter((part) => part.chain === chain);
+    const isContinuous = await continuesArchive(spool, gathered, storedParts);
+    if (isContinuous) await storePart(restic, spool, { ...gathered, chain, fingerprint }, storedParts);
     if (chain !== currentChain) await spool.removeChain(chain);
     else if (!isContinuous) shipped = { next: '', lacksArchived: true };
     else {
@@ -113,14 +113,17 @@ async function storePart(
   restic: Restic,
   spool: WalSpool,
   part: GatheredSegments & { chain: string; fingerprint: string },
-  stored: readonly ArchivePart[],
+  storedParts: readonly ArchivePart[],
 ): Promise<void> {
   const { segments, chain, until, position, fingerprint } = part;
   const [first, last] = [segments[0], segments.at(-1)];
   if (first === undefined || last === undefined) return;
   const claimed = parseFingerprint(fingerprint);
-  const isReached = claimed && (await spool.contains(part, claimed));
-  const extent = computePartExtent({ first, until, position, fingerprint: isReached ? fingerprint : '' }, stored);
+  const containsClaimed = claimed && (await spool.contains(part, claimed));
+  const extent = computePartExtent(
+    { first, until, position, fingerprint: containsClaimed ? fingerprint : '' },
+    storedParts,
+  );
   const tags = toTagOptions({ chain, first, last, ...extent });
   // Each new hard link changes the ctime of a file.
   const options = [

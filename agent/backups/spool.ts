@@ -76,9 +76,9 @@ export class WalSpool {
    * value from the previous call is kept.
    */
   async gather(chain: string, received?: ReceivedWal): Promise<GatheredSegments> {
-    const note = received?.until ? `${received.until} ${received.position}` : '';
-    const [storedNote = '', ...files] = await this.#runForLines(GATHER, chain, note);
-    const [until = '', position = ''] = storedNote.split(' ');
+    const receivedLine = received?.until ? `${received.until} ${received.position}` : '';
+    const [storedLine = '', ...files] = await this.#runForLines(GATHER, chain, receivedLine);
+    const [until = '', position = ''] = storedLine.split(' ');
     const names = files.map((file) => file.replace(OPEN_SEGMENT_SUFFIX, ''));
     return {
       segments: [...new Set(names.filter((name) => SEGMENT.test(name)))].sort(),

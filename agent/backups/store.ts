@@ -120,7 +120,7 @@ async function prepareRepository(
 
 /** The byte that the node sends when it reaches the barrier, and again when it has read the volume. */
 const BARRIER_SIGNAL = Buffer.of(1);
-const SHARED = { exclusive: false };
+const SHARED_LOCK = { exclusive: false };
 
 /**
  * Waits until the leader releases the barrier by ending its upload, which carries only heartbeats. They are needed
@@ -162,8 +162,8 @@ async function runResticBackup(
       .summary;
   }
   // A running program may remove a file after restic has listed it and before restic opens it.
-  const isAcceptable: ResticRunOptions['isAcceptable'] = (failure, { hasOnlyVanishedFiles: isAboutVanished }) =>
-    !source.atRest && hasCode(failure, 'BACKUP_UNREADABLE') && isAboutVanished;
+  const isAcceptable: ResticRunOptions['isAcceptable'] = (failure, { hasOnlyVanishedFiles }) =>
+    !source.atRest && hasCode(failure, 'BACKUP_UNREADABLE') && hasOnlyVanishedFiles;
   // With `--group-by paths`, restic skips the files that are unchanged since the last snapshot of this path, confirmed
   // or not.
   const pathArgs = [
@@ -174,7 +174,7 @@ async function runResticBackup(
     ...(seedBytes > 0 ? [SEED_PATH] : []),
   ];
   const run = () => restic.run([...args, ...pathArgs], { onProgress, isAcceptable });
-  return (await withLockRecovery(restic, SHARED, run)).summary;
+  return (await withLockRecovery(restic, SHARED_LOCK, run)).summary;
 }
 
 function createVolumeMount(volume: string): MountSettings {

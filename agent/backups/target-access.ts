@@ -26,13 +26,13 @@ export interface ResticContainerLayout {
 /** `name` must be random, used for only one container, and never shown to users. */
 export function createContainerLayout(name: string): ResticContainerLayout {
   const root = `/${name}`;
-  const exclusion = ['--exclude', name];
+  const excludeOptions = ['--exclude', name];
   return {
     root,
     secrets: `${root}/secrets`,
     target: `${root}/target`,
     cache: `${root}/cache`,
-    excludeOptions: exclusion,
+    excludeOptions,
   };
 }
 

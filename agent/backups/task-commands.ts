@@ -29,11 +29,11 @@ export const createExitHandler =
 
 /** Throws BACKUP_COMMAND_FAILED unless the command is for a container of this node's tasks. */
 export function assertTaskContainer(
-  { isTaskContainer: isTasks }: BackupDeps,
+  { isTaskContainer }: BackupDeps,
   role: CommandRole,
   command: ContainerExecRequest | undefined,
 ): void {
-  if (command && !isTasks(command.containerId))
+  if (command && !isTaskContainer(command.containerId))
     throw createCommandError(role, 'cannot run: its task no longer runs on this node');
 }
 

@@ -75,9 +75,9 @@ export abstract class ToolContainer {
 
   /** Throws RESTIC_IMAGE. */
   protected async create(settings: ToolContainerSettings): Promise<void> {
-    const { engine, puller = engine, containersInUse: used } = this.deps;
+    const { engine, puller = engine, containersInUse } = this.deps;
     const config = this.#buildConfig(settings);
-    used.add(this.name);
+    containersInUse.add(this.name);
     try {
       const created = await engine.createContainer(config).catch(async (error: unknown) => {
         if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;

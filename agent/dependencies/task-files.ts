@@ -47,7 +47,7 @@ export function buildTaskFiles(
   context: TemplateContext,
   containerRoot = HOST_ROOT,
 ): TaskFile[] {
-  const root = spec.userns_mode === 'host' ? HOST_ROOT : containerRoot;
+  const rootUser = spec.userns_mode === 'host' ? HOST_ROOT : containerRoot;
   const values = resolveVariableValues(spec, dependencies);
   const functions = createPayloadFunctions(spec, dependencies, values);
   const renderContent = (payload: (Secret | Config)['spec'], description: string): Buffer => {
@@ -68,7 +68,11 @@ export function buildTaskFiles(
     const config = requireDependency(dependencies.config(config_id), description);
     return [toTaskFile(file, `configs/${index}`, CONFIGS_FOLDER, renderContent(config.spec, description))];
   });
-  return [...secrets, ...configs].map((file) => ({ ...file, uid: root.uid + file.uid, gid: root.gid + file.gid }));
+  return [...secrets, ...configs].map((file) => ({
+    ...file,
+    uid: rootUser.uid + file.uid,
+    gid: rootUser.gid + file.gid,
+  }));
 }
 
 /** Whether the task has secrets or configs. */

@@ -36,8 +36,8 @@ export async function checkNoForeignServer(
   }
 }
 
-function describeContainer({ name, image, command: words, env, mounts }: RunningContainerInfo): Workload {
-  return toWorkload(makeTask({ service_name: name, spec: { container_spec: { image, args: words, env, mounts } } }));
+function describeContainer({ name, image, command, env, mounts }: RunningContainerInfo): Workload {
+  return toWorkload(makeTask({ service_name: name, spec: { container_spec: { image, args: command, env, mounts } } }));
 }
 
 /**

@@ -49,23 +49,24 @@ export class BuiltImageCleaner {
    * grace period ends.
    */
   async clean(needed: ReadonlySet<string>, signal: AbortSignal): Promise<{ again?: Millis }> {
-    const present = new Set(
+    const localImages = new Set(
       (await this.#engine.get<NamedImage[]>('/images/json')).flatMap(getImageTags).filter(isBuilt),
     );
-    for (const name of present) if (!this.#lastSeenAt.has(name)) this.#lastSeenAt.set(name, this.#clock.monotonic());
+    for (const name of localImages)
+      if (!this.#lastSeenAt.has(name)) this.#lastSeenAt.set(name, this.#clock.monotonic());
     for (const name of this.#lastSeenAt.keys())
-      if (!present.has(name) && this.#getRemainingGrace(name, limits.built_image_grace_ms) <= 0)
+      if (!localImages.has(name) && this.#getRemainingGrace(name, limits.built_image_grace_ms) <= 0)
         this.#lastSeenAt.delete(name);
-    if ([...present].every((name) => needed.has(name))) return {};
+    if ([...localImages].every((name) => needed.has(name))) return {};
 
-    const bases = this.#findBaseImages(present, needed);
+    const latestImages = this.#findLatestImages(localImages, needed);
     const getGracePeriod = (name: string): Millis =>
-      bases.has(name) ? limits.built_image_last_ms : limits.built_image_grace_ms;
+      latestImages.has(name) ? limits.built_image_last_ms : limits.built_image_grace_ms;
     const waits: Millis[] = [];
     for (const image of await listUnusedImages(this.#engine)) {
       signal.throwIfAborted();
       const names = getImageTags(image);
-      if (names.length === 0 || !names.every((name) => present.has(name) && !needed.has(name))) continue;
+      if (names.length === 0 || !names.every((name) => localImages.has(name) && !needed.has(name))) continue;
       const wait = Math.max(...names.map((name) => this.#getRemainingGrace(name, getGracePeriod(name))));
       if (wait > 0) waits.push(wait);
       else await this.#remove(image);
@@ -84,14 +85,14 @@ export class BuiltImageCleaner {
    * Returns the latest image of each service that has no needed image on this node. Keeping its layers makes the next
    * upload small.
    */
-  #findBaseImages(present: ReadonlySet<string>, needed: ReadonlySet<string>): Set<string> {
+  #findLatestImages(localImages: ReadonlySet<string>, needed: ReadonlySet<string>): Set<string> {
     // Engines list the newest first, and the sort is stable.
-    const oldestFirst = [...present]
+    const oldestFirst = [...localImages]
       .reverse()
       .sort((a, b) => this.#getRemainingGrace(a, 0) - this.#getRemainingGrace(b, 0));
-    const last = new Map(oldestFirst.map((name) => [getRepository(name), name]));
-    for (const name of present) if (needed.has(name)) last.delete(getRepository(name));
-    return new Set(last.values());
+    const latestByRepository = new Map(oldestFirst.map((name) => [getRepository(name), name]));
+    for (const name of localImages) if (needed.has(name)) latestByRepository.delete(getRepository(name));
+    return new Set(latestByRepository.values());
   }
 
   #getRemainingGrace(name: string, grace: Millis): Millis {

@@ -71,7 +71,7 @@ export class DiskContentsMeter implements UsageMeter {
   async read(containers: readonly MeteredContainer[], folders: MeteredFolders): Promise<MeterReading> {
     const reading = await this.#options.meter.read(containers, folders);
     const { engine_disk: engine, state_disk: state } = reading.host;
-    const isShared = await areOnSameDisk(folders);
+    const isSameDisk = await areOnSameDisk(folders);
     const [engineContents, keptLogFillers] = await Promise.all([
       engine && folders.engine !== undefined
         ? this.#measureEngineDisk(engine, folders.engine)
@@ -83,8 +83,8 @@ export class DiskContentsMeter implements UsageMeter {
       known: [...engineContents.known, ...stateContents.known],
       isComplete: engineContents.isComplete,
     };
-    const engine_disk = engine && withFillers(engine, isShared ? combined : engineContents);
-    const state_disk = state && withFillers(state, isShared ? combined : stateContents);
+    const engine_disk = engine && withFillers(engine, isSameDisk ? combined : engineContents);
+    const state_disk = state && withFillers(state, isSameDisk ? combined : stateContents);
     return { ...reading, host: { ...reading.host, engine_disk, state_disk } };
   }
 

@@ -4,7 +4,7 @@
  */
 import { parseFilters, type QueryFilters } from '../../engine/http/query.js';
 import { removeImage, getImageTags, type NamedImage } from '../../engine/images/remove.js';
-import { NEWEST_FOR_TASKS } from '../../engine/versions.js';
+import { NEWEST_AGENT_API_VERSION } from '../../engine/versions.js';
 import type { Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -19,9 +19,10 @@ export function createImageMatcher(pruneFilters: QueryFilters, now: Millis): (im
   const { dangling, until, label, 'label!': excludedLabels, ...others } = pruneFilters;
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) throw createInvalidFilterError('filter', unknown, 'until, label, label! or dangling');
-  const [choice = 'true'] = dangling?.values ?? [];
-  if (!/^(true|false|1|0)$/.test(choice)) throw createInvalidFilterError('dangling', choice, 'true or false');
-  const includesTagged = choice === 'false' || choice === '0';
+  const [danglingValue = 'true'] = dangling?.values ?? [];
+  if (!/^(true|false|1|0)$/.test(danglingValue))
+    throw createInvalidFilterError('dangling', danglingValue, 'true or false');
+  const includesTagged = danglingValue === 'false' || danglingValue === '0';
   const cutoffs = (until?.values ?? []).map((text) => {
     const cutoff = parsePointInTime(text, now);
     if (cutoff === undefined) throw createInvalidFilterError('until', text, MOMENT_FORMS);
@@ -75,7 +76,7 @@ async function findImageId(engine: ImageEngine, name: string): Promise<string | 
  */
 async function measureLayersSize(engine: ImageEngine): Promise<number | undefined> {
   const signal = AbortSignal.timeout(limits.image_inspect_ms);
-  const options = { signal, apiVersion: NEWEST_FOR_TASKS }; // API 1.53 drops LayersSize
+  const options = { signal, apiVersion: NEWEST_AGENT_API_VERSION }; // API 1.53 drops LayersSize
   try {
     return (await engine.find<{ LayersSize?: number }>('/system/df?type=image', options))?.LayersSize;
   } catch (error) {

@@ -129,15 +129,15 @@ export class RuntimeMonitor {
    * deadlines, since it shows that the engine is merely slow.
    */
   async trackStart(spec: TaskSpec, start: Promise<void>): Promise<void> {
-    const weight = dependsOnlyOnNode(spec) ? 1 : 0;
-    this.#pendingStarts += weight;
+    const countedStarts = dependsOnlyOnNode(spec) ? 1 : 0;
+    this.#pendingStarts += countedStarts;
     if (this.#pendingStarts > 0) this.#startDeadline.set();
     try {
       await start;
       this.#startDeadline.clear();
       this.#probeDeadline.clear();
     } finally {
-      this.#pendingStarts -= weight;
+      this.#pendingStarts -= countedStarts;
       if (this.#pendingStarts > 0) this.#startDeadline.set();
       else this.#startDeadline.clear();
     }

@@ -96,7 +96,7 @@ async function* runCommand(
   let connectionError: Error | undefined;
   connection.on('error', (error) => (connectionError = error));
   let isInputConsumed = !exec.input;
-  const feeding =
+  const inputFeeding =
     exec.input &&
     feedInput(connection, exec.input, signal).then(
       (isComplete) => (isInputConsumed = isComplete),
@@ -109,7 +109,7 @@ async function* runCommand(
     stderr.end();
     code = await waitForExitCode(deps, getState, signal);
     // A command that recognizes the end of its data may exit before its input source has ended, so wait for the source.
-    if (code === 0) await feeding;
+    if (code === 0) await inputFeeding;
     signal.throwIfAborted();
   } finally {
     abortController.abort(swarmError('CANCELLED', { why: 'its reader has ended' }));
@@ -117,7 +117,7 @@ async function* runCommand(
     if (code === undefined)
       await Promise.allSettled([getState().then(({ Running, Pid }) => exec.interrupt?.(Running ? Pid : 0, isRunning))]);
     connection.destroy();
-    await feeding;
+    await inputFeeding;
   }
   const describeFailure = (): string => redact(reason) || stderr.format(redact) || (stdout?.format(redact) ?? '');
   const failure = code === 0 ? undefined : exec.failure(code, describeFailure());

@@ -30,7 +30,7 @@ export async function interruptCommand(clock: Clock, pid: number, containerId: s
 /** `leader` is the first process of a process group. */
 export async function interruptGroup(clock: Clock, leader: number, signal: Signal): Promise<void> {
   const signalled = new Set<number>();
-  const bit = 1 << (constants.signals[signal] - 1);
+  const signalBit = 1 << (constants.signals[signal] - 1);
   for (let round = 0; round < ROUNDS_MAX; round++) {
     sendSignal(-leader, 'SIGSTOP'); // so that no process forks between the listing and its signal
     try {
@@ -41,7 +41,7 @@ export async function interruptGroup(clock: Clock, leader: number, signal: Signa
         const children = members.filter(({ parent }) => parent === pid);
         tree.push(...children);
         // Signal a parent only if it handles the signal: a shell with a trap waits for its child by itself.
-        if (signalled.has(pid) || (children.length > 0 && !(caughtMask & bit))) continue;
+        if (signalled.has(pid) || (children.length > 0 && !(caughtMask & signalBit))) continue;
         sendSignal(pid, signal);
         signalled.add(pid);
       }

@@ -47,7 +47,7 @@ export class ProxyConfigApplier {
   /** Why the last reload has failed, and for which configuration. */
   #reloadFailure: { reason: string; reloadKey: string } | undefined;
   /** Whether the next start may load certificates that no running worker has validated. */
-  #mayUseUnverified = true;
+  #mayUseUnverifiedCertificates = true;
 
   constructor(records: ProxyRecords, folder: ProxyFolder, workers: WorkerRegistry, clock: Clock) {
     this.#records = records;
@@ -118,11 +118,11 @@ export class ProxyConfigApplier {
     await this.#folder.write([[SETTINGS_FILE, settings.text]]);
     try {
       await start();
-      this.#mayUseUnverified = true;
+      this.#mayUseUnverifiedCertificates = true;
     } catch (error) {
       if (previousSettings !== undefined) await this.#folder.write([[SETTINGS_FILE, previousSettings]]);
       if (serving) await this.#writeFiles(serving.setup, setup, certificates);
-      else this.#mayUseUnverified = false;
+      else this.#mayUseUnverifiedCertificates = false;
       throw error;
     }
   }
@@ -132,7 +132,7 @@ export class ProxyConfigApplier {
    * invalid ones.
    */
   async #writeUnverifiedCertificates(): Promise<CertificateNames> {
-    return this.#mayUseUnverified ? this.#installer.writeUnverified() : new Map();
+    return this.#mayUseUnverifiedCertificates ? this.#installer.writeUnverified() : new Map();
   }
 
   #computeDesired(certificates: CertificateNames): DesiredConfig {

@@ -23,23 +23,23 @@ interface CreateContainerDependencies {
 export async function createProxyContainer(
   { engine, images, signal }: CreateContainerDependencies,
   config: ContainerConfig,
-  pin: string,
+  pinnedImage: string,
 ): Promise<CreatedContainer> {
   /** Pulls without registry credentials. */
   const pullAndCreate = async (Image: string): Promise<CreatedContainer> => {
     await raceWithAbort(images.pull(Image, ''), signal);
     return engine.createContainer({ ...config, Image });
   };
-  for (const Image of pin === '' ? [config.Image] : [config.Image, pin, toImageCopyName(pin)]) {
+  for (const Image of pinnedImage === '' ? [config.Image] : [config.Image, pinnedImage, toImageCopyName(pinnedImage)]) {
     try {
       return await engine.createContainer({ ...config, Image });
     } catch (error) {
       if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;
     }
   }
-  if (pin === '') return pullAndCreate(config.Image);
+  if (pinnedImage === '') return pullAndCreate(config.Image);
   try {
-    return await pullAndCreate(pin);
+    return await pullAndCreate(pinnedImage);
   } catch (error) {
     if (!hasCode(error, 'IMAGE_NOT_FOUND') || isRateLimited(getErrorMessage(error)) || isRegistryUnreachable(error))
       throw error;

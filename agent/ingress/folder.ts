@@ -77,14 +77,14 @@ export class ProxyFolder {
 
   /** Returns the command sockets of the containers' HAProxy master processes, the newest first. */
   async listMasterSockets(): Promise<MasterSocketFile[]> {
-    const found: MasterSocketFile[] = [];
+    const sockets: MasterSocketFile[] = [];
     for (const file of await this.#listFiles()) {
       const socket = parseMasterSocketFile(file);
       const path = this.getPath(file);
       const stats = socket && statSync(path, { throwIfNoEntry: false }); // it may be being recreated
-      if (socket && stats) found.push({ ...socket, path, identity: `${stats.ino} ${stats.mtimeMs}` });
+      if (socket && stats) sockets.push({ ...socket, path, identity: `${stats.ino} ${stats.mtimeMs}` });
     }
-    return found.sort((a, b) => b.number - a.number);
+    return sockets.sort((a, b) => b.number - a.number);
   }
   /**
    * Records that a container is retired (was told to stop), by renaming its socket. So this fact survives a restart of

@@ -48,9 +48,9 @@ export class Haproxy implements LoadedProxy {
   readonly #backoff: Backoff;
   readonly #watchdog: ProxyWatchdog;
   /** The sequence numbers of the hung containers that are being removed. */
-  readonly #hanging = new Set<number>();
+  readonly #hungContainers = new Set<number>();
   /** Aborted when the containers must be reconciled again, so that the loop does not keep waiting for an image. */
-  #pulling = new AbortController();
+  #pullAbort = new AbortController();
   /**
    * The image that was last requested from the container loop. Null before the first request; undefined if no proxy is
    * desired.
@@ -67,7 +67,7 @@ export class Haproxy implements LoadedProxy {
   #firewallObstacle: ProxyStatus['obstacle'] = null;
   #status: ProxyStatus | undefined;
   /** The last reported ids of the removed tasks that still have open requests. */
-  #busyTaskIds: readonly string[] = [];
+  #drainingTaskIds: readonly string[] = [];
 
   constructor(host: ProxyHost, records: ProxyRecords, events: ProxyEvents) {
     const { signal } = this.#stop;
@@ -143,18 +143,18 @@ export class Haproxy implements LoadedProxy {
 
   async stop(): Promise<void> {
     this.#stop.abort();
-    this.#pulling.abort();
+    this.#pullAbort.abort();
     const settled = Promise.all([this.#workerController.waitUntilIdle(), this.#containerLoop.settled()]);
     await resolvesWithin(this.#host.clock, WAIT_TIMEOUT, settled);
   }
 
   #triggerContainerLoop(): void {
-    this.#pulling.abort();
+    this.#pullAbort.abort();
     this.#containerLoop.wake();
   }
 
   async #reconcileContainers(): Promise<NextRun> {
-    const { signal: pulling } = (this.#pulling = new AbortController());
+    const { signal: pulling } = (this.#pullAbort = new AbortController());
     const { proxy } = this.#records;
     this.#watchdog.start();
     try {
@@ -183,8 +183,8 @@ export class Haproxy implements LoadedProxy {
   /** Does not go through the container loop, which may itself be waiting for the hung container. */
   async #replaceHung(number: number): Promise<void> {
     const { log } = this.#host;
-    if (this.#hanging.has(number) || this.#stop.signal.aborted) return;
-    this.#hanging.add(number);
+    if (this.#hungContainers.has(number) || this.#stop.signal.aborted) return;
+    this.#hungContainers.add(number);
     this.#reportStatus();
     try {
       await this.#containers.kill(number);
@@ -192,7 +192,7 @@ export class Haproxy implements LoadedProxy {
     } catch (error) {
       log.error({ err: getErrorMessage(error) }, 'cannot remove the proxy that hangs');
     } finally {
-      this.#hanging.delete(number);
+      this.#hungContainers.delete(number);
       this.#triggerContainerLoop();
     }
   }
@@ -213,8 +213,8 @@ export class Haproxy implements LoadedProxy {
 
   #reportOpenRequests(): void {
     const taskIds = this.#workerController.listDrainingTasks();
-    if (isDeepStrictEqual(taskIds, this.#busyTaskIds)) return;
-    this.#busyTaskIds = taskIds;
+    if (isDeepStrictEqual(taskIds, this.#drainingTaskIds)) return;
+    this.#drainingTaskIds = taskIds;
     this.#events.onOpenRequests(taskIds);
   }
 
@@ -232,7 +232,7 @@ export class Haproxy implements LoadedProxy {
   #computeStatus(): ProxyStatus | undefined {
     const { proxy } = this.#records;
     if (!proxy) return undefined;
-    if (this.#hanging.size > 0)
+    if (this.#hungContainers.size > 0)
       return { state: 'failed', problem: HANG_PROBLEM, image: proxy.image, obstacle: this.#firewallObstacle };
     const { isServing, problems } = this.#workerController;
     const messages = [this.#containerError, ...problems, ...this.#records.problems].filter((message) => message !== '');

@@ -44,10 +44,10 @@ export class HaproxyMaster {
     try {
       const pids = parseWorkerPids(await this.#send('show proc'));
       // The workers of a restarted container have the same pids as the previous workers.
-      const known = socket.identity === this.#socketIdentity ? this.#workers : undefined;
+      const knownWorkers = socket.identity === this.#socketIdentity ? this.#workers : undefined;
       const workers = new Map<number, HaproxyWorker>();
       for (const pid of pids) {
-        const worker = known?.get(pid) ?? (await this.#readWorker(pid));
+        const worker = knownWorkers?.get(pid) ?? (await this.#readWorker(pid));
         if (worker) workers.set(pid, worker);
       }
       // Assigned together, so that no concurrent reader sees a partial list and takes a worker for gone.

@@ -16,7 +16,7 @@ import { formatCommonSection } from './syntax.js';
  */
 const [TOTALS_TABLE, UNANSWERED_TABLE] = ['outcomes', 'unanswered'];
 /** The indexes of the general purpose counters in TOTALS_TABLE. */
-const [SERVED_AFTER_HOLD, VISITOR_ERRORS, TASK_ERRORS] = [0, 1, 2];
+const [SERVED_AFTER_HOLD, ERRORS_SENT_TO_CLIENTS, ERRORS_FROM_TASKS] = [0, 1, 2];
 /**
  * Requests in the waiting room are tracked a second time, under a key with this suffix, once they have a response. The
  * difference of the two counts is the number that still wait.
@@ -43,8 +43,8 @@ export const buildOutcomeRules = (waitingRoom: string): string[] => [
   `acl is_from_room srv_name -m str ${waitingRoom}`,
   // Unlike the last rule, these two do not see the responses that the proxy generates itself.
   `http-response ${buildIncrement(SERVED_AFTER_HOLD)} if is_second_pass !is_from_room`,
-  `http-response ${buildIncrement(TASK_ERRORS)} if { status ge 500 } !is_from_room`,
-  `http-after-response ${buildIncrement(VISITOR_ERRORS)} if { status ge 500 } !is_second_pass`,
+  `http-response ${buildIncrement(ERRORS_FROM_TASKS)} if { status ge 500 } !is_from_room`,
+  `http-after-response ${buildIncrement(ERRORS_SENT_TO_CLIENTS)} if { status ge 500 } !is_second_pass`,
 ];
 
 /** Configuration lines for the frontend of the waiting room. */
@@ -66,7 +66,7 @@ export function parseOutcomes(text: string): BackendOutcomes | undefined {
     const { held, lost, waiting } = outcomes.get(backend) ?? { held: 0, lost: 0, waiting: 0 };
     outcomes.set(backend, {
       held: held + readField(`gpc${SERVED_AFTER_HOLD}`),
-      lost: lost + readField(`gpc${VISITOR_ERRORS}`) - readField(`gpc${TASK_ERRORS}`),
+      lost: lost + readField(`gpc${ERRORS_SENT_TO_CLIENTS}`) - readField(`gpc${ERRORS_FROM_TASKS}`),
       waiting: waiting + (backend === key ? 1 : -1) * readField('conn_cur'),
     });
   }

@@ -12,11 +12,11 @@ import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { formatCommonSection } from './syntax.js';
 
-const TABLE = 'pacing';
+const TICKET_TABLE = 'pacing';
 /** The indexes of the table's counters: tickets drawn, and responses received. */
 const [DRAWN, ANSWERED] = [0, 1];
 
-export const PACING_TABLE = formatCommonSection(`backend ${TABLE}`, [
+export const PACING_TABLE = formatCommonSection(`backend ${TICKET_TABLE}`, [
   `stick-table type string len 192 size 10k expire ${2 * limits.route_release_ms}ms store gpc(2)`,
 ]);
 
@@ -24,7 +24,7 @@ export const PACING_TABLE = formatCommonSection(`backend ${TABLE}`, [
  * An HAProxy expression for the number of tickets whose deadline has passed. It grows with the cube of the time: a task
  * that has just started gets a few seconds to warm up, and a full waiting room is empty after `route_release_ms`.
  */
-const DUE_BY_TIME = [
+const OVERDUE_TICKETS = [
   'date(0,ms),sub(txn.since),set-var(txn.elapsed),mul(txn.elapsed),mul(txn.elapsed)',
   `div(${Math.round(limits.route_release_ms ** 3 / limits.route_held_max)})`,
 ].join(',');
@@ -43,16 +43,16 @@ const PAUSE_RULES_MAX = 500;
 export const buildPacingRules = (condition: string): string[] => [
   // Each hold has its own counters, so a request that never got a response does not slow down the next hold.
   `http-request set-var(txn.hold) var(txn.backend),concat(/,txn.deadline) if ${condition}`,
-  `http-request set-var(txn.turn) var(txn.hold),table_inc_gpc(${DRAWN},${TABLE}),sub(${limits.route_release_window})`,
+  `http-request set-var(txn.turn) var(txn.hold),table_inc_gpc(${DRAWN},${TICKET_TABLE}),sub(${limits.route_release_window})`,
   'http-request set-var(txn.since) date(0,ms)',
   'http-request set-var(txn.ahead) var(txn.turn)',
   // Once a request's turn has come, this ACL skips the table lookups of the remaining rules.
   'acl was_early var(txn.ahead) -m int gt 0',
-  `acl is_early var(txn.hold),table_gpc(${ANSWERED},${TABLE}),neg,add(txn.turn),set-var(txn.ahead) -m int gt 0`,
-  `acl is_due ${DUE_BY_TIME},sub(txn.turn) -m int ge 0`,
+  `acl is_early var(txn.hold),table_gpc(${ANSWERED},${TICKET_TABLE}),neg,add(txn.turn),set-var(txn.ahead) -m int gt 0`,
+  `acl is_due ${OVERDUE_TICKETS},sub(txn.turn) -m int ge 0`,
   ...Array<string>(PAUSE_RULES_MAX).fill(
     `http-request pause var(txn.ahead),div(${AHEAD_PER_MS}),add(${PAUSE_MIN}) if was_early is_early !is_due`,
   ),
   // This rule also sees the responses that the proxy generates itself.
-  `http-after-response set-var(txn.answered) var(txn.hold),table_inc_gpc(${ANSWERED},${TABLE})`,
+  `http-after-response set-var(txn.answered) var(txn.hold),table_inc_gpc(${ANSWERED},${TICKET_TABLE})`,
 ];

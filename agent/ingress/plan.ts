@@ -42,7 +42,7 @@ export function computeProxyPlan(
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
   const targetsByService = groupBy(sortByKey(targets), (target) => target.service_id);
   /** Until the cluster has an ACME account, challenges get `unknown`, which is a 404. */
-  const challenge = proxy?.acme_thumbprint
+  const acmeChallengeResponse = proxy?.acme_thumbprint
     ? toFixedResponse('challenge', proxy.acme_thumbprint)
     : toFixedResponse('unknown');
 
@@ -78,23 +78,25 @@ export function computeProxyPlan(
   for (const service of sortByKey(services)) {
     for (const route of service.routes) {
       const { host } = route;
-      const isPlain = !tlsHosts.has(host);
+      const isHttpOnly = !tlsHosts.has(host);
       // The backend stays during maintenance, so that neither the start nor the end of maintenance needs a reload.
       const normalDestination = leadsToTasks(route)
         ? ensureBackend(service, route)
         : toFixedResponse('redirect', route.redirect);
       const page = maintenancePages.get(host);
       const [path, destination] = page === undefined ? [route.path, normalDestination] : ['', page];
-      const overHttp = isPlain ? destination : toFixedResponse(certifiedHosts.has(host) ? 'to_https' : 'uncertified');
+      const httpDestination = isHttpOnly
+        ? destination
+        : toFixedResponse(certifiedHosts.has(host) ? 'to_https' : 'uncertified');
       // Paths of this host that have no route must not fall through to the route of a wildcard host.
       const root = `${host}/`;
-      if (!http.has(root)) http.set(root, isPlain ? toFixedResponse('unknown') : overHttp);
+      if (!http.has(root)) http.set(root, isHttpOnly ? toFixedResponse('unknown') : httpDestination);
       if (!https.has(root)) https.set(root, toFixedResponse('unknown'));
       const withLogging = (to: string): string => (route.log_requests ? withRequestLogging(to, service.key) : to);
-      http.set(`${host}${path}/`, withLogging(overHttp));
-      if (isPlain) continue;
+      http.set(`${host}${path}/`, withLogging(httpDestination));
+      if (isHttpOnly) continue;
       https.set(`${host}${path}/`, withLogging(destination));
-      http.set(`${host}${CHALLENGE_PATH}`, challenge);
+      http.set(`${host}${CHALLENGE_PATH}`, acmeChallengeResponse);
     }
   }
   return { backends, routes: { http, https }, rules, holds };
@@ -113,9 +115,12 @@ function getRulesByRoute(service: RoutedService): ReadonlyMap<Route, BackendRule
   const cached = rulesCache.get(service);
   if (cached) return cached;
   /** The routes that restrict access by address, password or rate. */
-  const guarded = groupBy(service.routes.filter(isGuardedRoute), ({ host }) => host);
+  const guardedRoutesByHost = groupBy(service.routes.filter(isGuardedRoute), ({ host }) => host);
   const rules = new Map(
-    service.routes.map((route) => [route, buildRouteRules(route, guarded.get(route.host) ?? [], service.user_lists)]),
+    service.routes.map((route) => [
+      route,
+      buildRouteRules(route, guardedRoutesByHost.get(route.host) ?? [], service.user_lists),
+    ]),
   );
   rulesCache.set(service, rules);
   return rules;

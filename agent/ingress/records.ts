@@ -68,10 +68,10 @@ export class ProxyRecords {
   readonly #services = new RecordTable(validateService);
   readonly #targets = new RecordTable(validateTarget);
   readonly #certificates = new RecordTable(validateCertificate);
-  readonly #lost = new RecordTable((record: LostTarget) => record);
+  readonly #lostTasks = new RecordTable((record: LostTarget) => record);
   #servicesById = new Map<string, RoutedService>();
-  #avoided: ReadonlySet<string> = new Set();
-  #source = '';
+  #avoidedTaskIds: ReadonlySet<string> = new Set();
+  #sourceAddress = '';
   #version = 0;
   #gaps: ReadonlyMap<string, Millis> = new Map();
   readonly #clock: Pick<Clock, 'now'>;
@@ -81,17 +81,17 @@ export class ProxyRecords {
   }
 
   apply(changes: NetworkChanges, kind: 'full' | 'increment'): void {
-    const source = stripPrefixLength(changes.update_networks.find(({ ingress }) => ingress)?.node_address ?? '');
+    const sourceAddress = stripPrefixLength(changes.update_networks.find(({ ingress }) => ingress)?.node_address ?? '');
     /** `ipv4` is a check, which returns undefined if the address is valid. */
-    const hasNewSource = source !== this.#source && !ipv4(source, '');
-    if (hasNewSource) this.#source = source;
+    const hasNewSourceAddress = sourceAddress !== this.#sourceAddress && !ipv4(sourceAddress, '');
+    if (hasNewSourceAddress) this.#sourceAddress = sourceAddress;
     const hasNewServices = this.#services.apply(changes.update_routes, changes.remove_routes, kind);
     if (hasNewServices) this.#servicesById = new Map([...this.#services.values()].map((entry) => [entry.key, entry]));
     const changed = [
-      hasNewSource,
+      hasNewSourceAddress,
       hasNewServices,
       this.#proxies.apply(changes.update_proxies, changes.remove_proxies, kind),
-      this.#lost.apply(changes.update_lost, changes.remove_lost, kind),
+      this.#lostTasks.apply(changes.update_lost, changes.remove_lost, kind),
       this.#targets.apply(changes.update_targets, changes.remove_targets, kind),
       this.#certificates.apply(changes.update_certificates, changes.remove_certificates, kind),
     ];
@@ -105,19 +105,20 @@ export class ProxyRecords {
    * not count.
    */
   #computeGaps(): Map<string, Millis> {
-    const served = new Set<string>();
+    const servedServiceIds = new Set<string>();
     for (const { service_id: id, canary } of this.#targets.values())
-      if (!canary || this.#servicesById.get(id)?.canary_percent !== 0) served.add(id);
-    const waiting = [...this.#servicesById.values()].filter(
-      ({ key, expects_task }) => expects_task && !served.has(key),
+      if (!canary || this.#servicesById.get(id)?.canary_percent !== 0) servedServiceIds.add(id);
+    const servicesWithoutTask = [...this.#servicesById.values()].filter(
+      ({ key, expects_task }) => expects_task && !servedServiceIds.has(key),
     );
-    return new Map(waiting.map(({ key }) => [key, this.#gaps.get(key) ?? Math.round(this.#clock.now())]));
+    return new Map(servicesWithoutTask.map(({ key }) => [key, this.#gaps.get(key) ?? Math.round(this.#clock.now())]));
   }
 
   /** Sets the tasks that this node cannot reach. Returns whether the set has changed. */
   setAvoidedTasks(taskIds: ReadonlySet<string>): boolean {
-    if (taskIds.size === this.#avoided.size && [...taskIds].every((id) => this.#avoided.has(id))) return false;
-    this.#avoided = taskIds;
+    if (taskIds.size === this.#avoidedTaskIds.size && [...taskIds].every((id) => this.#avoidedTaskIds.has(id)))
+      return false;
+    this.#avoidedTaskIds = taskIds;
     this.#version++;
     return true;
   }
@@ -147,11 +148,11 @@ export class ProxyRecords {
   }
   /** The ids of the tasks whose nodes are down. */
   get lost(): Pick<ReadonlySet<string>, 'has'> {
-    return this.#lost;
+    return this.#lostTasks;
   }
   /** The ids of the tasks that this node cannot reach. */
   get avoided(): ReadonlySet<string> {
-    return this.#avoided;
+    return this.#avoidedTaskIds;
   }
   /** Whether any route logs requests. */
   get logsRequests(): boolean {
@@ -166,7 +167,7 @@ export class ProxyRecords {
    * one.
    */
   get source(): string {
-    return this.#source;
+    return this.#sourceAddress;
   }
   /** One line for each record that is wholly or partly invalid. */
   get problems(): string[] {

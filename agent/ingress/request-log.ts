@@ -22,7 +22,7 @@ import type { ProxyRecords } from './records.js';
 import { parseRequestReport, REPORT_BYTES_MAX, type LoggedRequest } from './request-line.js';
 
 /** A report that is older than the last one by more than this means that the clock was set back. */
-const DISORDER_MAX: Millis = 5_000;
+const OUT_OF_ORDER_MAX: Millis = 5_000;
 
 export interface RequestLogOptions {
   records: Pick<ProxyRecords, 'version' | 'services' | 'logsRequests'>;
@@ -37,9 +37,9 @@ export class RequestLogListener {
   readonly #connections = new Set<Socket>();
   #server: Server | undefined;
   /** Whether any route logs requests, cached for one version of the managers' records. */
-  #desired = { version: -1, isOn: false };
+  #loggingState = { version: -1, isOn: false };
   #problem = '';
-  #lastStamp = FIRST_STAMP;
+  #lastTimestamp = FIRST_STAMP;
 
   constructor(options: RequestLogOptions) {
     this.#options = options;
@@ -57,10 +57,10 @@ export class RequestLogListener {
    */
   async reconcile(): Promise<void> {
     const { records, folder, signal } = this.#options;
-    if (this.#desired.version !== records.version)
-      this.#desired = { version: records.version, isOn: records.logsRequests };
+    if (this.#loggingState.version !== records.version)
+      this.#loggingState = { version: records.version, isOn: records.logsRequests };
     this.#problem = '';
-    if (!this.#desired.isOn) return this.#close();
+    if (!this.#loggingState.isOn) return this.#close();
     const path = folder.getPath(REQUESTS_SOCKET);
     if ((this.#server && existsSync(path)) || !existsSync(dirname(path))) return;
     this.#close();
@@ -98,7 +98,7 @@ export class RequestLogListener {
       const service = records.services.get(serviceId);
       if (!service) continue;
       const lines = serviceRequests.map(({ at, text }) => ({
-        timestamp: this.#nextStamp(at),
+        timestamp: this.#assignTimestamp(at),
         data: Buffer.from(text),
       }));
       onRequests({ service_id: serviceId, service_name: service.name, stack: service.stack }, lines);
@@ -109,10 +109,11 @@ export class RequestLogListener {
    * Returns increasing timestamps, since readers resume after the last timestamp that they have seen. HAProxy's threads
    * report in any order.
    */
-  #nextStamp(at: Millis): LogStamp {
+  #assignTimestamp(at: Millis): LogStamp {
     const stamp = toLogStamp(at);
-    const isClockSetBack = toLogStamp(at + DISORDER_MAX) < this.#lastStamp;
-    return (this.#lastStamp = stamp > this.#lastStamp || isClockSetBack ? stamp : incrementLogStamp(this.#lastStamp));
+    const isClockSetBack = toLogStamp(at + OUT_OF_ORDER_MAX) < this.#lastTimestamp;
+    return (this.#lastTimestamp =
+      stamp > this.#lastTimestamp || isClockSetBack ? stamp : incrementLogStamp(this.#lastTimestamp));
   }
 
   #close(): void {

@@ -66,11 +66,11 @@ export function buildSettingsFile(settings: StaticProxySettings): SettingsFile {
     WAITING_SECTIONS,
     formatCommonSection('defaults services', buildServiceDefaults(settings)),
   ].join('');
-  const digest = createHash('sha256').update(GLOBAL.join()).update(sections).digest('hex').slice(0, 16);
-  return { text: formatSection('global', [`description ${digest}`, ...GLOBAL]) + sections, digest };
+  const digest = createHash('sha256').update(GLOBAL_SETTINGS.join()).update(sections).digest('hex').slice(0, 16);
+  return { text: formatSection('global', [`description ${digest}`, ...GLOBAL_SETTINGS]) + sections, digest };
 }
 
-const GLOBAL = [
+const GLOBAL_SETTINGS = [
   `uid ${WORKER_USER}`,
   `gid ${WORKER_USER}`,
   `stats socket ${toContainerPath(WORKER_SOCKET)} mode 600 level admin expose-fd listeners`,
@@ -128,15 +128,15 @@ const buildLoggingRules = (condition = ''): string[] => [
   'acl logged var(txn.to),field(3,|) -m len gt 0',
   'http-request set-log-level silent',
   `http-request set-log-level notice if logged${condition}`,
-  `http-request set-var(txn.host) ${HOST} if logged`,
+  `http-request set-var(txn.host) ${HOST_EXPRESSION} if logged`,
   'http-request set-var(txn.method) method if logged',
 ];
 
 /** The defaults for the backends of services, which follow in the next configuration file. */
-const buildServiceDefaults = ({ source }: StaticProxySettings): string[] => [
+const buildServiceDefaults = ({ source: sourceAddress }: StaticProxySettings): string[] => [
   // Connections to tasks come from the node's own address in the ingress network. The gateway address would not do:
   // every node has the same, so a task's response would stay on the task's node.
-  ...(source === '' ? [] : [`source ${source}`]),
+  ...(sourceAddress === '' ? [] : [`source ${sourceAddress}`]),
   `http-error status 503 content-type text/plain string "${UNAVAILABLE_MESSAGE}\\n"`,
   // TCP keepalives end the wait for a task whose node has died, even if no manager reports that.
   'option srvtcpka',
@@ -168,7 +168,7 @@ const COUNT_STREAMS_RULES = [
   `http-response track-sc3 var(txn.stream) table ${STREAMS_TABLE}`,
 ];
 
-const HOST = 'req.fhdr(host),field(1,:/),lower,rtrim(.)';
+const HOST_EXPRESSION = 'req.fhdr(host),field(1,:/),lower,rtrim(.)';
 const UNLESS_FOUND = ' unless { var(txn.to) -m found }';
 
 function buildPublicFrontend(scheme: Scheme, settings: StaticProxySettings): string[] {
@@ -185,7 +185,7 @@ function buildPublicFrontend(scheme: Scheme, settings: StaticProxySettings): str
     ...buildRoutingRules(scheme, settings),
     // A request that is handed over is logged by the newest worker.
     ...(logsRequests ? buildLoggingRules(` !{ var(${HANDED_OVER_VARIABLE}) -m found }`) : []),
-    ...buildHoldRelayRules(scheme, BACKEND),
+    ...buildHoldRelayRules(scheme, BACKEND_EXPRESSION),
     `use_backend to_newest_${scheme} if { var(${HANDED_OVER_VARIABLE}) -m found }`,
     ...USE_BACKEND_RULES,
   ];
@@ -208,8 +208,11 @@ const buildHandoverFrontend = (scheme: Scheme, settings: StaticProxySettings): s
   ...USE_BACKEND_RULES,
 ];
 
-const BACKEND = 'var(txn.to),field(1,|)';
-const USE_BACKEND_RULES = [`use_backend %[${BACKEND}]`, `default_backend ${'unknown' satisfies FixedResponse}`];
+const BACKEND_EXPRESSION = 'var(txn.to),field(1,|)';
+const USE_BACKEND_RULES = [
+  `use_backend %[${BACKEND_EXPRESSION}]`,
+  `default_backend ${'unknown' satisfies FixedResponse}`,
+];
 
 const buildRoutingRules = (scheme: Scheme, { trustedNetworks }: StaticProxySettings): string[] => [
   ...buildRouteLookup(scheme),
@@ -224,15 +227,15 @@ const buildRoutingRules = (scheme: Scheme, { trustedNetworks }: StaticProxySetti
  */
 const CLIENT_TIMEOUTS = guardByVersion('2.9', [
   `http-request set-timeout client ${limits.route_stream_idle_ms}ms if { var(txn.to),field(3,:) -m str h2c }`,
-  `http-request set-timeout client ${BACKEND},field(5,:) if { ${BACKEND},field(5,:) -m int gt 0 }`,
+  `http-request set-timeout client ${BACKEND_EXPRESSION},field(5,:) if { ${BACKEND_EXPRESSION},field(5,:) -m int gt 0 }`,
 ]);
 
 /** Looks up the longest matching path of the host, and failing that of the wildcard that covers the host. */
 function buildRouteLookup(scheme: Scheme, condition = ''): string[] {
   const mapLookup = `concat(,txn.path,/),map_beg(${toContainerPath(getRouteMapFile(scheme))})`;
   return [
-    `http-request set-var(txn.to) ${HOST},${mapLookup}${condition}`,
-    `http-request set-var(txn.to) '${HOST},regsub("^[^.]+",*),${mapLookup}'${UNLESS_FOUND}`,
+    `http-request set-var(txn.to) ${HOST_EXPRESSION},${mapLookup}${condition}`,
+    `http-request set-var(txn.to) '${HOST_EXPRESSION},regsub("^[^.]+",*),${mapLookup}'${UNLESS_FOUND}`,
   ];
 }
 
@@ -271,12 +274,12 @@ function buildTrustedBalancerRules(scheme: Scheme, networks: readonly string[]):
  * routed as HTTPS.
  */
 const BALANCER_TLS_RULES = [
-  `acl wants_tls ${BACKEND} -m str ${(['to_https', 'uncertified'] satisfies FixedResponse[]).join(' ')}`,
+  `acl wants_tls ${BACKEND_EXPRESSION} -m str ${(['to_https', 'uncertified'] satisfies FixedResponse[]).join(' ')}`,
   'http-request unset-var(txn.to) if wants_tls { req.hdr(x-forwarded-proto,1) -m str -i https }',
   ...buildRouteLookup('https', UNLESS_FOUND),
 ];
 
-const ARGUMENT = '%[var(txn.to),field(2,|)]';
+const RESPONSE_ARGUMENT = '%[var(txn.to),field(2,|)]';
 
 const FIXED_RESPONSE_RULES: Record<FixedResponse, string[]> = {
   unknown: [`http-request ${formatTextResponse(404, 'No site is served at this address.')}`],
@@ -290,11 +293,11 @@ const FIXED_RESPONSE_RULES: Record<FixedResponse, string[]> = {
     '.endif',
     `http-request return status 503 content-type "text/html; charset=utf-8" lf-string %[var(txn.page)] hdr cache-control no-store hdr retry-after 60`,
   ],
-  to_https: [`http-request redirect prefix https://%[${HOST}] code 308`],
-  redirect: [`http-request redirect prefix ${ARGUMENT} code 308`],
+  to_https: [`http-request redirect prefix https://%[${HOST_EXPRESSION}] code 308`],
+  redirect: [`http-request redirect prefix ${RESPONSE_ARGUMENT} code 308`],
   challenge: [
     `acl token path -m reg '^${CHALLENGE_PATH.replace('.', '[.]')}[A-Za-z0-9_-]{1,256}$'`,
-    `http-request return status 200 content-type text/plain lf-string %[path,field(4,/)].${ARGUMENT} if token`,
+    `http-request return status 200 content-type text/plain lf-string %[path,field(4,/)].${RESPONSE_ARGUMENT} if token`,
     `http-request ${formatTextResponse(404, 'This is no token of a challenge.')}`,
   ],
 };

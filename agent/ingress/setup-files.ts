@@ -79,14 +79,14 @@ function buildBackendSection(name: string, rules: readonly string[], servers: Se
  * first: Gunicorn waits 2 s, and Node.js and Apache 5 s. Every 100 ms, HAProxy closes half of the connections that it
  * does not need, so 50 connections are gone within a second.
  */
-const CLOSE_FIRST = 'pool-purge-delay 100ms';
+const CLOSE_IDLE_CONNECTIONS_EARLY = 'pool-purge-delay 100ms';
 
 /** Returns the text after a server's name, both in a configuration file and in the command `add server`. */
 export function formatServerOptions(backend: string, server: string, weight: number): string {
   const { address, port, protocol } = parseServerName(server);
   return [
     `${address}:${port} weight ${weight}`,
-    protocol === 'h2c' ? 'proto h2' : CLOSE_FIRST,
+    protocol === 'h2c' ? 'proto h2' : CLOSE_IDLE_CONNECTIONS_EARLY,
     ...(parseBackendName(backend).isSticky ? [`id ${computeServerId(server)}`] : []),
   ].join(' ');
 }

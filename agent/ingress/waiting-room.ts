@@ -21,7 +21,7 @@ export const WAITING_ROOM = 'waiting_room';
 const MIN_VERSION = '3.2';
 const guardIfSupported = (lines: readonly string[]): string[] => guardByVersion(MIN_VERSION, lines);
 
-const PAUSE: Millis = 100;
+const PAUSE_STEP: Millis = 100;
 /**
  * How often a request may enter the waiting room. Each reload adds a visit, and so does each replacement task that dies
  * before it has taken the request.
@@ -31,7 +31,7 @@ const VISITS_MAX = 25;
  * The retries of a backend with only one task. At two a second, they outlast a leader election, plus the time until the
  * leader declares an unresponsive node down.
  */
-const TRIES_OF_ONLY_TASK = 20;
+const RETRIES_WITH_SINGLE_TASK = 20;
 
 /**
  * Custom fields (TLVs) of the PROXY protocol, which no client can set. They tell the waiting room a request's backend,
@@ -61,7 +61,7 @@ const formatWaitingRoomServer = (backend: string): string =>
 /** Returns the lines that give a service's backend its waiting room. `failsFast` omits the extra retries. */
 export const buildHoldRules = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFast', boolean>): string[] =>
   guardIfSupported([
-    ...(failsFast ? [] : [`http-request set-retries ${TRIES_OF_ONLY_TASK} if { nbsrv eq 1 }`]),
+    ...(failsFast ? [] : [`http-request set-retries ${RETRIES_WITH_SINGLE_TASK} if { nbsrv eq 1 }`]),
     `${formatWaitingRoomServer('be_name')} backup${isHeld ? '' : ' disabled'}`,
   ]);
 
@@ -86,7 +86,7 @@ export const SHARED_BACKEND_RULES = guardIfSupported([
   ...buildOutcomeRules(WAITING_ROOM),
 ]);
 
-const DEADLINE = `var(txn.backend),map_str_int(${toContainerPath(HOLDS_FILE)})`;
+const HOLD_DEADLINE_EXPRESSION = `var(txn.backend),map_str_int(${toContainerPath(HOLDS_FILE)})`;
 const FRONTEND_NAME = 'waiting';
 const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }';
 
@@ -94,19 +94,19 @@ const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }
  * A request is refused, and gets a 503, if too many requests wait or the deadline has passed. `is_old` is true in a
  * worker that a reload has replaced, which passes its requests to the waiting room of the newest worker.
  */
-const FRONTEND = [
+const WAITING_ROOM_FRONTEND = [
   `bind unix@${toContainerPath(WAITING_SOCKET)} mode 666 accept-proxy`,
   // The route's timeouts apply to the client's own connection.
   `timeout client ${limits.route_timeout_ms_max}ms`,
   'stick-table type string len 160 size 10k expire 1s store conn_cur',
-  `acl is_held ${DEADLINE} -m found`,
+  `acl is_held ${HOLD_DEADLINE_EXPRESSION} -m found`,
   `acl is_old var(${HANDED_OVER_VARIABLE}) -m found`,
   'acl is_refused var(txn.refused) -m found',
 
   'acl has_time date(0,ms),sub(txn.deadline) lt 0',
   `http-request set-var(txn.backend) fc_pp_tlv(${BACKEND_FIELD})`,
   `http-request set-var(txn.visits) fc_pp_tlv(${VISITS_FIELD})`,
-  `http-request set-var(txn.deadline) ${DEADLINE}`,
+  `http-request set-var(txn.deadline) ${HOLD_DEADLINE_EXPRESSION}`,
   'http-request track-sc0 var(txn.backend)',
   'http-request track-sc2 str(all)',
   ...TRACK_UNANSWERED,
@@ -118,7 +118,9 @@ const FRONTEND = [
   'http-request set-var(txn.refused) bool(1) if is_too_much',
   'http-request allow if is_refused',
   // HAProxy's rules have no loops, so the pause is repeated.
-  ...Array<string>(limits.route_hold_ms / PAUSE).fill(`http-request pause ${PAUSE}ms if is_held has_time !is_old`),
+  ...Array<string>(limits.route_hold_ms / PAUSE_STEP).fill(
+    `http-request pause ${PAUSE_STEP}ms if is_held has_time !is_old`,
+  ),
   DROP_CANCELLED,
   'http-request set-var(txn.refused) bool(1) if is_held !is_old',
   ...buildPacingRules('!is_refused !is_old'),
@@ -161,7 +163,7 @@ export const buildHoldRelayRules = (scheme: Scheme, backend: string): string[] =
   ]);
 
 export const WAITING_SECTIONS = guardSectionsByVersion(MIN_VERSION, [
-  formatCommonSection(`frontend ${FRONTEND_NAME}`, FRONTEND),
+  formatCommonSection(`frontend ${FRONTEND_NAME}`, WAITING_ROOM_FRONTEND),
   formatCommonSection('backend to_newest_room', HANDOVER_BACKEND),
   ...SCHEMES.map((scheme) => formatCommonSection(`backend abort_on_close_${scheme}`, buildAbortOnCloseBackend(scheme))),
   PACING_TABLE,

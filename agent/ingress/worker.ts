@@ -36,15 +36,15 @@ import { WorkerCertificates } from './worker-certificates.js';
 /** Half of HAProxy's default buffer. */
 const COMMAND_LINE_MAX = 8_000;
 /** The flags by which `show stat` selects the types of rows. */
-const [BACKENDS, SERVERS] = [2, 4];
+const [BACKEND_ROWS, SERVER_ROWS] = [2, 4];
 
 export class HaproxyWorker {
   readonly certificates: WorkerCertificates;
   readonly #sendToMaster: SendCommand;
   /** Makes the master process forward a command to this worker. */
-  readonly #prefix: string;
+  readonly #commandPrefix: string;
   readonly #clock: Clock;
-  #digest = '';
+  #settingsDigest = '';
   #setup: WorkerSetup = { backends: new Map(), routes: { http: new Map(), https: new Map() }, holds: undefined };
   /** By "backend/server". */
   readonly #closedServers = new Map<string, ClosedServer>();
@@ -53,16 +53,16 @@ export class HaproxyWorker {
    * The last reading of the counters of requests that were held, or that the proxy itself has failed. Undefined if this
    * worker does not count them.
    */
-  #outcomes: BackendOutcomes | undefined;
+  #lastOutcomes: BackendOutcomes | undefined;
   /**
    * The desired setup that was last applied. Undefined if the cached setup must be read again; null if it was read, and
    * nothing was applied since.
    */
-  #lastDesired: WorkerSetup | null | undefined;
+  #lastAppliedSetup: WorkerSetup | null | undefined;
 
   private constructor(sendToMaster: SendCommand, pid: number, clock: Clock) {
     this.#sendToMaster = sendToMaster;
-    this.#prefix = `@!${pid} `;
+    this.#commandPrefix = `@!${pid} `;
     this.#clock = clock;
     this.certificates = new WorkerCertificates((line) => this.#send(line));
   }
@@ -71,13 +71,13 @@ export class HaproxyWorker {
   static async read(sendToMaster: SendCommand, pid: number, clock: Clock): Promise<HaproxyWorker> {
     const worker = new HaproxyWorker(sendToMaster, pid, clock);
     await worker.#readSetup();
-    worker.#outcomes = await worker.#readOutcomes();
+    worker.#lastOutcomes = await worker.#readOutcomes();
     return worker;
   }
 
   /** The digest of the settings file with which the worker has started. */
   get digest(): string {
-    return this.#digest;
+    return this.#settingsDigest;
   }
   get setup(): WorkerSetup {
     return this.#setup;
@@ -96,11 +96,11 @@ export class HaproxyWorker {
    * then throws PROXY_REFUSED.
    */
   async applySetup(desired: WorkerSetup): Promise<void> {
-    if (this.#lastDesired === desired) return;
-    if (this.#lastDesired === undefined) await this.#readSetup();
+    if (this.#lastAppliedSetup === desired) return;
+    if (this.#lastAppliedSetup === undefined) await this.#readSetup();
     const next = fitToExistingBackends(desired, this.#setup);
     const changes = diffSetups(this.#setup, next, (path) => this.#closedServers.has(path));
-    this.#lastDesired = undefined;
+    this.#lastAppliedSetup = undefined;
     const [detail] = await this.#runCommands(changes.commands);
     if (detail !== undefined) throw swarmError('PROXY_REFUSED', { detail });
     this.#recordChanges(changes, next, desired);
@@ -113,14 +113,14 @@ export class HaproxyWorker {
   async handOver(desired: WorkerSetup): Promise<void> {
     if (!this.#isHandedOver) {
       if (!parseIsStopping(await this.#send('show info'))) return this.applySetup(desired);
-      if (this.#lastDesired === undefined) await this.#readSetup();
+      if (this.#lastAppliedSetup === undefined) await this.#readSetup();
       const [detail] = parseCommandErrors(
-        await this.#sendToMaster(`experimental-mode on; ${this.#prefix}set var ${HANDED_OVER_VARIABLE} bool(1)`),
+        await this.#sendToMaster(`experimental-mode on; ${this.#commandPrefix}set var ${HANDED_OVER_VARIABLE} bool(1)`),
       );
       if (detail !== undefined) throw swarmError('PROXY_REFUSED', { detail });
       this.#isHandedOver = true;
     }
-    if (this.#lastDesired === desired) return;
+    if (this.#lastAppliedSetup === desired) return;
     const next = withoutObsoleteServers(this.#setup, desired);
     this.#recordChanges(
       diffSetups(this.#setup, next, () => false),
@@ -155,37 +155,39 @@ export class HaproxyWorker {
    * requests only after a reset.
    */
   async takeCounts(): Promise<WorkerCounts> {
-    const rows = await this.#readStats('-1', BACKENDS + SERVERS, `; ${this.#prefix}clear counters all`);
-    const before = this.#outcomes;
+    const rows = await this.#readStats('-1', BACKEND_ROWS + SERVER_ROWS, `; ${this.#commandPrefix}clear counters all`);
+    const before = this.#lastOutcomes;
     if (!before) return { rows };
     const current = await this.#readOutcomes().catch((error: unknown) => {
       // The rows of a worker that has just exited still count.
       if (hasCode(error, 'PROXY_SILENT') || hasCode(error, 'PROXY_GONE')) return undefined;
       throw error;
     });
-    this.#outcomes = current ?? before;
+    this.#lastOutcomes = current ?? before;
     return { rows, outcomes: current ? subtractOutcomes(current, before) : new Map() };
   }
 
   async #readOutcomes(): Promise<BackendOutcomes | undefined> {
-    return parseOutcomes(await this.#sendToMaster(SHOW_OUTCOMES.map((command) => this.#prefix + command).join('; ')));
+    return parseOutcomes(
+      await this.#sendToMaster(SHOW_OUTCOMES.map((command) => this.#commandPrefix + command).join('; ')),
+    );
   }
 
   #recordChanges({ opened, closed }: SetupDiff, setup: WorkerSetup, desired: WorkerSetup): void {
     for (const path of opened) this.#closedServers.delete(path);
     for (const path of closed) this.#markClosed(path, Infinity);
     this.#setup = setup;
-    this.#lastDesired = desired;
+    this.#lastAppliedSetup = desired;
   }
 
   /** `openRequests` is Infinity until they have been counted. */
-  #markClosed(path: string, open: number): void {
+  #markClosed(path: string, openRequests: number): void {
     const [backend = '', name = ''] = path.split('/');
     this.#closedServers.set(path, {
       backend,
       server: parseServerName(name),
       closedAt: this.#clock.monotonic(),
-      open,
+      open: openRequests,
       streams: 0,
     });
   }
@@ -199,7 +201,7 @@ export class HaproxyWorker {
     if (busy.length === 0) return;
     const openCounts = new Map<string, number>();
     for (const backend of new Set(busy.map(([, closed]) => closed.backend)))
-      for (const { server = '', open } of await this.#readStats(backend, SERVERS))
+      for (const { server = '', open } of await this.#readStats(backend, SERVER_ROWS))
         openCounts.set(formatServerPath(backend, server), open);
     const streams = parseStickTable(await this.#send(`show table ${STREAMS_TABLE}`));
     for (const [path, closed] of busy) {
@@ -229,7 +231,7 @@ export class HaproxyWorker {
     const info = await this.#send('show info');
     const digest = parseSettingsDigest(info);
     if (digest === undefined) throw swarmError('PROXY_SILENT', { detail: info.trim() });
-    const rows = await this.#readStats('-1', BACKENDS + SERVERS);
+    const rows = await this.#readStats('-1', BACKEND_ROWS + SERVER_ROWS);
     const http = parseMap(await this.#send(`show map ${toContainerPath(getRouteMapFile('http'))}`));
     const https = parseMap(await this.#send(`show map ${toContainerPath(getRouteMapFile('https'))}`));
     const holds = await this.#readHolds(rows);
@@ -240,9 +242,9 @@ export class HaproxyWorker {
       if (!isClosed) backends.get(backend)?.set(server, weight);
       else this.#markClosed(formatServerPath(backend, server), open);
     }
-    this.#digest = digest;
+    this.#settingsDigest = digest;
     this.#setup = { backends, routes: { http, https }, holds };
-    this.#lastDesired = null;
+    this.#lastAppliedSetup = null;
   }
 
   /**
@@ -266,13 +268,13 @@ export class HaproxyWorker {
   }
 
   #send(command: string): Promise<string> {
-    return this.#sendToMaster(this.#prefix + command);
+    return this.#sendToMaster(this.#commandPrefix + command);
   }
 
   /** Sends the commands, several to a line. Returns HAProxy's error messages. */
   async #runCommands(commands: readonly string[]): Promise<string[]> {
     const lines: string[] = [];
-    for (const command of commands.map((text) => this.#prefix + text)) {
+    for (const command of commands.map((text) => this.#commandPrefix + text)) {
       const last = lines.at(-1);
       if (last === undefined || last.length + command.length > COMMAND_LINE_MAX) lines.push(command);
       else lines[lines.length - 1] = `${last}; ${command}`;

@@ -85,10 +85,10 @@ export class LogArchive {
     this.#listOrigins = options.origins;
     /** Called when the database was damaged or deleted. The gap concerns all services. */
     const onLost = (): void => {
-      const anyOrigin = { service_name: '', stack: '', requests: false };
+      const allServices = { service_name: '', stack: '', requests: false };
       this.#unconfirmedWrite = undefined;
       this.#receivedRules ??= this.#rules;
-      this.addGap({ ...anyOrigin, first: FIRST_STAMP, last: toLogStamp(this.#clock.now()), cause: 'lost' });
+      this.addGap({ ...allServices, first: FIRST_STAMP, last: toLogStamp(this.#clock.now()), cause: 'lost' });
     };
     this.#store = new HistoryStore({ openDb: options.openDb, load: (db) => BlockStore.load(db), onLost });
   }
@@ -199,8 +199,11 @@ export class LogArchive {
   }
 
   async #enforceRules(store: BlockStore): Promise<void> {
-    const stored = store.metadata.rules;
-    const rules = { ...(this.#receivedRules ?? stored), purges: mergePurges(stored.purges, this.#rules.purges) };
+    const storedRules = store.metadata.rules;
+    const rules = {
+      ...(this.#receivedRules ?? storedRules),
+      purges: mergePurges(storedRules.purges, this.#rules.purges),
+    };
     this.#rules = rules;
     for (const [id, buffer] of this.#buffers) {
       if (shouldKeepLogs(rules, buffer.origin)) this.#setLines(buffer, this.#filterRetained(buffer));
@@ -286,8 +289,8 @@ export class LogArchive {
   }
 
   #filterRetained({ origin, lines }: TaskBuffer): KeptLine[] {
-    const from: LogStamp = computeServiceCutoff(this.#rules, origin.service_name, this.#clock.now());
-    return lines.filter((line) => line.timestamp >= from);
+    const cutoff: LogStamp = computeServiceCutoff(this.#rules, origin.service_name, this.#clock.now());
+    return lines.filter((line) => line.timestamp >= cutoff);
   }
   #setLines(buffer: TaskBuffer, lines: KeptLine[]): void {
     buffer.lines = lines;

@@ -155,10 +155,10 @@ export class BlockStore {
     const disabledOrigins = [...origins, ...affected.map((head) => head.origin)].filter(
       (origin) => !shouldKeepLogs(rules, origin),
     );
-    const forgotten = [...new Set(disabledOrigins.map(({ task_id }) => task_id))].filter((id) =>
+    const deletedPositionIds = [...new Set(disabledOrigins.map(({ task_id }) => task_id))].filter((id) =>
       this.positions.delete(id),
     );
-    if (forgotten.length > 0) await this.#db.write(forgotten.map((id) => [POSITION_PREFIX + id]));
+    if (deletedPositionIds.length > 0) await this.#db.write(deletedPositionIds.map((id) => [POSITION_PREFIX + id]));
     // New purges cause a compaction of the database even without affected blocks: an interrupted call may have deleted
     // the blocks, but left their bytes in the files.
     const newPurges = rules.purges.filter(({ service_name: name, until }) =>

@@ -28,14 +28,14 @@ export function encodeBlock(lines: readonly KeptLine[]): Buffer {
   let offset = CELL_BYTES + COLUMNS * columnBytes;
   const bytes = Buffer.allocUnsafeSlow(lines.reduce((sum, { data }) => sum + data.length + 1, offset));
   bytes.writeUInt32LE(lines.length);
-  let second = { text: '-', number: 0 };
+  let currentSecond = { text: '-', number: 0 };
   lines.forEach(({ timestamp, stream, data }, i) => {
-    if (!timestamp.startsWith(second.text)) {
+    if (!timestamp.startsWith(currentSecond.text)) {
       const text = timestamp.slice(0, SECONDS_END);
-      second = { text, number: (parseTime(`${text}Z`) / SECOND) >>> 0 };
+      currentSecond = { text, number: (parseTime(`${text}Z`) / SECOND) >>> 0 };
     }
     const nanos = Number(timestamp.slice(SECONDS_END + 1, -1));
-    bytes.writeUInt32LE(second.number, CELL_BYTES + CELL_BYTES * i);
+    bytes.writeUInt32LE(currentSecond.number, CELL_BYTES + CELL_BYTES * i);
     bytes.writeUInt32LE(nanos + (stream === 'stderr' ? STDERR_BIT : 0), CELL_BYTES + columnBytes + CELL_BYTES * i);
     bytes.writeUInt32LE(data.length, CELL_BYTES + 2 * columnBytes + CELL_BYTES * i);
     bytes.set(data, offset);

@@ -24,7 +24,7 @@ export class LogFileWatcher {
   /** The oldest rotated file when the stream was opened. */
   #oldestRotatedFile: string | undefined;
   /** The results of the last two calls of `hasChanged`. */
-  #changed = { now: false, before: false };
+  #sizeChanges = { now: false, before: false };
 
   constructor(probe: LogFileProbe, path: string) {
     this.#probe = probe;
@@ -69,9 +69,9 @@ export class LogFileWatcher {
   /** Whether the file's size has changed since the last call. */
   hasChanged(): boolean {
     const size = this.#probe.getSize(this.#path);
-    this.#changed = { now: size !== this.#size, before: this.#changed.now };
+    this.#sizeChanges = { now: size !== this.#size, before: this.#sizeChanges.now };
     this.#size = size;
-    return this.#changed.now;
+    return this.#sizeChanges.now;
   }
   /**
    * Whether the file may have lines that the stream has not delivered, given that the stream was silent between the
@@ -79,6 +79,6 @@ export class LogFileWatcher {
    * before the first of these calls.
    */
   mayHaveUnreadLines(): boolean {
-    return this.#changed.now || (this.#changed.before && !this.isSameFile());
+    return this.#sizeChanges.now || (this.#sizeChanges.before && !this.isSameFile());
   }
 }

@@ -74,16 +74,18 @@ function listLinesWithMatch(visible: VisibleText, find: (from: number) => number
  */
 export function createThreadMatcher(
   program: URL,
-  text: LogPatternSource,
+  patternSource: LogPatternSource,
   clock: Clock,
   signal: AbortSignal,
 ): BlockMatcher {
-  const thread = new Worker(program, { workerData: { pattern: text.pattern, ignore_case: text.ignore_case } });
+  const thread = new Worker(program, {
+    workerData: { pattern: patternSource.pattern, ignore_case: patternSource.ignore_case },
+  });
   const failed = new AbortController();
   thread.on('error', (error) => failed.abort(error));
   const mutex = new Mutex();
   const createTimeoutError = (): Error => swarmError('LOG_PATTERN_SLOW', { seconds: limits.log_pattern_ms / 1000 });
-  const limit = {
+  const timeoutOptions = {
     ms: limits.log_pattern_ms,
     createTimeoutError,
     signal: AbortSignal.any([signal, failed.signal]),
@@ -100,13 +102,15 @@ export function createThreadMatcher(
   };
   // Every match contains one of these words. Checking here that a block has none of them is cheaper than copying the
   // block to the thread.
-  const words = findRequiredWords(text.pattern);
+  const words = findRequiredWords(patternSource.pattern);
   const findCandidates = createCaseInsensitiveFinder(words.join('').length <= WORD_LENGTH_MAX ? words : ['']);
   return {
     match: async (block) =>
       findCandidates(block).length === 0
         ? []
-        : mutex.run(() => runWithTimeout(clock, limit, (attemptSignal) => matchInThread(block, attemptSignal))),
+        : mutex.run(() =>
+            runWithTimeout(clock, timeoutOptions, (attemptSignal) => matchInThread(block, attemptSignal)),
+          ),
     close: () => {
       failed.abort(swarmError('CANCELLED', { why: 'the search has ended' }));
       void thread.terminate();
@@ -115,9 +119,9 @@ export function createThreadMatcher(
 }
 
 /** Runs in the worker thread. Replies to each block with the indexes of its matching lines. */
-export async function serveMatchRequests(port: MessagePort, text: LogPatternSource): Promise<void> {
-  const matches = await compilePattern(text);
-  const findCandidates = createCaseInsensitiveFinder(findRequiredWords(text.pattern));
+export async function serveMatchRequests(port: MessagePort, patternSource: LogPatternSource): Promise<void> {
+  const matches = await compilePattern(patternSource);
+  const findCandidates = createCaseInsensitiveFinder(findRequiredWords(patternSource.pattern));
   port.on('message', (bytes: Uint8Array) => {
     const block = new LogBlock(bytes);
     port.postMessage(findCandidates(block).filter((line) => matches(block.getData(line))));

@@ -6,7 +6,7 @@
 /** Splits a pattern into escapes, character classes, counted repetitions, openings of groups, and single characters. */
 const TOKEN =
   /\\[pPx]\{[^}]*\}|\\[pP].|\\x..|\\\d+|\\.|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}|\((?:\?(?:P?<\w+>|[a-zA-Z-]*:))?|./gsu;
-const FLAGS = /\(\?[a-zA-Z-]*\)/;
+const INLINE_FLAGS = /\(\?[a-zA-Z-]*\)/;
 const LITERAL_CHARACTER = /^(?:(?![.^$\\{}])[ -~]|\\[!-/:-@[-`{-~ ])$/;
 
 /** Every match contains at least one of these words. The empty word is in every line, and so filters nothing. */
@@ -17,8 +17,8 @@ const NO_REQUIREMENT: RequiredWords = [''];
 
 /** Returns ASCII words such that every match of a valid pattern contains one of them, ignoring case. */
 export function findRequiredWords(pattern: string): RequiredWords {
-  const body = pattern.search(FLAGS) === 0 ? pattern.replace(FLAGS, '') : pattern;
-  if (FLAGS.test(body) || body.includes('\\Q')) return NO_REQUIREMENT;
+  const body = pattern.search(INLINE_FLAGS) === 0 ? pattern.replace(INLINE_FLAGS, '') : pattern;
+  if (INLINE_FLAGS.test(body) || body.includes('\\Q')) return NO_REQUIREMENT;
   return parseGroup((body.match(TOKEN) ?? []).reverse());
 }
 

@@ -107,9 +107,9 @@ export class SearchResults {
     /** A search without an end has LAST_STAMP as its `until`. */
     const duration = Math.max(1, (period.until === LAST_STAMP ? startedAt : parseTime(period.until)) - since);
     let sentAt = clock.monotonic();
-    for await (const found of loadWithPrefetch(pieces, (piece) => this.#scan(piece))) {
-      for (const line of found?.hits ?? []) {
-        const share = ((found?.block.getMillis(line) ?? 0) - since) / duration;
+    for await (const scanned of loadWithPrefetch(pieces, (piece) => this.#scan(piece))) {
+      for (const line of scanned?.hits ?? []) {
+        const share = ((scanned?.block.getMillis(line) ?? 0) - since) / duration;
         const bucket = Math.min(counts.length - 1, Math.floor(share * counts.length));
         counts[bucket] = (counts[bucket] ?? 0) + 1;
       }
@@ -123,11 +123,11 @@ export class SearchResults {
 
   async *#streamLines(pieces: readonly SearchCandidate[]): AsyncGenerator<SearchLogsResponseInput> {
     const { request, nodeId } = this.#search;
-    const sent = this.#sentLines;
+    const sentLinesByTask = this.#sentLines;
     const load = async (piece: SearchCandidate): Promise<(KeptLine & { origin: KeptLogOrigin })[]> => {
-      const found = this.canSendMore(piece.origin) ? await this.#scan(piece) : undefined;
+      const scanned = this.canSendMore(piece.origin) ? await this.#scan(piece) : undefined;
       await nextTurn();
-      return found?.hits.map((line) => ({ ...found.block.getLine(line), origin: piece.origin })) ?? [];
+      return scanned?.hits.map((line) => ({ ...scanned.block.getLine(line), origin: piece.origin })) ?? [];
     };
     const order = { newestFirst: request.newest_first, most: limits.log_batch_lines_max };
     for await (const batch of mergeByTime(pieces, load, order)) {
@@ -140,9 +140,9 @@ export class SearchResults {
           yield response;
           [response, bytes] = [{ origins: [], lines: [] }, 0];
         }
-        if (!sent.has(task_id))
+        if (!sentLinesByTask.has(task_id))
           response.origins.push({ task_id, node_id: nodeId, service_id, service_name, stack, slot });
-        sent.set(task_id, (sent.get(task_id) ?? 0) + 1);
+        sentLinesByTask.set(task_id, (sentLinesByTask.get(task_id) ?? 0) + 1);
         response.lines.push({ task_id, node_id: nodeId, timestamp, stream, data });
         bytes += data.length;
         this.#remainingLines--;

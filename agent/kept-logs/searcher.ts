@@ -112,20 +112,22 @@ export class LogSearcher {
     const { requests } = request.filter ?? EMPTY_FILTER;
     const isInScope = (origin: KeptLogOrigin): boolean =>
       origin.requests === requests && scopeIncludesOrigin(scope, { ...origin, node_id: nodeId });
-    const found = await archive.find((candidate) => overlaps(candidate, period) && isInScope(candidate.origin));
+    const archiveMatches = await archive.find(
+      (candidate) => overlaps(candidate, period) && isInScope(candidate.origin),
+    );
     const { rules } = archive;
-    const periods = new Map<string, LogTimeRange>();
+    const retainedPeriods = new Map<string, LogTimeRange>();
     const getRetainedPeriod = (name: string): LogTimeRange => {
-      const retained = periods.get(name) ?? {
+      const retained = retainedPeriods.get(name) ?? {
         ...period,
         since: maxStamp(period.since, computeServiceCutoff(rules, name, startedAt)),
       };
-      periods.set(name, retained);
+      retainedPeriods.set(name, retained);
       return retained;
     };
 
     /** A gap with the cause `lost` means that the whole archive was lost, so it concerns every service. */
-    const gaps = found.gaps.filter(
+    const gaps = archiveMatches.gaps.filter(
       (gap) =>
         overlaps(gap, getRetainedPeriod(gap.service_name)) &&
         (gap.cause === 'lost' || (gap.requests === requests && scopeIncludesService(scope, gap))),
@@ -136,10 +138,10 @@ export class LogSearcher {
       const backlog = tailer?.backlog;
       return backlog && backlog.since < period.until ? this.#describeMissingLines(origin, backlog.why) : [];
     });
-    if (found.trouble)
+    if (archiveMatches.trouble)
       missing.push({
         node_id: nodeId,
-        message: `node ${hostname()} cannot read the lines that it keeps: ${found.trouble}`,
+        message: `node ${hostname()} cannot read the lines that it keeps: ${archiveMatches.trouble}`,
       });
     yield {
       gaps: gaps.map((gap) => toResponseGap(gap, { ...search, period: getRetainedPeriod(gap.service_name) })),
@@ -147,24 +149,24 @@ export class LogSearcher {
     };
 
     /** Restricts each piece to the retained period, and omits the pieces that have no lines in that period. */
-    const archived = found.pieces
+    const archived = archiveMatches.pieces
       .map((piece) => ({ ...piece, ...getRetainedPeriod(piece.origin.service_name) }))
       .filter((piece) => overlaps(piece, piece) && shouldKeepLogs(rules, piece.origin));
     // The engine may still have lines that are too old for the archive. They get a phase of their own, since they are
     // slow to read, and the newer lines are often enough.
     const cutoff = rules.retention?.off ? FIRST_STAMP : computeRetentionCutoff(rules, startedAt);
-    const old: SearchPhase = {
+    const oldPhase: SearchPhase = {
       period: { ...period, until: cutoff < period.until ? cutoff : period.until },
       archived: [],
       engineSources: matchingSources.filter(({ createdAt, tailer }) => createdAt < cutoff && !tailer?.backlog),
     };
-    const recent: SearchPhase = {
+    const recentPhase: SearchPhase = {
       period: { ...period, since: maxStamp(period.since, cutoff) },
       archived,
       engineSources: matchingSources.filter(({ origin }) => !shouldKeepLogs(rules, origin)),
     };
     const results = new SearchResults(search);
-    for (const phase of request.newest_first ? [recent, old] : [old, recent])
+    for (const phase of request.newest_first ? [recentPhase, oldPhase] : [oldPhase, recentPhase])
       yield* this.#searchPhase(search, phase, results);
   }
 

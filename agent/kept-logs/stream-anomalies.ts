@@ -21,20 +21,21 @@ export function createAnomalyFinder(clock: Clock, isFileReadable: boolean): (lin
   let previous = { written: Infinity, arrived: 0 };
   return (lines) => {
     const arrived = clock.now();
-    let found = -1;
+    let anomalyIndex = -1;
     lines.forEach((line, i) => {
-      const written = parseTime(line.timestamp);
-      const interval = written - previous.written;
+      const writtenAt = parseTime(line.timestamp);
+      const interval = writtenAt - previous.written;
       // The engine skips files only while its reader is behind, that is, if this line was written before the previous
       // one arrived.
       const mayHaveSkipped = isFileReadable
         ? interval > 0
-        : interval >= SKIPPED_FILE_MIN_GAP && written < previous.arrived;
-      if (found < 0 && written > openedAt && (mayHaveSkipped || isRepeat(line, lastByStream[line.stream]))) found = i;
-      previous = { written, arrived };
+        : interval >= SKIPPED_FILE_MIN_GAP && writtenAt < previous.arrived;
+      if (anomalyIndex < 0 && writtenAt > openedAt && (mayHaveSkipped || isRepeat(line, lastByStream[line.stream])))
+        anomalyIndex = i;
+      previous = { written: writtenAt, arrived };
       lastByStream[line.stream] = line;
     });
-    return found;
+    return anomalyIndex;
   };
 }
 

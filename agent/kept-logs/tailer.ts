@@ -70,7 +70,7 @@ export class Tailer {
   readonly #createdAt: LogStamp;
   readonly #inspected: TailedContainer['inspected'];
   readonly #stop = new AbortController();
-  #stream = new AbortController();
+  #streamAbort = new AbortController();
   #wake: () => void = () => undefined;
   /** Ends the wait for more lines to accumulate. */
   #endBatchWait: () => void = () => undefined;
@@ -79,7 +79,7 @@ export class Tailer {
   /** Whether the removal of the container is waiting for this tailer. */
   #isRemovalWaiting = false;
   #engineError: { message: string; checks: number } | undefined;
-  #file: LogFileWatcher | undefined;
+  #logFile: LogFileWatcher | undefined;
   #mayBeTruncated = false;
   /** Whether received lines were discarded, and no stream has overlapped the read position since. */
   #hasDroppedLines = false;
@@ -121,7 +121,7 @@ export class Tailer {
   }
   stop(): void {
     this.#stop.abort();
-    this.#stream.abort();
+    this.#streamAbort.abort();
     this.#wake();
   }
 
@@ -144,10 +144,10 @@ export class Tailer {
     const isSilent = !this.#hasReceivedLines;
     this.#hasReceivedLines = false;
     if (isSilent) this.#lag = 0;
-    const hasChanged = this.#file?.hasChanged() ?? false;
-    if (isSilent && this.#file?.mayHaveUnreadLines()) {
+    const hasChanged = this.#logFile?.hasChanged() ?? false;
+    if (isSilent && this.#logFile?.mayHaveUnreadLines()) {
       this.#mayBeTruncated = true;
-      this.#stream.abort();
+      this.#streamAbort.abort();
     }
     if (hasChanged || !this.#engineError || ++this.#engineError.checks % CHECKS_PER_RETRY === 0) this.#wake();
   }
@@ -187,14 +187,14 @@ export class Tailer {
 
   async #read(follow: boolean): Promise<StreamResult> {
     const { engine, archive, clock } = this.#deps;
-    if (follow && !this.#file) {
+    if (follow && !this.#logFile) {
       const { logPath: path } = this.#inspected ?? (await engine.inspectContainer(this.#containerId));
-      if (path) this.#file = new LogFileWatcher(this.#deps, path);
+      if (path) this.#logFile = new LogFileWatcher(this.#deps, path);
     }
-    if (this.#file?.hasHole()) return this.#readStream({ follow, tail: TAIL_LAST_LINE, since: '' });
-    const latest = getLatestStamp(this.#position);
+    if (this.#logFile?.hasHole()) return this.#readStream({ follow, tail: TAIL_LAST_LINE, since: '' });
+    const lastReadStamp = getLatestStamp(this.#position);
     // The engine counts a tail from where it believes that the file ends, which is wrong after a truncation.
-    const tails = latest === undefined || this.#mayBeTruncated ? [] : TAIL_SIZES;
+    const tails = lastReadStamp === undefined || this.#mayBeTruncated ? [] : TAIL_SIZES;
     for (const tail of tails) {
       const result = await this.#readStream({ follow, tail, since: '' }).catch((error: unknown) => {
         if (hasCode(error, 'ENGINE_REFUSED')) return 'short' as const;
@@ -203,7 +203,7 @@ export class Tailer {
       if (result !== 'short') return result;
     }
     this.#mayBeTruncated = false;
-    const from = latest ?? computeServiceCutoff(archive.rules, this.#origin.service_name, clock.now());
+    const from = lastReadStamp ?? computeServiceCutoff(archive.rules, this.#origin.service_name, clock.now());
     return this.#readStream({
       follow,
       tail: TAIL_ALL,
@@ -214,13 +214,13 @@ export class Tailer {
   async #readStream(query: Pick<EngineLogQuery, 'follow' | 'tail' | 'since'>): Promise<StreamResult> {
     const { engine, archive, clock } = this.#deps;
     if (this.#isStopped) return 'doubt';
-    const { signal } = (this.#stream = new AbortController());
-    const latest = getLatestStamp(this.#position);
+    const { signal } = (this.#streamAbort = new AbortController());
+    const lastReadStamp = getLatestStamp(this.#position);
     const isNew = createNewLineFilter(this.#position);
-    const findAnomaly = createAnomalyFinder(clock, this.#file?.isReadable ?? false);
-    this.#file?.handleStreamOpened();
+    const findAnomaly = createAnomalyFinder(clock, this.#logFile?.isReadable ?? false);
+    this.#logFile?.handleStreamOpened();
     const isLastTry = !TAIL_SIZES.includes(query.tail);
-    let hasOverlap = latest === undefined;
+    let hasOverlap = lastReadStamp === undefined;
     try {
       const bothStreams = { ...query, stdout: true, stderr: true };
       for await (const batch of engine.logs(this.#containerId, bothStreams, signal, this.#inspected?.tty)) {
@@ -228,15 +228,15 @@ export class Tailer {
         const lines = normalizeTimestamps(batch, clock);
         const first = lines[0]?.timestamp;
         if (first === undefined) continue;
-        if (!hasOverlap && latest !== undefined) {
-          if (!isLastTry && first >= latest) return 'short';
-          if (first > latest) this.#recordGap('rotated', first);
+        if (!hasOverlap && lastReadStamp !== undefined) {
+          if (!isLastTry && first >= lastReadStamp) return 'short';
+          if (first > lastReadStamp) this.#recordGap('rotated', first);
           hasOverlap = true;
         }
-        this.#hasDroppedLines = this.#file?.hasLostRotatedFiles() ?? false;
+        this.#hasDroppedLines = this.#logFile?.hasLostRotatedFiles() ?? false;
         if (this.#hasDroppedLines) return 'doubt';
         const anomalyIndex = query.follow ? findAnomaly(lines) : -1;
-        const isSafe = anomalyIndex < 0 || this.#file?.isSameFile() === true;
+        const isSafe = anomalyIndex < 0 || this.#logFile?.isSameFile() === true;
         await this.#addThrottled((isSafe ? lines : lines.slice(0, anomalyIndex)).filter(isNew));
         if (!isSafe) return 'doubt';
         if (archive.isFull(this.#origin.task_id) && !(await archive.waitForRoom(this.#origin.task_id)))
@@ -250,7 +250,7 @@ export class Tailer {
       this.#hasDroppedLines = false;
       return 'ended';
     } finally {
-      this.#stream.abort(); // an open stream keeps the engine's rotated files on the disk
+      this.#streamAbort.abort(); // an open stream keeps the engine's rotated files on the disk
     }
   }
 

@@ -82,7 +82,7 @@ const DNS_FAULT = createRetryingFault('network_failed', 'containers there cannot
 export class NetworkApplier {
   readonly #options: NetworkApplierOptions;
   /** The desired kernel entries. */
-  readonly #desired = new ClaimMap<EntryOwner>();
+  readonly #desiredEntries = new ClaimMap<EntryOwner>();
   readonly #goneAddresses: GoneAddressTracker;
   readonly #staleFlows: StaleFlowCleaner;
   readonly #conntrackCleaner: GoneConnectionCleaner;
@@ -91,13 +91,13 @@ export class NetworkApplier {
   readonly #dnsFallback: DnsFallback;
   #dirty: DirtyRecords = createDirtyRecords();
   /** Keys of entries that the last run could not write. */
-  #unwritten: ReadonlySet<string> = new Set();
+  #unwrittenKeys: ReadonlySet<string> = new Set();
   /** The changes that the current run applies. */
   #inProgress: DirtyRecords | undefined;
   #devices: HostDevice[] = [];
   #engineNetworks: EngineNetworkDetails[] | undefined;
   /** Devices that this node has created or repaired since it has last compared the kernel's entries. */
-  readonly #rebuilt = new Set<string>();
+  readonly #rebuiltDevices = new Set<string>();
   #failures = new Map<string, SwarmError>();
   #problems: string[] = [];
   /**
@@ -113,9 +113,9 @@ export class NetworkApplier {
     this.#dnsFallback = new DnsFallback(options);
     this.#staleFlows = new StaleFlowCleaner(commands, records);
     this.#firewall = new HostFirewall(options);
-    const isEnded = (address: string): boolean => this.#goneAddresses.has(address);
-    this.#conntrackCleaner = new GoneConnectionCleaner({ commands, log, isEnded });
-    this.#resetter = sendSyn && new ConnectionResetter({ commands, sendSyn, isEnded, clock, log });
+    const isGone = (address: string): boolean => this.#goneAddresses.has(address);
+    this.#conntrackCleaner = new GoneConnectionCleaner({ commands, log, isEnded: isGone });
+    this.#resetter = sendSyn && new ConnectionResetter({ commands, sendSyn, isEnded: isGone, clock, log });
   }
 
   get dirty(): DirtyRecords {
@@ -199,31 +199,31 @@ export class NetworkApplier {
     // `records.mesh` has the ingress network and its extensions, which are networks that add addresses to it. Before
     // the devices are first listed, no extension counts as absent: the devices of an earlier process may exist and be
     // in use.
-    const absent =
+    const absentExtensions =
       this.#devices.length === 0
         ? []
         : records.mesh.filter(({ extension, vni }) => extension && !this.isNetworkUp(vni));
     records.setAbsentExtensions(
-      absent.map(({ id }) => id),
+      absentExtensions.map(({ id }) => id),
       dirty,
     );
-    const touched = new Set(this.#unwritten);
+    const touched = new Set(this.#unwrittenKeys);
     for (const recordId of dirty.recordIds)
-      this.#desired.claim(recordId, computeRecordEntries(recordId, records, nodeId), touched);
-    const goneEndpoints = this.#goneAddresses.update(dirty, this.#desired, touched);
+      this.#desiredEntries.claim(recordId, computeRecordEntries(recordId, records, nodeId), touched);
+    const goneEndpoints = this.#goneAddresses.update(dirty, this.#desiredEntries, touched);
     this.#staleFlows.recordChanges(dirty);
-    this.#desired.claim('host', this.#options.ownPorts(), touched);
+    this.#desiredEntries.claim('host', this.#options.ownPorts(), touched);
     if (devices) this.#updateDevices(devices, touched);
     // The kernel accepts no overlapping subnets in a set, and a new network may overlap with one of the engine's own
     // networks.
     const hasChanged =
       devices?.networks ?? [...dirty.recordIds].some((recordId) => getRecordKind(recordId) === 'network');
     if (this.#engineNetworks && hasChanged)
-      this.#desired.claim('engine', computeEngineSubnetEntries(this.#engineNetworks, records), touched);
+      this.#desiredEntries.claim('engine', computeEngineSubnetEntries(this.#engineNetworks, records), touched);
     const { kernel } = this.#options;
     if (records.networks.size > 0) {
       await collectError(errors, () => this.#writeEntries(touched, { devices, isFullCheck }));
-      this.#unwritten = errors.length === 0 ? new Set() : touched;
+      this.#unwrittenKeys = errors.length === 0 ? new Set() : touched;
       if (this.#tableError !== undefined) this.#tableError = kernel.hasTable ? undefined : errors[0];
       const changed = [...dirty.endpoints.keys()].map((key) => records.endpoints.get(key));
       await collectError(errors, () =>
@@ -293,18 +293,18 @@ export class NetworkApplier {
     const { kernel } = this.#options;
     this.#failures = failures;
     const existing = new Set(this.#devices.map(({ name }) => name));
-    const lost = new Set(
-      [...this.#desired.keys()].map(parseEntryDevice).filter((name) => name !== '' && !existing.has(name)),
+    const missingDevices = new Set(
+      [...this.#desiredEntries.keys()].map(parseEntryDevice).filter((name) => name !== '' && !existing.has(name)),
     );
-    kernel.forgetDevices(new Set([...replaced, ...lost]));
-    for (const name of replaced) this.#rebuilt.add(name);
-    for (const key of this.#desired.keys()) if (replaced.has(parseEntryDevice(key))) touched.add(key);
+    kernel.forgetDevices(new Set([...replaced, ...missingDevices]));
+    for (const name of replaced) this.#rebuiltDevices.add(name);
+    for (const key of this.#desiredEntries.keys()) if (replaced.has(parseEntryDevice(key))) touched.add(key);
     if (networks) this.#engineNetworks = networks;
     this.#claimMssClamps(touched);
   }
   #claimMssClamps(touched: Set<string>): void {
     const { records, selfAddr } = this.#options;
-    this.#desired.claim(
+    this.#desiredEntries.claim(
       'clamps',
       computeMssClampEntries(records.networks.values(), findUnderlay(this.#devices, selfAddr())),
       touched,
@@ -319,7 +319,7 @@ export class NetworkApplier {
       return;
     }
     try {
-      await kernel.change(touched, (key) => this.#desired.get(key), this.#devices);
+      await kernel.change(touched, (key) => this.#desiredEntries.get(key), this.#devices);
     } catch (error) {
       log.warn({ err: getErrorMessage(error) }, 'changing the networks failed: reading their present state');
       await this.#repair(request);
@@ -335,21 +335,23 @@ export class NetworkApplier {
       // the table may have to be created again before it answers.
       const { entries } = await kernel.read(this.#devices);
       const prefixes = [entryKey.element('inside'), entryKey.element('inside6')];
-      const inside = [...entries].filter(([key]) => prefixes.some((prefix) => key.startsWith(prefix)));
-      this.#desired.claim('engine', new Map(inside), new Set());
+      const engineSubnetEntries = [...entries].filter(([key]) => prefixes.some((prefix) => key.startsWith(prefix)));
+      this.#desiredEntries.claim('engine', new Map(engineSubnetEntries), new Set());
     }
     if (!kernel.isKnown) this.#staleFlows.markAllSuspect();
-    const unexpected = await kernel.repair(this.#desired.toMap(), this.#devices);
+    const unexpected = await kernel.repair(this.#desiredEntries.toMap(), this.#devices);
     if (unexpected.length > 0) this.#staleFlows.markAllSuspect();
     // The device reconciler changes devices, and with them their entries, concurrently with these runs. So a changed
     // entry of a device proves another program's work only in a run that the device reconciler has requested and waits
     // for, and only if it has not rebuilt that device.
-    const isUntouched = (device: string): boolean => request.devices !== undefined && !this.#rebuilt.has(device);
-    const foreign = unexpected.filter((key) => parseEntryDevice(key) === '' || isUntouched(parseEntryDevice(key)));
-    this.#rebuilt.clear();
-    if (foreign.length === 0) return;
+    const isUntouched = (device: string): boolean => request.devices !== undefined && !this.#rebuiltDevices.has(device);
+    const foreignChanges = unexpected.filter(
+      (key) => parseEntryDevice(key) === '' || isUntouched(parseEntryDevice(key)),
+    );
+    this.#rebuiltDevices.clear();
+    if (foreignChanges.length === 0) return;
     log.warn(
-      { count: foreign.length, some: foreign.slice(0, 10) },
+      { count: foreignChanges.length, some: foreignChanges.slice(0, 10) },
       'repaired network settings that somebody had changed',
     );
     this.#options.onRepaired?.();

@@ -51,7 +51,7 @@ export interface NetworkCapabilityOptions {
 export class NetworkCapabilityChecker {
   readonly #options: NetworkCapabilityOptions;
   /** Programs that do not run. */
-  readonly #missing = new Set<RequiredProgram>();
+  readonly #missingPrograms = new Set<RequiredProgram>();
   readonly #networkWarning: DedupedWarning;
   readonly #encryptionWarning: DedupedWarning;
   readonly #checks = new SingleFlight(() => this.#check());
@@ -73,7 +73,7 @@ export class NetworkCapabilityChecker {
   /** Why no task in an overlay network can start here; "" if tasks can. */
   get problem(): string {
     const { commands, applier } = this.#options;
-    const missing = [...this.#missing].flatMap(({ argv: [name], isEssential }) =>
+    const missing = [...this.#missingPrograms].flatMap(({ argv: [name], isEssential }) =>
       isEssential ? [`${name} does not run: ${adviseTool(commands.packaging, name)}`] : [],
     );
     // A working network overrides a failed trial.
@@ -115,8 +115,8 @@ export class NetworkCapabilityChecker {
     const { commands, wireguard, applier } = this.#options;
     const checkProgram = async (program: RequiredProgram): Promise<void> => {
       const isRunnable = await canRun(commands, program.argv);
-      if (isRunnable === true) this.#missing.delete(program);
-      else if (isRunnable === false) this.#missing.add(program);
+      if (isRunnable === true) this.#missingPrograms.delete(program);
+      else if (isRunnable === false) this.#missingPrograms.add(program);
     };
     await Promise.all([...PROGRAMS.map(checkProgram), this.#loadBridgeFilter(), wireguard.recheck()]);
     if (applier.isWorking) this.#trialProblem = '';
@@ -136,7 +136,7 @@ export class NetworkCapabilityChecker {
   /** Call it when `wireguard` or `applier` may have a new result. Reports changes. */
   reportChanges(): void {
     const { wireguard, onChange } = this.#options;
-    const missing = [...this.#missing].map(({ argv: [name] }) => name);
+    const missing = [...this.#missingPrograms].map(({ argv: [name] }) => name);
     const summary = [
       ...missing,
       this.problem,

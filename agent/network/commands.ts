@@ -93,9 +93,13 @@ export async function canRun(commands: CommandRunner, argv: readonly string[]): 
 const NOT_EXECUTABLE_CODES = [126, 127];
 
 const createCommandError = (argv: readonly string[], detail: string, cause?: unknown) =>
-  swarmError('COMMAND_FAILED', { command: argv.slice(0, 4).join(' '), detail: detail.slice(0, DETAIL_MAX) }, { cause });
+  swarmError(
+    'COMMAND_FAILED',
+    { command: argv.slice(0, 4).join(' '), detail: detail.slice(0, ERROR_DETAIL_LENGTH_MAX) },
+    { cause },
+  );
 
-const DETAIL_MAX = 1000;
+const ERROR_DETAIL_LENGTH_MAX = 1000;
 /**
  * Programs are started through long-lived shells ("launchers"), which is cheaper than forking this process. At most
  * this many stay idle. More are started while more programs run at once.
@@ -112,13 +116,13 @@ const ENV = { PATH: PROGRAM_FOLDERS.join(':'), LC_ALL: 'C' };
  * program's exit. The shell ignores signals to the whole process group, because a background program ignores some of
  * them too, and would be orphaned.
  */
-const WHILE_INPUT_IS_OPEN = '"$@" & trap "" HUP INT QUIT TERM; exec >&- 2>&-; read -r _; kill -KILL $!; wait $!';
+const RUN_WHILE_STDIN_IS_OPEN = '"$@" & trap "" HUP INT QUIT TERM; exec >&- 2>&-; read -r _; kill -KILL $!; wait $!';
 
 /**
  * A shell script that runs a program in its own cgroup, if systemd grants one. Without default dependencies, a host
  * shutdown does not stop the program while tasks are still being drained.
  */
-const IN_OWN_SCOPE = `command -v "$1" >/dev/null || exit 127
+const RUN_IN_OWN_SCOPE = `command -v "$1" >/dev/null || exit 127
 scope='systemd-run --quiet --scope --collect --property=DefaultDependencies=no'
 if $scope true 2>/dev/null; then exec $scope "$@"; else exec "$@"; fi`;
 
@@ -151,7 +155,7 @@ export class SystemCommandRunner implements CommandRunner {
     }
   }
   startDaemon(argv: readonly string[]): Promise<ProgramResult> {
-    return this.run(hasSystemd() ? ['sh', '-c', IN_OWN_SCOPE, 'sh', ...argv] : argv);
+    return this.run(hasSystemd() ? ['sh', '-c', RUN_IN_OWN_SCOPE, 'sh', ...argv] : argv);
   }
   async #launch(argv: readonly string[], input: string): Promise<ProgramResult> {
     this.#idleLaunchers = this.#idleLaunchers.filter(({ isIdle }) => isIdle);
@@ -169,11 +173,14 @@ export class SystemCommandRunner implements CommandRunner {
   async follow(argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): Promise<string> {
     let stderr = '';
     try {
-      const [program, ...args] = withDefaultOomScore(['sh', '-c', WHILE_INPUT_IS_OPEN, 'sh', ...argv]);
+      const [program, ...args] = withDefaultOomScore(['sh', '-c', RUN_WHILE_STDIN_IS_OPEN, 'sh', ...argv]);
       const shell = spawn(program, args, { env: ENV });
       await once(shell, 'spawn');
       const closeInput = (): void => void shell.stdin.destroy();
-      shell.stderr.on('data', (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-DETAIL_MAX)));
+      shell.stderr.on(
+        'data',
+        (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-ERROR_DETAIL_LENGTH_MAX)),
+      );
       createInterface({ input: shell.stdout }).on('line', onLine).on('close', closeInput);
       if (signal.aborted) closeInput();
       signal.addEventListener('abort', closeInput);

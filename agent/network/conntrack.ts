@@ -89,10 +89,10 @@ export class StaleFlowCleaner {
   ): Promise<void> {
     if (this.#detector.isEmpty) return;
     const isStale = this.#detector.createStaleCheck(devices);
-    let left = 0;
+    let undeletedCount = 0;
     for (const listOptions of this.#detector.mayBeIpv6 ? BOTH_FAMILIES : [[]])
-      left += await deleteFlows(this.#commands, 'udp', listOptions, isStale);
-    if (left > 0) {
+      undeletedCount += await deleteFlows(this.#commands, 'udp', listOptions, isStale);
+    if (undeletedCount > 0) {
       const what = 'the number of stale UDP flows that are deleted at once';
       throw swarmError('LIMIT_REACHED', { what, limit: limits.network_forgotten_max });
     }
@@ -152,7 +152,7 @@ export class GoneConnectionCleaner {
   readonly #log: Log;
   readonly #warning: DedupedWarning;
   /** Whether the address is still unused. */
-  readonly #isEnded: (address: string) => boolean;
+  readonly #isAddressUnused: (address: string) => boolean;
   #pending = new Set<string>();
   #running: Promise<void> | undefined;
   #stopped = false;
@@ -161,7 +161,7 @@ export class GoneConnectionCleaner {
     this.#commands = options.commands;
     this.#log = options.log;
     this.#warning = new DedupedWarning(options.log, 'cannot end connections to stopped containers');
-    this.#isEnded = options.isEnded;
+    this.#isAddressUnused = options.isEnded;
   }
 
   enqueue(addresses: Iterable<string>): void {
@@ -177,7 +177,7 @@ export class GoneConnectionCleaner {
   async #run(): Promise<void> {
     await Promise.resolve(); // batches the addresses of this event loop turn
     while (this.#pending.size > 0 && !this.#stopped) {
-      const goneAddresses = new Set([...this.#pending].filter((address) => this.#isEnded(address)));
+      const goneAddresses = new Set([...this.#pending].filter((address) => this.#isAddressUnused(address)));
       this.#pending = new Set();
       for (const protocol of ['tcp', 'sctp']) {
         try {
@@ -192,15 +192,16 @@ export class GoneConnectionCleaner {
   }
   async #deleteConnections(protocol: string, goneAddresses: ReadonlySet<string>): Promise<void> {
     const shouldDelete = ({ responder, isOver }: ConntrackFlow): boolean =>
-      !isOver && goneAddresses.has(responder) && !this.#stopped && this.#isEnded(responder);
+      !isOver && goneAddresses.has(responder) && !this.#stopped && this.#isAddressUnused(responder);
     const listings =
       goneAddresses.size < LIST_ALL_THRESHOLD
         ? [...goneAddresses].map((address) => ['--reply-src', address])
         : getFamilyOptions(goneAddresses);
-    let left = 0;
+    let undeletedCount = 0;
     for (const listOptions of listings) {
-      if (!this.#stopped) left += await deleteFlows(this.#commands, protocol, listOptions, shouldDelete);
+      if (!this.#stopped) undeletedCount += await deleteFlows(this.#commands, protocol, listOptions, shouldDelete);
     }
-    if (left > 0) this.#log.warn({ left, protocol }, 'too many connections to stopped containers: some stay open');
+    if (undeletedCount > 0)
+      this.#log.warn({ left: undeletedCount, protocol }, 'too many connections to stopped containers: some stay open');
   }
 }

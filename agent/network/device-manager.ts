@@ -139,11 +139,11 @@ export class DeviceManager {
       const { firewall } = await this.getEngineInfo();
       const localNode = { nodeId, local: selfAddr(), firewall, tunnel };
       const plan = planDevices(desired, { networks, devices, routes, sysctls }, localNode);
-      const names = new Map(desired.map((network) => [network.id, network.name]));
+      const networkNames = new Map(desired.map((network) => [network.id, network.name]));
       for (const [id, detail] of plan.problems) {
-        state.failures.set(id, swarmError('NETWORK_UNUSABLE', { name: names.get(id) ?? id, detail }));
+        state.failures.set(id, swarmError('NETWORK_UNUSABLE', { name: networkNames.get(id) ?? id, detail }));
       }
-      await this.#executePlan(plan, networks, names, state, options);
+      await this.#executePlan(plan, networks, networkNames, state, options);
       const hasNoChanges = isPlanEmpty(plan);
       state.networks = hasNoChanges ? networks : await engine.listNetworks();
       if (!hasNoChanges) state.devices = await this.listDevices();
@@ -192,7 +192,7 @@ export class DeviceManager {
   async #executePlan(
     plan: DevicePlan,
     networks: readonly EngineNetworkDetails[],
-    names: ReadonlyMap<string, string>,
+    networkNames: ReadonlyMap<string, string>,
     state: DevicesState,
     { mayRemove, signal }: DeviceReconcileOptions,
   ): Promise<void> {
@@ -211,7 +211,7 @@ export class DeviceManager {
     }
     for (const [id, steps] of plan.make) {
       if (signal?.aborted) return;
-      const name = names.get(id) ?? id;
+      const name = networkNames.get(id) ?? id;
       await this.#runAndRecordFailure(state, { id, name }, async () => {
         await this.#setUpNetwork(steps, networks);
         const words = steps.ip.flatMap((line) => line.split(' '));
@@ -240,7 +240,7 @@ export class DeviceManager {
     try {
       await this.#options.engine.createNetwork(config);
     } catch (error) {
-      const conflictingId = CONFLICT.exec(getErrorMessage(error))?.[1];
+      const conflictingId = NETWORK_CONFLICT_PATTERN.exec(getErrorMessage(error))?.[1];
       if (conflictingId === undefined || networks.some(({ id }) => id === conflictingId)) throw error;
       const { rootDir } = await this.getEngineInfo();
       throw swarmError('NETWORK_HIDDEN', { file: `${rootDir}/network/files/local-kv.db` }, { cause: error });
@@ -301,7 +301,7 @@ function toNetworkError(name: string, error: SwarmError): SwarmError {
  * Docker's bridge driver stores a network before the engine does. If the engine stops in between, the driver keeps a
  * network that nobody can remove (moby 18113).
  */
-const CONFLICT = /conflicts with network (\w+) .*: networks have /;
+const NETWORK_CONFLICT_PATTERN = /conflicts with network (\w+) .*: networks have /;
 
 /** Finds the engine's network for one of this node's networks. */
 export const findEngineNetwork = (

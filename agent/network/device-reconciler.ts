@@ -32,8 +32,8 @@ export class DeviceReconciler {
   /** Whether the next check also repairs what other programs have changed. */
   #isFullCheckPending = false;
   /** Networks that have changed since the last check began, and those that the current check covers. */
-  #changed = new Set<string>();
-  #inProgress = new Set<string>();
+  #changedNetworkIds = new Set<string>();
+  #networkIdsInProgress = new Set<string>();
   #firewallAndDnsSync = Promise.resolve();
 
   constructor(options: DeviceReconcilerOptions) {
@@ -42,11 +42,11 @@ export class DeviceReconciler {
 
   /** Marks networks for the next check. */
   markChanged(networkIds: Iterable<string>): void {
-    for (const id of networkIds) this.#changed.add(id);
+    for (const id of networkIds) this.#changedNetworkIds.add(id);
   }
   /** Whether the network was checked since its last change. */
   isReconciled(networkId: string): boolean {
-    return !this.#changed.has(networkId) && !this.#inProgress.has(networkId);
+    return !this.#changedNetworkIds.has(networkId) && !this.#networkIdsInProgress.has(networkId);
   }
 
   /** Runs a check that begins after this call. Resolves with its result. */
@@ -84,12 +84,12 @@ export class DeviceReconciler {
     if (isIdle()) return { err: '' };
     const isFullCheck = this.#isFullCheckPending;
     this.#isFullCheckPending = false;
-    this.#inProgress = this.#changed;
-    this.#changed = new Set();
+    this.#networkIdsInProgress = this.#changedNetworkIds;
+    this.#changedNetworkIds = new Set();
     const deviceState = await devices.reconcile([...records.networks.values()], { mayRemove: mayRemove(), signal });
     const { err } = await recordReconciler.request({ devices: deviceState, isFullCheck });
-    if (!deviceState.networks) this.markChanged(this.#inProgress); // the engine has not answered
-    this.#inProgress = new Set();
+    if (!deviceState.networks) this.markChanged(this.#networkIdsInProgress); // the engine has not answered
+    this.#networkIdsInProgress = new Set();
     if (signal.aborted) return STOPPED_RESULT;
     this.#firewallAndDnsSync = applier.syncFirewallAndDns(deviceState);
     await this.#firewallAndDnsSync;

@@ -33,10 +33,10 @@ export async function findDivertedRoutes(
   commands: CommandRunner,
   networks: readonly NodeNetwork[],
 ): Promise<KnownNodeFault[]> {
-  const blocks = networks.flatMap(({ ipam }) => ipam.flatMap(({ subnet }) => parseSubnet(subnet) ?? []));
-  if (blocks.length === 0) return [];
+  const subnets = networks.flatMap(({ ipam }) => ipam.flatMap(({ subnet }) => parseSubnet(subnet) ?? []));
+  if (subnets.length === 0) return [];
   // The last address of a subnet is the least likely to be this host's own.
-  const sampleAddresses = blocks.map((block) =>
+  const sampleAddresses = subnets.map((block) =>
     formatIpAddress({ family: block.family, value: block.base + countBlockAddresses(block) - 2n }),
   );
   const input = sampleAddresses.map((address) => safeLine`route get ${address}` + '\n').join('');

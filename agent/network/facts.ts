@@ -35,17 +35,17 @@ export function formatAppliedFacts(
 ): NetworkFact[] {
   const applied: NetworkFact[] = [];
   const getDisplayName = (id: string): string => records.networks.get(id)?.name ?? id;
-  const byBridge = new Map(
+  const networksByBridge = new Map(
     networks.flatMap((candidate) =>
       NETWORK_LABEL in candidate.labels ? [[candidate.options[BRIDGE_OPTION] ?? '', candidate]] : [],
     ),
   );
   const getDeviceNetworkName = (device: string): string => {
-    const network = byBridge.get(getBridgeName(parseDeviceVni(device) ?? 0));
+    const network = networksByBridge.get(getBridgeName(parseDeviceVni(device) ?? 0));
     return network ? getDisplayName(network.labels[NETWORK_LABEL] ?? '') : device;
   };
   for (const bridge of devices) {
-    const network = byBridge.get(bridge.name);
+    const network = networksByBridge.get(bridge.name);
     const vxlan = devices.find(
       ({ name, master }) => name === getVxlanName(parseDeviceVni(bridge.name) ?? 0) && master === bridge.name,
     );
@@ -55,7 +55,7 @@ export function formatAppliedFacts(
     const subnets = network.subnets.filter(({ gateway }) => bridgeAddresses.includes(canonicalizeAddress(gateway)));
     // In the notation of the managers, because an engine may write IPv6 addresses differently.
     const subnetTexts = subnets.map(
-      (found) => recordedSubnets.find((candidate) => isSameSubnet(candidate, found)) ?? found,
+      (engineSubnet) => recordedSubnets.find((candidate) => isSameSubnet(candidate, engineSubnet)) ?? engineSubnet,
     );
     applied.push(createFact.network(getDeviceNetworkName(bridge.name), vxlan.vxlan.vni, vxlan.vxlan.port, subnetTexts));
   }
@@ -69,20 +69,23 @@ export function formatAppliedFacts(
   const nodeAddresses = new Set<string>();
   for (const [key, value] of entries) if (/^element node_addresses6? /.test(key)) nodeAddresses.add(value);
   for (const [key, value] of entries) {
-    const [kind, first = '', second = ''] = key.split(' ');
+    const [kind, deviceOrSet = '', item = ''] = key.split(' ');
     if (kind === 'neighbour') {
-      const vtep = entries.get(entryKey.forward(first, value));
+      const vtep = entries.get(entryKey.forward(deviceOrSet, value));
       const peerAddr =
-        first === getTunnelVxlanName(parseDeviceVni(first) ?? 0) ? (peerAddrByVtep.get(vtep) ?? vtep) : vtep;
-      if (peerAddr !== undefined) applied.push(createFact.remote(getDeviceNetworkName(first), second, value, peerAddr));
-    } else if (kind === 'element' && (first === 'members' || first === 'members6'))
-      applied.push(createFact.member(second));
-    else if (kind === 'address' && !nodeAddresses.has(stripPrefixLength(second))) {
-      const address = stripPrefixLength(second);
-      const backends = listBackends(entries, entries.get(entryKey.element('vips', first, address)), (i) =>
+        deviceOrSet === getTunnelVxlanName(parseDeviceVni(deviceOrSet) ?? 0)
+          ? (peerAddrByVtep.get(vtep) ?? vtep)
+          : vtep;
+      if (peerAddr !== undefined)
+        applied.push(createFact.remote(getDeviceNetworkName(deviceOrSet), item, value, peerAddr));
+    } else if (kind === 'element' && (deviceOrSet === 'members' || deviceOrSet === 'members6'))
+      applied.push(createFact.member(item));
+    else if (kind === 'address' && !nodeAddresses.has(stripPrefixLength(item))) {
+      const address = stripPrefixLength(item);
+      const backends = listBackends(entries, entries.get(entryKey.element('vips', deviceOrSet, address)), (i) =>
         entryKey.element('backends', address, i),
       );
-      applied.push(createFact.virtualIp(getDeviceNetworkName(first), address, backends));
+      applied.push(createFact.virtualIp(getDeviceNetworkName(deviceOrSet), address, backends));
     } else if (kind === 'element') applied.push(...formatPortFacts(entries, key));
   }
   for (const [networkId, names] of buildNameTables(records))
@@ -111,11 +114,11 @@ export async function findMacMismatches(
   );
   const findEndpoint = ({ addresses }: NetworkContainer) => endpointsByAddress.get(addresses[0] ?? '');
   const ids = networks.flatMap(({ id, labels }) => (NETWORK_LABEL in labels ? [id] : []));
-  const found = await engine.listNetworkContainers(
+  const mismatched = await engine.listNetworkContainers(
     ids,
     (container) => (findEndpoint(container)?.mac ?? container.mac) !== container.mac,
   );
-  return found.flatMap((container) => {
+  return mismatched.flatMap((container) => {
     const endpoint = findEndpoint(container);
     if (!endpoint) return [];
     const network = records.networks.get(endpoint.network_id)?.name ?? endpoint.network_id;

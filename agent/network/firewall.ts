@@ -15,7 +15,7 @@ import { WIREGUARD_DEVICE } from '../../host/network/device-names.js';
 import { parseToolOutput } from './readback.js';
 import { NFT_LIST, SWARM_TABLE } from '../../host/network/table.js';
 
-const COMMENT = 'swarm-ts';
+const RULE_COMMENT = 'swarm-ts';
 /** The chain for users' rules about forwarded packets. If the engine has not created it, FORWARD decides. */
 const FORWARD_CHAINS = ['DOCKER-USER', 'FORWARD'] as const;
 /** Prefix of all our bridges: see device-names.ts. */
@@ -36,15 +36,15 @@ export interface IptablesRule {
  * Returns the iptables rules that this host needs. `ingressBridges` are the bridges of the ingress network, and of the
  * networks that extend it with more addresses. `hasNetworks` is whether this node has any overlay network.
  */
-export function buildIptablesRules(meshBridges: readonly string[], hasNetworks: boolean): IptablesRule[] {
-  const comment = `-m comment --comment ${COMMENT}`;
+export function buildIptablesRules(ingressBridges: readonly string[], hasNetworks: boolean): IptablesRule[] {
+  const comment = `-m comment --comment ${RULE_COMMENT}`;
   const dnsRules = ['udp', 'tcp'].map((protocol): IptablesRule => {
     return {
       where: 'INPUT',
       text: `-i ${BRIDGE_PREFIX}+ -p ${protocol} -m ${protocol} --dport ${NAME_SERVER_PORT} ${comment} -j ACCEPT`,
     };
   });
-  const forwardRules = meshBridges
+  const forwardRules = ingressBridges
     .flatMap((bridge) => [
       `-o ${bridge} -m conntrack --ctstate DNAT ${comment} -j ACCEPT`,
       `-i ${bridge} -m conntrack --ctstate DNAT --ctdir REPLY ${comment} -j ACCEPT`,
@@ -69,8 +69,8 @@ export function planIptablesChanges(listing: string, desired: readonly IptablesR
   );
   const commands: string[][] = [];
   for (const line of lines) {
-    const rule = /^-A (.*)$/.exec(line)?.[1]?.replace(`"${COMMENT}"`, COMMENT);
-    if (!rule?.includes(`--comment ${COMMENT} `)) continue;
+    const rule = /^-A (.*)$/.exec(line)?.[1]?.replace(`"${RULE_COMMENT}"`, RULE_COMMENT);
+    if (!rule?.includes(`--comment ${RULE_COMMENT} `)) continue;
     if (!missing.delete(rule)) commands.push(['-D', ...rule.split(' ')]);
   }
   return [...commands, ...missing.values()];
@@ -86,11 +86,11 @@ export const buildTunnelRules = (port: number | undefined): IptablesRule[] =>
     : [
         {
           where: 'INPUT',
-          text: `-i ${WIREGUARD_DEVICE} -p udp -m udp --dport ${port} -m comment --comment ${COMMENT} -j ACCEPT`,
+          text: `-i ${WIREGUARD_DEVICE} -p udp -m udp --dport ${port} -m comment --comment ${RULE_COMMENT} -j ACCEPT`,
         },
         {
           where: 'INPUT',
-          text: `-i ${WIREGUARD_DEVICE} -p ipv6-icmp -m icmp6 --icmpv6-type 1 -m comment --comment ${COMMENT} -j ACCEPT`,
+          text: `-i ${WIREGUARD_DEVICE} -p ipv6-icmp -m icmp6 --icmpv6-type 1 -m comment --comment ${RULE_COMMENT} -j ACCEPT`,
         },
       ];
 
@@ -149,15 +149,15 @@ export interface FirewallOpening {
 /** `port` is the VXLAN port within the tunnel, or undefined if there is no encrypted network. */
 export const listOpenings = (hasNetworks: boolean, port: number | undefined): FirewallOpening[] => [
   // Earlier versions opened port 53 with this comment.
-  { family: 'ip', comment: COMMENT, match: undefined },
+  { family: 'ip', comment: RULE_COMMENT, match: undefined },
   {
     family: 'ip',
-    comment: `${COMMENT} names`,
+    comment: `${RULE_COMMENT} names`,
     match: hasNetworks ? `iifname "${BRIDGE_PREFIX}*" ${REDIRECTED_QUERY_MATCH}` : undefined,
   },
   {
     family: 'ip6',
-    comment: `${COMMENT} encrypted`,
+    comment: `${RULE_COMMENT} encrypted`,
     match: port === undefined ? undefined : `iifname "${WIREGUARD_DEVICE}" udp dport ${port}`,
   },
 ];
@@ -166,12 +166,12 @@ export const listOpenings = (hasNetworks: boolean, port: number | undefined): Fi
 export const listProbeOpenings = (hasNetworks: boolean, port: number | undefined): FirewallOpening[] => [
   {
     family: 'ip',
-    comment: `${COMMENT} probes`,
+    comment: `${RULE_COMMENT} probes`,
     match: hasNetworks ? `iifname "${BRIDGE_PREFIX}*" icmp type destination-unreachable` : undefined,
   },
   {
     family: 'ip6',
-    comment: `${COMMENT} tunnel probes`,
+    comment: `${RULE_COMMENT} tunnel probes`,
     match: port === undefined ? undefined : `iifname "${WIREGUARD_DEVICE}" icmpv6 type destination-unreachable`,
   },
 ];

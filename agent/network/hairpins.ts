@@ -31,7 +31,8 @@ export async function enableHairpins(
 ): Promise<void> {
   const bridges = knownDevices.map(({ name }) => name).filter(isOwnBridge);
   const { deviceFolder } = commands;
-  if (deviceFolder !== undefined && bridges.length > 0 && (await tryWriteModes(deviceFolder, bridges))) return;
+  if (deviceFolder !== undefined && bridges.length > 0 && (await tryEnableHairpinsInSysfs(deviceFolder, bridges)))
+    return;
   const ports = (await devices.listDevices()).filter(
     ({ name, master, hairpin }) => isOwnBridge(master) && isContainerPort(name) && !hairpin,
   );
@@ -42,7 +43,7 @@ export async function enableHairpins(
 }
 
 /** Returns false if sysfs is read-only or shows another network namespace, or if a device has just been removed. */
-async function tryWriteModes(deviceFolder: string, bridges: readonly string[]): Promise<boolean> {
+async function tryEnableHairpinsInSysfs(deviceFolder: string, bridges: readonly string[]): Promise<boolean> {
   try {
     for (const folder of bridges.map((bridge) => join(deviceFolder, bridge, 'brif'))) {
       for (const port of readdirSync(folder).filter(isContainerPort)) {

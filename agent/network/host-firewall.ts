@@ -42,7 +42,7 @@ export class HostFirewall {
   readonly #options: HostFirewallOptions;
   readonly #warning: DedupedWarning;
   /** Whether ip6tables may have rules of ours, for example from an earlier process. */
-  #mayHaveRules6 = true;
+  #mayHaveIpv6Rules = true;
 
   constructor(options: HostFirewallOptions) {
     this.#options = options;
@@ -57,8 +57,8 @@ export class HostFirewall {
     const { commands, records, faults } = this.#options;
     const hasNetworks = records.networks.size > 0;
     /** The VXLAN port within the WireGuard tunnel. Undefined if no network is encrypted. */
-    const port = [...records.networks.values()].find(usesTunnel)?.data_path_port;
-    const errors = await this.#reconcileIptables(hasNetworks, port);
+    const tunnelVxlanPort = [...records.networks.values()].find(usesTunnel)?.data_path_port;
+    const errors = await this.#reconcileIptables(hasNetworks, tunnelVxlanPort);
     const chains: NftChain[] = [];
     await collectError(errors, async () =>
       chains.push(...parseForeignInputChains(await runForOutput(commands, [...NFT_LIST, 'chains']))),
@@ -67,40 +67,46 @@ export class HostFirewall {
      * The packets that other programs' input chains must accept: DNS queries, encrypted VXLAN, and replies to
      * connectivity probes.
      */
-    const desired = [...listOpenings(hasNetworks, port), ...listProbeOpenings(hasNetworks, port)];
+    const openings = [
+      ...listOpenings(hasNetworks, tunnelVxlanPort),
+      ...listProbeOpenings(hasNetworks, tunnelVxlanPort),
+    ];
     const firewalldChains = chains.filter(({ table }) => table === FIREWALLD_TABLE);
     const otherChains = chains.filter((chain) => !firewalldChains.includes(chain));
-    const chainErrors = await reconcileInputChains(commands, otherChains, desired);
+    const chainErrors = await reconcileInputChains(commands, otherChains, openings);
 
-    // Either method opens firewalld: our rules if firewalld has not locked its table, and otherwise the zone `trusted`.
-    const isTableLocked = (await reconcileInputChains(commands, firewalldChains, desired)).length > 0;
-    let trusted = [WIREGUARD_DEVICE];
+    // Either method opens firewalld: our rules if firewalld has not locked its table, and otherwise the zone
+    // `trustedInterfaces`.
+    const isTableLocked = (await reconcileInputChains(commands, firewalldChains, openings)).length > 0;
+    let trustedInterfaces = [WIREGUARD_DEVICE];
     const zoneErrors: string[] = [];
     if (firewalldChains.length > 0 && devices.length > 0)
       await collectError(zoneErrors, async () => {
         const zones = await readZones(commands);
-        trusted = hasNetworks ? listInterfacesToTrust(devices, zones) : [];
-        await reconcileTrustedZone(commands, trusted, zones);
+        trustedInterfaces = hasNetworks ? listInterfacesToTrust(devices, zones) : [];
+        await reconcileTrustedZone(commands, trustedInterfaces, zones);
       });
 
     this.#warning.update([...chainErrors, ...zoneErrors].join('; '));
     faults.reportError(FIREWALL_FAULT, hasNetworks ? [...errors, ...chainErrors].join('; ') : '');
-    faults.reportError(createFirewalldFault(trusted), isTableLocked ? zoneErrors.join('; ') : '');
+    faults.reportError(createFirewalldFault(trustedInterfaces), isTableLocked ? zoneErrors.join('; ') : '');
     return errors;
   }
 
-  async #reconcileIptables(hasNetworks: boolean, port: number | undefined): Promise<string[]> {
+  async #reconcileIptables(hasNetworks: boolean, tunnelVxlanPort: number | undefined): Promise<string[]> {
     const { commands, records } = this.#options;
     const errors: string[] = [];
-    const bridges = records.mesh.map(({ vni }) => getBridgeName(vni));
-    await collectError(errors, () => reconcileIptables(commands, 'iptables', buildIptablesRules(bridges, hasNetworks)));
-    const bridges6 = records.mesh.flatMap(({ vni, ipam }) =>
+    const ingressBridges = records.mesh.map(({ vni }) => getBridgeName(vni));
+    await collectError(errors, () =>
+      reconcileIptables(commands, 'iptables', buildIptablesRules(ingressBridges, hasNetworks)),
+    );
+    const ipv6IngressBridges = records.mesh.flatMap(({ vni, ipam }) =>
       ipam.some(({ subnet }) => subnet.includes(':')) ? getBridgeName(vni) : [],
     );
-    const rules6 = [...buildIptablesRules(bridges6, false), ...buildTunnelRules(port)];
-    if (rules6.length > 0 || this.#mayHaveRules6)
-      await collectError(errors, () => reconcileIptables(commands, 'ip6tables', rules6));
-    this.#mayHaveRules6 = rules6.length > 0;
+    const ipv6Rules = [...buildIptablesRules(ipv6IngressBridges, false), ...buildTunnelRules(tunnelVxlanPort)];
+    if (ipv6Rules.length > 0 || this.#mayHaveIpv6Rules)
+      await collectError(errors, () => reconcileIptables(commands, 'ip6tables', ipv6Rules));
+    this.#mayHaveIpv6Rules = ipv6Rules.length > 0;
     return errors;
   }
 }

@@ -150,11 +150,11 @@ export class HostSubnetWatcher {
       runForOutput(commands, LIST_ROUTES),
       commands.run(LIST_CONNECTIONS),
     ]);
-    const all = parseRouteSubnets(json);
-    for (const subnet of parsePeerSubnets(connections.stdout, all))
+    const allRoutes = parseRouteSubnets(json);
+    for (const subnet of parsePeerSubnets(connections.stdout, allRoutes))
       if (this.#peerSubnets.size < limits.node_contacts_max) this.#peerSubnets.add(subnet);
-    const routes = all.filter(({ kind }) => kind !== 'overlay');
-    const overlays = all.filter(
+    const routes = allRoutes.filter(({ kind }) => kind !== 'overlay');
+    const overlays = allRoutes.filter(
       ({ kind, block }) => kind === 'overlay' && routes.some((hostRoute) => conflictsWithOverlay(hostRoute, block)),
     );
     const contacts = Array.from(this.#peerSubnets, (subnet): HostSubnet => ({ subnet, device: '', kind: 'contacted' }));

@@ -33,9 +33,9 @@ export class KernelWriter {
   readonly #commands: CommandRunner;
   readonly #log: Log;
   /** The cached entries. Undefined if they are unknown. */
-  #current: KernelEntries | undefined;
+  #cachedEntries: KernelEntries | undefined;
   /** The table without its elements, as the kernel listed it after it was created. */
-  #structure: string | undefined;
+  #expectedStructure: string | undefined;
   #timeoutsError = '';
 
   constructor(options: { commands: CommandRunner; log: Log }) {
@@ -56,7 +56,7 @@ export class KernelWriter {
       ...parseNeighbourEntries(neighbours),
       ...(table?.entries ?? []),
     ]);
-    const isAltered = this.#structure !== undefined && table?.structure !== this.#structure;
+    const isAltered = this.#expectedStructure !== undefined && table?.structure !== this.#expectedStructure;
     return { entries, structure: table?.structure, isAltered };
   }
 
@@ -66,15 +66,15 @@ export class KernelWriter {
    * last known state.
    */
   async repair(desired: ReadonlyMap<string, string>, devices: readonly HostDevice[]): Promise<string[]> {
-    const cached = this.#current;
-    const found = await this.read(devices);
-    const foreignChanges = cached ? diffEntries(found.entries, cached).map(({ key }) => key) : [];
-    const isTableIntact = found.structure !== undefined && found.structure === this.#structure;
-    if (found.isAltered) foreignChanges.push(`table ${SWARM_TABLE}`);
+    const cached = this.#cachedEntries;
+    const snapshot = await this.read(devices);
+    const foreignChanges = cached ? diffEntries(snapshot.entries, cached).map(({ key }) => key) : [];
+    const isTableIntact = snapshot.structure !== undefined && snapshot.structure === this.#expectedStructure;
+    if (snapshot.isAltered) foreignChanges.push(`table ${SWARM_TABLE}`);
     const current = isTableIntact
-      ? found.entries
-      : new Map([...found.entries].filter(([key]) => !isNftablesEntry(key)));
-    this.#current = current;
+      ? snapshot.entries
+      : new Map([...snapshot.entries].filter(([key]) => !isNftablesEntry(key)));
+    this.#cachedEntries = current;
     const changes = diffEntries(current, filterWritable(desired, devices));
     await this.#applyChanges(changes, toCommandBatches(changes), { isNewTable: !isTableIntact });
     return foreignChanges;
@@ -89,7 +89,7 @@ export class KernelWriter {
     getDesired: (key: string) => string | undefined,
     devices: readonly HostDevice[],
   ): Promise<void> {
-    const current = this.#current;
+    const current = this.#cachedEntries;
     if (!current) return;
     const usableDevices = listUsableDevices(devices);
     const changes: EntryChange[] = [];
@@ -102,16 +102,16 @@ export class KernelWriter {
 
   /** Drops the cached entries of devices that were removed. */
   forgetDevices(devices: ReadonlySet<string>): void {
-    for (const key of this.#current?.keys() ?? [])
-      if (devices.has(parseEntryDevice(key) ?? '')) this.#current?.delete(key);
+    for (const key of this.#cachedEntries?.keys() ?? [])
+      if (devices.has(parseEntryDevice(key) ?? '')) this.#cachedEntries?.delete(key);
   }
   /** Whether the current entries are known, so that `change` can be used. */
   get isKnown(): boolean {
-    return this.#current !== undefined;
+    return this.#cachedEntries !== undefined;
   }
   /** Whether the kernel has accepted our table, even if it refused some entries. */
   get hasTable(): boolean {
-    return this.#structure !== undefined;
+    return this.#expectedStructure !== undefined;
   }
 
   /**
@@ -123,8 +123,8 @@ export class KernelWriter {
   }
 
   async remove(): Promise<void> {
-    this.#current = undefined;
-    this.#structure = undefined;
+    this.#cachedEntries = undefined;
+    this.#expectedStructure = undefined;
     await runForOutput(
       this.#commands,
       ['nft', '-f', '-'],
@@ -142,7 +142,7 @@ export class KernelWriter {
     if (failure && !timeoutsError) throw failure;
     if (timeoutsError) await this.#runNft([buildTableScript({ hasTimeouts: false }), ...elements]);
     this.#timeoutsError = timeoutsError?.message ?? '';
-    this.#structure = (await this.#readTable())?.structure;
+    this.#expectedStructure = (await this.#readTable())?.structure;
   }
   #runNft(lines: readonly string[]): Promise<string> {
     return runForOutput(this.#commands, ['nft', '-f', '-'], lines.join('\n') + '\n');
@@ -167,8 +167,8 @@ export class KernelWriter {
     const { ipAdd, bridgeAdd, nft, bridgeRemove, ipRemove, refused } = batches;
     if (refused.size > 0)
       this.#log.error({ entries: [...refused].map(formatForDisplay) }, 'skipped entries that cannot be written');
-    const current = this.#current;
-    this.#current = undefined;
+    const current = this.#cachedEntries;
+    this.#cachedEntries = undefined;
     const addErrors = await Promise.all([this.#runBatch('ip', ipAdd), this.#runBatch('bridge', bridgeAdd)]);
     if (isNewTable) await this.#createTable(nft);
     else if (nft.length > 0) await this.#runNft(nft);
@@ -183,7 +183,7 @@ export class KernelWriter {
       if (want === undefined) current?.delete(key);
       else current?.set(key, want);
     }
-    this.#current = current;
+    this.#cachedEntries = current;
   }
   /** Tries every line. Returns the failure, if any. */
   async #runBatch(program: 'ip' | 'bridge', lines: readonly string[]): Promise<SwarmError | undefined> {

@@ -17,16 +17,16 @@ export async function findPortListeners(commands: CommandRunner, ports: readonly
  * and the host's local resolver, because they keep their traffic even if a service publishes their port.
  */
 export function parsePortListeners(text: string, ports: readonly string[], ownPid: number): PortListener[] {
-  const found = new Map<string, PortListener>();
+  const listeners = new Map<string, PortListener>();
   for (const line of text.split('\n')) {
     const [protocol = '', , , , local = '', , ...users] = line.split(/\s+/);
-    const number = local.slice(local.lastIndexOf(':') + 1);
-    const port = `${protocol}/${number}`;
-    if (!ports.includes(port) || isLocalResolver(local.replace(/[%:].*/, ''), Number(number))) continue;
+    const portNumber = local.slice(local.lastIndexOf(':') + 1);
+    const port = `${protocol}/${portNumber}`;
+    if (!ports.includes(port) || isLocalResolver(local.replace(/[%:].*/, ''), Number(portNumber))) continue;
     const programs = [...users.join(' ').matchAll(/\("([^"]*)",pid=(\d+)/g)];
     if (programs.some(([, , pid]) => Number(pid) === ownPid)) continue;
     const program = programs[0]?.[1] ?? '';
-    found.set(`${port} ${program}`, { port, program });
+    listeners.set(`${port} ${program}`, { port, program });
   }
-  return [...found.values()];
+  return [...listeners.values()];
 }

@@ -48,9 +48,10 @@ const listAttachedVnis = (devices: readonly HostDevice[]): number[] =>
  */
 function planVethPair(vni: number, devices: ReadonlyMap<string, HostDevice>): string[] {
   const [port, inlet, bridge] = [getErrorPortName(vni), getErrorInletName(vni), getBridgeName(vni)];
-  const found = devices.get(port);
-  if (found?.master === bridge && found.isUp && !found.learning && devices.get(inlet)?.isUp) return [];
-  return buildErrorPairLines(vni, { exists: found !== undefined });
+  const existingPort = devices.get(port);
+  if (existingPort?.master === bridge && existingPort.isUp && !existingPort.learning && devices.get(inlet)?.isUp)
+    return [];
+  return buildErrorPairLines(vni, { exists: existingPort !== undefined });
 }
 
 function planRouteMtuLock(

@@ -32,9 +32,9 @@ export interface Underlay {
   isIpv6: boolean;
 }
 
-export function findUnderlay(devices: readonly HostDevice[], local: string): Underlay {
-  const device = devices.find(({ addresses }) => addresses.map(stripPrefixLength).includes(local));
-  return { mtu: device?.mtu ?? MTU_DEFAULT, isIpv6: local.includes(':') };
+export function findUnderlay(devices: readonly HostDevice[], hostAddress: string): Underlay {
+  const device = devices.find(({ addresses }) => addresses.map(stripPrefixLength).includes(hostAddress));
+  return { mtu: device?.mtu ?? MTU_DEFAULT, isIpv6: hostAddress.includes(':') };
 }
 
 const subtractOverhead = ({ mtu, isIpv6 }: Underlay, overhead: typeof VXLAN_BYTES): number =>
@@ -51,11 +51,11 @@ export const computeTunnelPacketMax = (underlayMtu: number): number =>
 
 /** Returns the MTU of the network's containers, if the network is created now. */
 export function computeNetworkMtu(network: NodeNetwork, underlay: Underlay): number {
-  const fitting = isEncrypted(network)
+  const largestUnfragmented = isEncrypted(network)
     ? computeMinTunnelMtu(underlay) - VXLAN_BYTES.ipv6
     : subtractOverhead(underlay, VXLAN_BYTES);
   const hasIpv6 = network.ipam.some(({ subnet }) => subnet.includes(':'));
-  const defaultMtu = hasIpv6 ? Math.max(fitting, IPV6_MIN_MTU) : fitting;
+  const defaultMtu = hasIpv6 ? Math.max(largestUnfragmented, IPV6_MIN_MTU) : largestUnfragmented;
   const requested = Number(network.options[NETWORK_OPTIONS.mtu]);
   if (!(requested > 0)) return defaultMtu;
   return isEncrypted(network) ? Math.min(requested, defaultMtu) : requested;
@@ -70,8 +70,8 @@ export function computeVxlanMtu(
   underlay: Underlay,
   existing: readonly EngineNetworkDetails[],
 ): number {
-  const found = existing.find(({ labels }) => labels[NETWORK_LABEL] === network.id);
-  return Math.max(computeNetworkMtu(network, underlay), Number(found?.options[NETWORK_OPTIONS.mtu] ?? 0));
+  const engineNetwork = existing.find(({ labels }) => labels[NETWORK_LABEL] === network.id);
+  return Math.max(computeNetworkMtu(network, underlay), Number(engineNetwork?.options[NETWORK_OPTIONS.mtu] ?? 0));
 }
 
 /** Returns the MTU of the WireGuard device. It fits the largest packet of every network. */
@@ -80,10 +80,10 @@ export function computeTunnelMtu(
   underlay: Underlay,
   existing: readonly EngineNetworkDetails[],
 ): number {
-  const needed = desired
+  const neededMtus = desired
     .filter(usesTunnel)
     .map((network) => computeVxlanMtu(network, underlay, existing) + VXLAN_BYTES.ipv6);
-  return Math.max(computeMinTunnelMtu(underlay), ...needed);
+  return Math.max(computeMinTunnelMtu(underlay), ...neededMtus);
 }
 
 /**

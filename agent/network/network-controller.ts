@@ -66,7 +66,7 @@ export class NodeNetworkController {
   readonly #options: NetworksOptions;
   readonly #records = new NetworkRecordIndex();
   readonly #faults: FaultTracker;
-  readonly #filter: NetworkRecordFilter;
+  readonly #recordValidator: NetworkRecordFilter;
   readonly #store: NetworkRecordStore;
   readonly #devices: DeviceManager;
   readonly #kernel: KernelWriter;
@@ -74,7 +74,7 @@ export class NodeNetworkController {
   readonly #tunnels: TunnelController;
   readonly #applier: NetworkApplier;
   readonly #capabilities: NetworkCapabilityChecker;
-  readonly #standalone: StandaloneContainerTracker;
+  readonly #standaloneTracker: StandaloneContainerTracker;
   readonly #recordReconciler: RecordReconciler;
   readonly #deviceReconciler: DeviceReconciler;
   readonly #hairpinUpdates = new SingleFlight(() => this.#applier.enableHairpins());
@@ -93,7 +93,7 @@ export class NodeNetworkController {
     this.#options = options;
     const faults = new FaultTracker({ clock, onChange: () => options.onFaults?.(), recheck: () => void this.check() });
     this.#faults = faults;
-    this.#filter = new NetworkRecordFilter(log);
+    this.#recordValidator = new NetworkRecordFilter(log);
     this.#store = new NetworkRecordStore({ ...options, records: this.#records });
     this.#wireguard = new WireguardDevice(commands);
     this.#devices = new DeviceManager({ nodeId, engine, commands, log, selfAddr, faults, wireguard: this.#wireguard });
@@ -184,7 +184,7 @@ export class NodeNetworkController {
       checkKernelFirst: () => this.#deviceReconciler.checkKernelFirst(),
       checkHost: () => options.onRepaired?.(),
     });
-    this.#standalone = new StandaloneContainerTracker({
+    this.#standaloneTracker = new StandaloneContainerTracker({
       engine,
       records: this.#records,
       log,
@@ -198,7 +198,7 @@ export class NodeNetworkController {
       devices: this.#devices,
       deviceReconciler: this.#deviceReconciler,
       applier: this.#applier,
-      standalone: this.#standalone,
+      standalone: this.#standaloneTracker,
       hairpinUpdates: this.#hairpinUpdates,
       scanStandalone: () => this.#scanStandalone(),
     });
@@ -232,9 +232,9 @@ export class NodeNetworkController {
   async #readStore(): Promise<void> {
     const stored = await this.#store.open();
     this.#records.putStages(this.#store.stages, this.#applier.dirty);
-    this.#records.apply(this.#filter.filter(stored, 'full'), 'full', this.#applier.dirty);
+    this.#records.apply(this.#recordValidator.filter(stored, 'full'), 'full', this.#applier.dirty);
     markInherited(this.#applier.dirty);
-    this.#store.write(this.#filter.invalidRecordIds); // deletes the invalid records from disk
+    this.#store.write(this.#recordValidator.invalidRecordIds); // deletes the invalid records from disk
     this.#applier.handleRecordsChanged();
     this.#deviceReconciler.markChanged(this.#records.networks.keys());
     // Listens at once, because DNS lookups are waiting, and the first check needs the engine. Where a bridge is
@@ -260,7 +260,7 @@ export class NodeNetworkController {
   update(changes: NetworkChanges, kind: 'full' | 'increment'): void {
     const { dirty } = this.#applier;
     const previous = new Map(this.#records.networks);
-    this.#records.apply(this.#filter.filter(changes, kind), kind, dirty);
+    this.#records.apply(this.#recordValidator.filter(changes, kind), kind, dirty);
     this.#applier.handleRecordsChanged();
     this.#store.write(dirty.recordIds);
     if (kind === 'full' || changes.update_peers.length + changes.remove_peers.length > 0) this.#tunnels.markDue();
@@ -359,7 +359,13 @@ export class NodeNetworkController {
     const diverted = (await this.#applier.findDivertedRoutes()).map(({ text, advice }) =>
       createFact.diverted(text, advice),
     );
-    return normalizeNetworkFacts([...applied, ...altered, ...diverted, ...macMismatches, ...this.#filter.facts]);
+    return normalizeNetworkFacts([
+      ...applied,
+      ...altered,
+      ...diverted,
+      ...macMismatches,
+      ...this.#recordValidator.facts,
+    ]);
   }
   /** Whether a service receives this node's connections to the port. An `address` of "" stands for all addresses. */
   isPublished({ protocol, port, address }: { protocol: string; port: number; address: string }): boolean {
@@ -380,7 +386,7 @@ export class NodeNetworkController {
   }
   /** The standalone containers, as of the last scan. */
   get attached(): readonly AttachedContainer[] {
-    return this.#standalone.containers;
+    return this.#standaloneTracker.containers;
   }
 
   /** Stops all work. The kernel keeps forwarding packets. */
@@ -429,6 +435,6 @@ export class NodeNetworkController {
     this.#options.onAttached(containers);
   }
   #scanStandalone(): Promise<void> {
-    return this.#standalone.scan(() => this.#applier.engineNetworks);
+    return this.#standaloneTracker.scan(() => this.#applier.engineNetworks);
   }
 }

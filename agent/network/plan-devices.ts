@@ -141,19 +141,21 @@ export function planDevices(
   if (desired.length > 0)
     plan.sysctls = [IP_FORWARD].filter((name) => observed.sysctls.get(name) === '0').map((name) => `${name}=1`);
   const ids = new Set(desired.map(({ id }) => id));
-  const strays = observed.networks.filter(
+  const obsoleteNetworks = observed.networks.filter(
     ({ labels }) => NETWORK_LABEL in labels && !ids.has(labels[NETWORK_LABEL] ?? ''),
   );
-  plan.removeNetworks = strays.map(({ id }) => id);
+  plan.removeNetworks = obsoleteNetworks.map(({ id }) => id);
   // The engine itself removes the bridges that it knows.
   const vnis = new Set(desired.map(({ vni }) => vni));
   const engineBridges = new Set(observed.networks.map(({ options }) => options[BRIDGE_OPTION]));
-  const surplus = new Set(
+  const unneededTunnelVxlans = new Set(
     desired.filter((network) => !hasBothTransports(network)).map(({ vni }) => getTunnelVxlanName(vni)),
   );
   plan.deleteLinks = observed.devices.flatMap(({ name }) => {
     const vni = parseDeviceVni(name);
-    return vni === undefined || (vnis.has(vni) && !surplus.has(name)) || engineBridges.has(name) ? [] : [name];
+    return vni === undefined || (vnis.has(vni) && !unneededTunnelVxlans.has(name)) || engineBridges.has(name)
+      ? []
+      : [name];
   });
   // The WireGuard device is deleted last, because that also deletes the VXLAN devices that send through it.
   const hasTunnel = observed.devices.some(({ name }) => name === WIREGUARD_DEVICE);
@@ -216,7 +218,7 @@ function describeForeignNetwork({ driver, labels }: EngineNetworkDetails): strin
 function planNetwork(
   plan: DevicePlan,
   network: NodeNetwork,
-  { networks, devices, sysctls: values }: ObservedHostState,
+  { networks, devices, sysctls: sysctlValues }: ObservedHostState,
   localNode: LocalNetworkInfo,
 ): void {
   const { id, vni } = network;
@@ -226,20 +228,20 @@ function planNetwork(
   const mtu = computeNetworkMtu(network, underlay);
   const config = buildEngineNetworkConfig(network, localNode, mtu);
   const existing = networks.filter((candidate) => candidate.labels[NETWORK_LABEL] === id);
-  const found = existing.find((candidate) => canKeepNetwork(candidate, config) && byName.has(bridge));
+  const keptNetwork = existing.find((candidate) => canKeepNetwork(candidate, config) && byName.has(bridge));
   const vxlans = listVxlanSpecs(
     network,
     localNode,
     byName.get(WIREGUARD_DEVICE),
-    computeVxlanMtu(network, underlay, found ? [found] : []),
+    computeVxlanMtu(network, underlay, keptNetwork ? [keptNetwork] : []),
   );
   const ip = [
-    ...planBridgeCommands(network, found && byName.get(bridge)),
-    ...planVxlanCommands(network, vxlans, byName, !found),
+    ...planBridgeCommands(network, keptNetwork && byName.get(bridge)),
+    ...planVxlanCommands(network, vxlans, byName, !keptNetwork),
   ];
   // Without the bridge, nothing reaches the network's containers.
   const evict = byName.has(bridge) ? [] : existing.map((candidate) => candidate.id);
-  const remove = existing.flatMap((candidate) => (candidate === found ? [] : [candidate.id]));
+  const remove = existing.flatMap((candidate) => (candidate === keptNetwork ? [] : [candidate.id]));
   // A bridge of ours that the engine does not know would prevent the engine from creating the new bridge.
   const isUnknown = !networks.some(({ options }) => options[BRIDGE_OPTION] === bridge);
   const clear = byName.has(bridge) && isUnknown ? [safeLine`link delete dev ${bridge}`] : [];
@@ -247,9 +249,9 @@ function planNetwork(
     network,
     vxlans.map(({ name }) => name),
     mtu,
-  ).flatMap(([name, value]) => (found && values.get(name) === value ? [] : [`${name}=${value}`]));
-  if (!found || remove.length + ip.length + sysctls.length > 0) {
-    plan.make.set(id, { evict, remove, clear, network: found ? undefined : config, ip, sysctls });
+  ).flatMap(([name, value]) => (keptNetwork && sysctlValues.get(name) === value ? [] : [`${name}=${value}`]));
+  if (!keptNetwork || remove.length + ip.length + sysctls.length > 0) {
+    plan.make.set(id, { evict, remove, clear, network: keptNetwork ? undefined : config, ip, sysctls });
   }
 }
 
@@ -348,7 +350,7 @@ const buildUnprotectedOptions = ({ ipam }: NodeNetwork): Record<string, string> 
  * Whether an existing network can stay. Its labels, MTU and range in IPv6 may differ: labels are only for people, and
  * the other two are not worth recreating the network.
  */
-function canKeepNetwork(found: EngineNetworkDetails, desired: EngineNetworkConfig): boolean {
+function canKeepNetwork(existing: EngineNetworkDetails, desired: EngineNetworkConfig): boolean {
   const toComparable = ({ name, internal, subnets, options }: EngineNetworkConfig): string =>
     JSON.stringify([
       name,
@@ -363,7 +365,7 @@ function canKeepNetwork(found: EngineNetworkDetails, desired: EngineNetworkConfi
         isIpv6(subnet) ? '' : canonicalizeSubnet(range),
       ]),
     ]);
-  return toComparable(found) === toComparable(desired);
+  return toComparable(existing) === toComparable(desired);
 }
 
 function planBridgeCommands(
@@ -407,9 +409,9 @@ function planVxlanCommands(
 function matchesVxlanSpec(
   { vni, data_path_port: port }: NodeNetwork,
   { local, link }: VxlanSpec,
-  found: HostDevice | undefined,
+  device: HostDevice | undefined,
 ): boolean {
-  const { vxlan } = found ?? {};
+  const { vxlan } = device ?? {};
   return (
     vxlan?.vni === vni &&
     vxlan.port === port &&
@@ -423,13 +425,13 @@ function matchesVxlanSpec(
 function planVxlanDevice(
   { vni, data_path_port: port }: NodeNetwork,
   { name, local, link, mtu }: VxlanSpec,
-  found: HostDevice | undefined,
+  device: HostDevice | undefined,
   isNewBridge: boolean,
 ): string[] {
   const bridge = getBridgeName(vni);
-  const isAttached = found?.master === bridge && found.isUp && !found.learning && found.mtu === mtu;
+  const isAttached = device?.master === bridge && device.isUp && !device.learning && device.mtu === mtu;
   if (isAttached && !isNewBridge) return [];
-  return buildVxlanLines({ vni, port, name, local, link, mtu }, { exists: found !== undefined });
+  return buildVxlanLines({ vni, port, name, local, link, mtu }, { exists: device !== undefined });
 }
 
 /**

@@ -32,9 +32,9 @@ export class NetworkRecordFilter {
     const services = this.#partition('service', changes.update_services, changes.remove_services, ({ key }) => key);
     const ports = this.#partition('port', changes.update_ports, changes.remove_ports, ({ key }) => key);
     const peers = this.#partition('peer', changes.update_peers, changes.remove_peers, ({ node_id }) => node_id);
-    for (const [recordId, fault] of this.#errors)
-      if (previousErrors.get(recordId) !== fault)
-        this.#log.error({ record: recordId, why: fault }, 'skipped an invalid network record');
+    for (const [recordId, violation] of this.#errors)
+      if (previousErrors.get(recordId) !== violation)
+        this.#log.error({ record: recordId, why: violation }, 'skipped an invalid network record');
     return {
       ...changes,
       update_networks: networks.used,
@@ -55,7 +55,7 @@ export class NetworkRecordFilter {
   }
   /** The skipped records, as facts for `swarm network verify` (model/network/facts.ts). */
   get facts(): NetworkFact[] {
-    return [...this.#errors].map(([recordId, fault]) => createFact.unused(formatForDisplay(recordId), fault));
+    return [...this.#errors].map(([recordId, violation]) => createFact.unused(formatForDisplay(recordId), violation));
   }
 
   #partition<K extends NetworkRecordKind>(
@@ -68,12 +68,12 @@ export class NetworkRecordFilter {
     for (const key of removes) this.#errors.delete(`${kind}/${key}`);
     const used = updates.filter((record) => {
       const key = getKey(record);
-      const fault = validateNetworkRecord(kind, record);
-      if (!fault) {
+      const violation = validateNetworkRecord(kind, record);
+      if (!violation) {
         this.#errors.delete(`${kind}/${key}`);
         return true;
       }
-      this.#errors.set(`${kind}/${key}`, `${fault.field} "${fault.value}": ${fault.expected}`);
+      this.#errors.set(`${kind}/${key}`, `${violation.field} "${violation.value}": ${violation.expected}`);
       removed.push(key);
       return false;
     });

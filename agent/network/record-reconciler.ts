@@ -46,7 +46,7 @@ export const STOPPED_RESULT: NetworkApplyResult = {
 export class RecordReconciler {
   readonly #options: RecordReconcilerOptions;
   /** Undefined if no run is requested. */
-  #next: PendingRun | undefined;
+  #nextRun: PendingRun | undefined;
   #running: Promise<void> | undefined;
 
   constructor(options: RecordReconcilerOptions) {
@@ -60,7 +60,7 @@ export class RecordReconciler {
    */
   request({ devices, isFullCheck = false }: Partial<NetworkApplyRequest> = {}): Promise<NetworkApplyResult> {
     if (this.#options.signal.aborted) return Promise.resolve(STOPPED_RESULT);
-    const next = (this.#next ??= { request: { devices: undefined, isFullCheck: false }, waiters: [] });
+    const next = (this.#nextRun ??= { request: { devices: undefined, isFullCheck: false }, waiters: [] });
     next.request = { devices: devices ?? next.request.devices, isFullCheck: isFullCheck || next.request.isFullCheck };
     const result = new Promise<NetworkApplyResult>((resolve) => next.waiters.push(resolve));
     this.#running ??= this.#run();
@@ -70,16 +70,16 @@ export class RecordReconciler {
   /** Call it after `signal` is aborted. Resolves when no run is in progress. */
   async stop(): Promise<void> {
     await this.#running;
-    for (const resolve of this.#next?.waiters ?? []) resolve(STOPPED_RESULT);
-    this.#next = undefined;
+    for (const resolve of this.#nextRun?.waiters ?? []) resolve(STOPPED_RESULT);
+    this.#nextRun = undefined;
   }
 
   async #run(): Promise<void> {
     const { applier, clock, isIdle, mayRemove, onFullCheck, onResult, signal } = this.#options;
     await Promise.resolve(); // batches the requests of this event loop turn
-    while (this.#next && !signal.aborted) {
-      const { request, waiters } = this.#next;
-      this.#next = undefined;
+    while (this.#nextRun && !signal.aborted) {
+      const { request, waiters } = this.#nextRun;
+      this.#nextRun = undefined;
       const startedAt = clock.monotonic();
       const errors = isIdle() ? [] : await applier.run(request, { mayRemove: mayRemove() });
       if (request.isFullCheck) onFullCheck(clock.monotonic() - startedAt);

@@ -108,7 +108,7 @@ export class NetworkRecordIndex implements NetworkRecords {
    * tasks in them.
    */
   #absentExtensions: ReadonlySet<string> = new Set();
-  #mesh: readonly NodeNetwork[] = [];
+  #ingressNetworks: readonly NodeNetwork[] = [];
 
   /** The destinations that this node's probes cannot reach, as "nodeId/networkId". */
   #unreachable: ReadonlySet<string> = new Set();
@@ -117,7 +117,7 @@ export class NetworkRecordIndex implements NetworkRecords {
    * The stage of the tunnel with each peer, by node id. The stages outlast the peers' records, which a node has only
    * while it takes part in a network.
    */
-  readonly #stages = new Map<string, PairStage>();
+  readonly #pairStages = new Map<string, PairStage>();
 
   /**
    * The swarm's encryption setting, as of the last network record. With `on`, a pair of nodes may fall back to plain
@@ -127,7 +127,7 @@ export class NetworkRecordIndex implements NetworkRecords {
     return this.#encryption;
   }
   getPairStage(nodeId: string): PairStage {
-    return this.#stages.get(nodeId) ?? 'new';
+    return this.#pairStages.get(nodeId) ?? 'new';
   }
   /** Returns how packets travel to a peer. Packets of networks with the option `encrypted` always take the tunnel. */
   getTransport(nodeId: string): 'plain' | 'tunnel' {
@@ -141,18 +141,18 @@ export class NetworkRecordIndex implements NetworkRecords {
   }
   putStages(stages: ReadonlyMap<string, PairStage>, dirty: DirtyRecords): void {
     for (const [id, stage] of stages) {
-      this.#put('pair', this.#stages, id, stage === 'new' ? undefined : stage, dirty);
+      this.#put('pair', this.#pairStages, id, stage === 'new' ? undefined : stage, dirty);
       dirty.recordIds.add(`peer/${id}`);
     }
     for (const [key, { node_id }] of this.endpoints) if (stages.has(node_id)) dirty.recordIds.add(`endpoint/${key}`);
-    if (this.#stages.size <= limits.tunnel_pairs_max || this.peers.size === 0) return;
-    for (const id of this.#stages.keys())
-      if (!this.peers.has(id)) this.#put('pair', this.#stages, id, undefined, dirty);
+    if (this.#pairStages.size <= limits.tunnel_pairs_max || this.peers.size === 0) return;
+    for (const id of this.#pairStages.keys())
+      if (!this.peers.has(id)) this.#put('pair', this.#pairStages, id, undefined, dirty);
   }
 
   /** The ingress network and its extensions. */
   get mesh(): readonly NodeNetwork[] {
-    return this.#mesh;
+    return this.#ingressNetworks;
   }
 
   /** Returns the IPv4 addresses of the serving endpoints of a service in a network. */
@@ -161,9 +161,9 @@ export class NetworkRecordIndex implements NetworkRecords {
   }
   /** Returns the addresses to which the published ports of a service lead. */
   listPortBackends(serviceId: string, family: IpFamily): string[] {
-    const present = this.#mesh.filter(({ id }) => !this.#absentExtensions.has(id));
+    const usableNetworks = this.#ingressNetworks.filter(({ id }) => !this.#absentExtensions.has(id));
     return listAddresses(
-      this.#preferReachable(present.flatMap(({ id }) => this.listServingEndpoints(`${serviceId}/${id}`))),
+      this.#preferReachable(usableNetworks.flatMap(({ id }) => this.listServingEndpoints(`${serviceId}/${id}`))),
       family,
     );
   }
@@ -258,14 +258,14 @@ export class NetworkRecordIndex implements NetworkRecords {
     this.#encryption = mode;
     const putAll = (ids: Iterable<string>, stage: PairStage): void =>
       this.putStages(new Map([...ids].map((id) => [id, stage])), dirty);
-    if (mode === 'off' && this.#stages.size > 0) putAll(this.#stages.keys(), 'new');
+    if (mode === 'off' && this.#pairStages.size > 0) putAll(this.#pairStages.keys(), 'new');
     // Existing traffic must keep flowing until its tunnel is established.
     if (previousMode === 'off' && mode === 'on') putAll(this.#listPeersInNetworks(), 'plain');
     if (mode !== previousMode) for (const id of this.peers.keys()) dirty.recordIds.add(`peer/${id}`);
   }
   #listPeersInNetworks(): string[] {
-    const hosting = new Set([...this.endpoints.values()].map(({ node_id }) => node_id));
-    return [...this.peers.keys()].filter((id) => this.#mesh.length > 0 || hosting.has(id));
+    const nodeIdsWithEndpoints = new Set([...this.endpoints.values()].map(({ node_id }) => node_id));
+    return [...this.peers.keys()].filter((id) => this.#ingressNetworks.length > 0 || nodeIdsWithEndpoints.has(id));
   }
   #computeRemovals(changes: NetworkChanges) {
     const listMissing = (records: ReadonlyMap<string, unknown>, keys: string[]): string[] => {
@@ -312,7 +312,7 @@ export class NetworkRecordIndex implements NetworkRecords {
     const versions = [before, network].filter((version) => version !== undefined);
     const isIngress = versions.some(({ ingress }) => ingress);
     if (isIngress) {
-      this.#mesh = [...this.networks.values()].filter(({ ingress }) => ingress);
+      this.#ingressNetworks = [...this.networks.values()].filter(({ ingress }) => ingress);
       this.#markPortsDirty(this.ports.keys(), dirty);
       for (const key of this.peers.keys()) dirty.recordIds.add(`peer/${key}`);
     }
@@ -361,8 +361,8 @@ export class NetworkRecordIndex implements NetworkRecords {
     } else if (before && this.#endpointsByService.get(toServiceKey(before))?.size === 0) {
       this.#endpointsByService.delete(toServiceKey(before));
     }
-    const known = dirty.endpoints.get(key);
-    dirty.endpoints.set(key, { before: known ? known.before : before, after: endpoint });
+    const pendingChange = dirty.endpoints.get(key);
+    dirty.endpoints.set(key, { before: pendingChange ? pendingChange.before : before, after: endpoint });
   }
   #adjustRefCount(address: string, delta: 1 | -1): void {
     const count = (this.#addressRefCounts.get(address) ?? 0) + delta;

@@ -29,7 +29,7 @@ export interface RepairSchedulerOptions {
 }
 
 /** Regular checks take at most a twentieth of the time, even with ten thousand services. */
-const PERIOD_TO_DURATION_RATIO = 20;
+const INTERVAL_TO_DURATION_RATIO = 20;
 /** The fastest of this many checks shows what a check costs. The slower ones have waited for a busy host. */
 const DURATION_SAMPLES = 3;
 /**
@@ -41,7 +41,7 @@ const RULE_LOSS_BACKOFF: { first: Millis; most: Millis } = { first: 100, most: 5
 export class RepairScheduler {
   readonly #options: RepairSchedulerOptions;
   readonly #ruleLossBackoff: Backoff;
-  #durations: Millis[] = Array.from({ length: DURATION_SAMPLES }, () => 0);
+  #checkDurations: Millis[] = Array.from({ length: DURATION_SAMPLES }, () => 0);
   #isChecking = false;
   /** The time since the last regular check. */
   #sinceLastCheck: Millis = 0;
@@ -62,13 +62,16 @@ export class RepairScheduler {
    */
   start(): void {
     const { network_check_period_ms: minPeriod, network_check_period_max_ms: maxPeriod } = limits;
-    const period = Math.min(maxPeriod, Math.max(minPeriod, PERIOD_TO_DURATION_RATIO * Math.min(...this.#durations)));
-    this.#cancelRegular = this.#options.clock.after(period, () => {
+    const tickInterval = Math.min(
+      maxPeriod,
+      Math.max(minPeriod, INTERVAL_TO_DURATION_RATIO * Math.min(...this.#checkDurations)),
+    );
+    this.#cancelRegular = this.#options.clock.after(tickInterval, () => {
       if (this.#hadRuleLoss && !this.#options.hasNetworks()) this.#options.checkHost();
       if (!this.#hadRuleLoss) this.#ruleLossBackoff.reset();
       this.#hadRuleLoss = false;
-      this.#sinceLastCheck += period;
-      const isDue = this.#options.kernelMonitor.consumeChange() || this.#sinceLastCheck + period > maxPeriod;
+      this.#sinceLastCheck += tickInterval;
+      const isDue = this.#options.kernelMonitor.consumeChange() || this.#sinceLastCheck + tickInterval > maxPeriod;
       if (isDue && this.#options.hasNetworks()) void this.#checkRegularly();
       this.start();
     });
@@ -81,7 +84,7 @@ export class RepairScheduler {
 
   /** Call it with the duration of each check of the kernel. */
   recordCheckDuration(duration: Millis): void {
-    this.#durations = [...this.#durations.slice(1), duration];
+    this.#checkDurations = [...this.#checkDurations.slice(1), duration];
   }
   /** Call it when rules of ours may be gone. */
   handleRuleLoss(): void {

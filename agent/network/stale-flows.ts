@@ -128,9 +128,9 @@ class NatRuleModel {
     if (service !== undefined) return { backends: records.listBackends(service), port };
     if (records.mesh.length === 0 || !this.publishesPortsAt(address)) return undefined;
     /** The host address "" stands for a port that is published at all addresses. */
-    const findPort = (host: string): PublishedPort | undefined =>
+    const findPortAtHostIp = (host: string): PublishedPort | undefined =>
       this.#ports.find(({ published_port, host_ip }) => String(published_port) === port && host_ip === host);
-    const published = findPort(address) ?? findPort('');
+    const published = findPortAtHostIp(address) ?? findPortAtHostIp('');
     if (!published) return undefined;
     return {
       backends: records.listPortBackends(published.service_id, isIpv6(address) ? 6 : 4),

@@ -35,8 +35,8 @@ export interface StandaloneContainerOptions {
 export class StandaloneContainerTracker {
   readonly #options: StandaloneContainerOptions;
   /** Undefined before the first scan. */
-  #known: AttachedContainer[] | undefined;
-  #scan: Promise<void> | undefined;
+  #reportedContainers: AttachedContainer[] | undefined;
+  #runningScan: Promise<void> | undefined;
   #isScanPending = false;
   /**
    * Containers that have connected to a network, but that the engine does not list as running yet, by attachment key.
@@ -57,7 +57,7 @@ export class StandaloneContainerTracker {
   }
 
   get containers(): readonly AttachedContainer[] {
-    return this.#known ?? [];
+    return this.#reportedContainers ?? [];
   }
   /**
    * Scans the containers. One scan runs at a time, and the next scan finds what changes meanwhile. `networks` returns
@@ -65,8 +65,8 @@ export class StandaloneContainerTracker {
    */
   scan(networks: () => readonly EngineNetworkDetails[] | undefined): Promise<void> {
     this.#isScanPending = true;
-    this.#scan ??= this.#scanWhilePending(networks);
-    return this.#scan;
+    this.#runningScan ??= this.#scanWhilePending(networks);
+    return this.#runningScan;
   }
 
   /** Call it when a container connects to one of the networks (before it runs), or disconnects. Never rejects. */
@@ -103,21 +103,21 @@ export class StandaloneContainerTracker {
 
   async #scanWhilePending(networks: () => readonly EngineNetworkDetails[] | undefined): Promise<void> {
     const { log, onAttached } = this.#options;
-    await Promise.resolve(); // lets `scan` set `#scan` before this method resets it
+    await Promise.resolve(); // lets `scan` set `#runningScan` before this method resets it
     while (this.#isScanPending) {
       this.#isScanPending = false;
       const engineNetworks = networks();
       if (!engineNetworks) continue;
       try {
-        const found = await this.#findContainers(engineNetworks);
-        if (isDeepStrictEqual(found, this.#known)) continue;
-        await onAttached(found);
-        this.#known = found;
+        const containers = await this.#findContainers(engineNetworks);
+        if (isDeepStrictEqual(containers, this.#reportedContainers)) continue;
+        await onAttached(containers);
+        this.#reportedContainers = containers;
       } catch (error) {
         log.warn({ err: getErrorMessage(error) }, 'cannot list containers that were run by hand');
       }
     }
-    this.#scan = undefined;
+    this.#runningScan = undefined;
   }
   async #findContainers(networks: readonly EngineNetworkDetails[]): Promise<AttachedContainer[]> {
     const { engine, records, log } = this.#options;
@@ -170,15 +170,16 @@ export class StandaloneContainerTracker {
     return attached.sort((a, b) => (getSortKey(a) < getSortKey(b) ? -1 : 1));
   }
   async #listConnecting(networks: readonly EngineNetworkDetails[]): Promise<AttachedContainer[]> {
-    const found: AttachedContainer[] = [];
+    const connecting: AttachedContainer[] = [];
     for (const [key, { network, containerId }] of this.#connecting) {
       const engineNetwork = findEngineNetwork(networks, network);
       const endpoint = engineNetwork && (await this.#options.engine.findNetworkEndpoint(engineNetwork.id, containerId));
       const isStandalone = endpoint && isInRange(endpoint, network);
-      if (isStandalone) found.push({ network_id: network.id, container_id: containerId, aliases: [], ...endpoint });
+      if (isStandalone)
+        connecting.push({ network_id: network.id, container_id: containerId, aliases: [], ...endpoint });
       else this.#clearConnecting(key); // a task's container, or its start has failed
     }
-    return found;
+    return connecting;
   }
 }
 

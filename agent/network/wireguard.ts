@@ -93,16 +93,22 @@ export class WireguardDevice {
   async #ensureDevice({ port, mtu }: DesiredTunnel, devices: readonly HostDevice[]): Promise<boolean> {
     const { address } = this;
     if (!this.#keys || address === undefined) throw createWgError(this.#problem);
-    const found = devices.find(({ name }) => name === WIREGUARD_DEVICE);
-    if (!found) await this.#create();
+    const existingDevice = devices.find(({ name }) => name === WIREGUARD_DEVICE);
+    if (!existingDevice) await this.#create();
     const state =
-      found && parseTunnelDump(await runForOutput(this.#commands, ['wg', 'show', WIREGUARD_DEVICE, 'dump']));
+      existingDevice && parseTunnelDump(await runForOutput(this.#commands, ['wg', 'show', WIREGUARD_DEVICE, 'dump']));
     const isConfigured = state?.privateKey === this.#keys.private && state.port === port;
     if (!isConfigured) {
       await this.#setKey(this.#keys, ['listen-port', String(port)]);
       await runForOutput(this.#commands, ['ip', 'link', 'set', 'dev', WIREGUARD_DEVICE, 'alias', this.#keys.public]);
     }
-    if (isConfigured && found?.isUp && found.mtu === mtu && found.addresses.includes(`${address}/64`)) return false;
+    if (
+      isConfigured &&
+      existingDevice?.isUp &&
+      existingDevice.mtu === mtu &&
+      existingDevice.addresses.includes(`${address}/64`)
+    )
+      return false;
     await runForOutput(this.#commands, ['sysctl', '-q', '-w', ENABLE_IPV6]);
     const lines = [
       safeLine`link set dev ${WIREGUARD_DEVICE} mtu ${mtu} addrgenmode none up`,

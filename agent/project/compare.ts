@@ -62,18 +62,18 @@ export async function planVolumeMerge(
   tree: SafeTree,
   input: Omit<MergeInput, 'found' | 'dataFolders'>,
 ): Promise<MergePlan> {
-  const { base, desired: wanted } = input;
+  const { base, desired } = input;
   const found = new Map<string, FoundEntry>();
-  for (const path of listPathsToRead(base, wanted)) {
-    const entry = await tree.read(path, listFileSizes(base.get(path), wanted.get(path)));
+  for (const path of listPathsToRead(base, desired)) {
+    const entry = await tree.read(path, listFileSizes(base.get(path), desired.get(path)));
     // A file can replace a folder only if the merge empties that folder.
-    const blocksFile = entry?.kind === 'folder' && (wanted.get(path)?.kind ?? 'folder') !== 'folder';
+    const blocksFile = entry?.kind === 'folder' && (desired.get(path)?.kind ?? 'folder') !== 'folder';
     if (entry) found.set(path, blocksFile && (await hasTaskFiles(tree, input, path)) ? { kind: 'other' } : entry);
   }
   /** Folders in which the new version changes a binary file, and a task has written one too. */
   const dataFolders: string[] = [];
-  for (const folder of listChangedBinaryFolders(base, wanted))
-    if (await hasWrittenBinary(tree, folder, base, wanted)) dataFolders.push(folder);
+  for (const folder of listChangedBinaryFolders(base, desired))
+    if (await hasWrittenBinary(tree, folder, base, desired)) dataFolders.push(folder);
   return planMerge({ ...input, found, dataFolders });
 }
 

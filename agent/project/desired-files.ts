@@ -110,11 +110,11 @@ export class DesiredProjectFiles {
 
   #reconcile(): Promise<void> {
     return this.#mutex.run(async () => {
-      const users = [...this.#runningTasks.values()].flatMap((task) =>
+      const taskMounts = [...this.#runningTasks.values()].flatMap((task) =>
         listFolderMounts(task.spec).map((mount) => [mount.volume, { task, mount }] as const),
       );
       const errors: string[] = [];
-      for (const { task, mount } of new Map(users).values())
+      for (const { task, mount } of new Map(taskMounts).values())
         await this.#merge(task, mount).catch((error: unknown) => {
           errors.push(`${mount.volume}: ${getErrorMessage(error)}`);
           this.#scheduleRetry(mount, error);

@@ -97,10 +97,10 @@ export class ProjectMountManager {
   async prepare(task: Task, spec: ContainerSpec, host: HostInfo): Promise<{ mounts: Mount[]; files: FileMount[] }> {
     const files: FileMount[] = [];
     const mounts = new Map(spec.mounts.map((mount) => [mount, [mount]]));
-    await forEachProjectMount(spec, async (project, index) => {
+    await forEachProjectMount(spec, async (projectMount, index) => {
       await mkdir(this.#getTaskFolder(task), { recursive: true, mode: 0o700 });
-      if (project.volume === '') return void files.push(await this.#prepareCopy(task, project, index));
-      for (const [mount, engineMounts] of await this.#prepareVolume(task, project, spec, host))
+      if (projectMount.volume === '') return void files.push(await this.#prepareCopy(task, projectMount, index));
+      for (const [mount, engineMounts] of await this.#prepareVolume(task, projectMount, spec, host))
         mounts.set(mount, engineMounts);
     });
     const byTarget = new Map([...mounts.values()].flat().map((mount) => [mount.target, mount]));
@@ -116,29 +116,29 @@ export class ProjectMountManager {
         uid: uid + host.containerRoot.uid,
         gid: gid + host.containerRoot.gid,
       })));
-    await forEachProjectMount(spec, async (project) => {
-      const volume = project.volume === '' ? undefined : await this.#ensureVolume(project, spec);
+    await forEachProjectMount(spec, async (projectMount) => {
+      const volume = projectMount.volume === '' ? undefined : await this.#ensureVolume(projectMount, spec);
       if (!volume) return;
-      await volumes.reserve(volume, this.desiredFiles.getSeed(task, project)); // a copy may have emptied it
-      await volumes.merge(volume, this.desiredFiles.getSeed(task, project), {
+      await volumes.reserve(volume, this.desiredFiles.getSeed(task, projectMount)); // a copy may have emptied it
+      await volumes.merge(volume, this.desiredFiles.getSeed(task, projectMount), {
         getOwner,
         mounted: this.desiredFiles.listMountedSubpaths(volume.Name),
       });
-      const isWriter = listVolumeMounts(project, spec).some(({ read_only }) => !read_only);
+      const isWriter = listVolumeMounts(projectMount, spec).some(({ read_only }) => !read_only);
       if (isWriter) await volumes.chownIfUnwritten(volume, await getOwner(), host.containerRoot);
       await SafeTree.with(volume.Mountpoint, async (tree) => {
-        for (const subpath of listVolumeMounts(project, spec).map(getSubpath).filter(Boolean)) {
-          await (subpath === project.file ? ensureFile : ensureFolder)(tree, subpath);
+        for (const subpath of listVolumeMounts(projectMount, spec).map(getSubpath).filter(Boolean)) {
+          await (subpath === projectMount.file ? ensureFile : ensureFolder)(tree, subpath);
           if (
             !isVersionAtLeast(host.apiVersion, SUBPATHS_SINCE) &&
             !(await pinBindSource(tree, volume, subpath, random))
           )
-            throw createMountError(project, `${subpath} in its volume is neither a file nor a folder`);
+            throw createMountError(projectMount, `${subpath} in its volume is neither a file nor a folder`);
         }
       });
     });
-    await forEachProjectMount(spec, async (project, index) => {
-      if (project.volume === '') await this.#fillCopy(task, project, index, spec, await getOwner());
+    await forEachProjectMount(spec, async (projectMount, index) => {
+      if (projectMount.volume === '') await this.#fillCopy(task, projectMount, index, spec, await getOwner());
     });
   }
 
@@ -148,10 +148,10 @@ export class ProjectMountManager {
     const taskStamps = this.#stamps.get(task.id) ?? new Map<string, Map<string, string>>();
     this.#stamps.set(task.id, taskStamps);
     const names: string[] = [];
-    await forEachProjectMount(task.spec.container_spec, async (project) => {
-      const volume = mayBeReproducible(project) ? await engine.findVolume(project.volume) : undefined;
-      const stamps = taskStamps.get(project.volume) ?? new Map<string, string>();
-      taskStamps.set(project.volume, stamps);
+    await forEachProjectMount(task.spec.container_spec, async (projectMount) => {
+      const volume = mayBeReproducible(projectMount) ? await engine.findVolume(projectMount.volume) : undefined;
+      const stamps = taskStamps.get(projectMount.volume) ?? new Map<string, string>();
+      taskStamps.set(projectMount.volume, stamps);
       if (volume && ((await volumes.isWritten(volume, stamps)) ?? true)) names.push(volume.Name);
     });
     return names;
@@ -181,23 +181,23 @@ export class ProjectMountManager {
    * Creates the still empty source of a read-only mount, since the engine requires it to exist when it creates the
    * container.
    */
-  async #prepareCopy(task: Task, project: ProjectMount, index: number): Promise<FileMount> {
+  async #prepareCopy(task: Task, projectMount: ProjectMount, index: number): Promise<FileMount> {
     const copyFolder = join(this.#getTaskFolder(task), String(index));
     await mkdir(copyFolder, { recursive: true });
-    if (project.digest !== '') await this.desiredFiles.getSeed(task, project).read(() => undefined);
-    if (project.file !== '') await SafeTree.with(copyFolder, (tree) => ensureFile(tree, project.file));
-    return { source: join(copyFolder, project.file), target: project.target };
+    if (projectMount.digest !== '') await this.desiredFiles.getSeed(task, projectMount).read(() => undefined);
+    if (projectMount.file !== '') await SafeTree.with(copyFolder, (tree) => ensureFile(tree, projectMount.file));
+    return { source: join(copyFolder, projectMount.file), target: projectMount.target };
   }
   /** Writes the files of a read-only mount, and creates the mount points of other mounts inside it. */
   async #fillCopy(
     task: Task,
-    project: ProjectMount,
+    projectMount: ProjectMount,
     index: number,
     spec: ContainerSpec,
     owner: FileOwnerIds,
   ): Promise<void> {
     await SafeTree.with(join(this.#getTaskFolder(task), String(index)), async (tree) => {
-      const seed = this.desiredFiles.getSeed(task, project);
+      const seed = this.desiredFiles.getSeed(task, projectMount);
       const time = seed.time ?? this.#options.clock.now();
       if (seed.digest !== '') await seed.read((fileset) => unpackFileset(tree, fileset, { owner, time }));
       // The engine cannot make a mount point in a read-only folder.
@@ -205,8 +205,8 @@ export class ProjectMountManager {
         ...spec.mounts.filter(({ type }) => type !== 'bind'),
         ...spec.project_mounts.filter(({ file }) => !file),
       ];
-      for (const { target } of project.file === '' ? folders : []) {
-        const path = posix.relative(project.target, target || '/');
+      for (const { target } of projectMount.file === '' ? folders : []) {
+        const path = posix.relative(projectMount.target, target || '/');
         if (path !== '..' && !path.startsWith('../')) await ensureFolder(tree, path);
       }
     });
@@ -219,34 +219,34 @@ export class ProjectMountManager {
    */
   async #prepareVolume(
     task: Task,
-    project: ProjectMount,
+    projectMount: ProjectMount,
     spec: ContainerSpec,
     host: HostInfo,
   ): Promise<Map<Mount, Mount[]>> {
     const replaced = new Map<Mount, Mount[]>();
-    const volume = await this.#ensureVolume(project, spec);
+    const volume = await this.#ensureVolume(projectMount, spec);
     if (!volume) return replaced;
     await this.#options.volumes.reserve(
       volume,
-      this.desiredFiles.getSeed(task, project),
+      this.desiredFiles.getSeed(task, projectMount),
       async (tree, { manifest, isFirst }) => {
-        for (const mount of listVolumeMounts(project, spec).filter(getSubpath)) {
+        for (const mount of listVolumeMounts(projectMount, spec).filter(getSubpath)) {
           const subpath = getSubpath(mount);
           const existing = await tree.stat(subpath);
           const isFile = existing
             ? !existing.isDirectory()
-            : subpath === project.file || manifest.get(subpath)?.kind === 'file';
+            : subpath === projectMount.file || manifest.get(subpath)?.kind === 'file';
           if (!isFile) await ensureFolder(tree, subpath);
           else if (isFirst) await ensureFile(tree, subpath);
           if (isVersionAtLeast(host.apiVersion, SUBPATHS_SINCE)) continue;
           if (!isFile && task.confinement)
             throw createMountError(
-              project,
+              projectMount,
               `the role deploy needs Docker Engine 26 to mount its folder ${subpath} by itself`,
             );
           replaced.set(mount, [
             await toBindMount(mount, volume, isFile),
-            ...(subpath === project.file ? [createKeepAliveMount(mount)] : []),
+            ...(subpath === projectMount.file ? [createKeepAliveMount(mount)] : []),
           ]);
         }
       },
@@ -258,14 +258,17 @@ export class ProjectMountManager {
    * Creates the volume if the node lacks it. Returns undefined if the task does not mount the volume, or if swarmd
    * cannot access the volume and has nothing to write there.
    */
-  async #ensureVolume(project: ProjectMount, spec: ContainerSpec): Promise<EngineVolume | undefined> {
-    const mounts = listVolumeMounts(project, spec);
+  async #ensureVolume(projectMount: ProjectMount, spec: ContainerSpec): Promise<EngineVolume | undefined> {
+    const mounts = listVolumeMounts(projectMount, spec);
     const { engine } = this.#options;
     if (mounts.length === 0) return undefined;
-    const volume = await engine.create({ Name: project.volume, Labels: mounts[0]?.volume_options?.labels ?? {} });
+    const volume = await engine.create({ Name: projectMount.volume, Labels: mounts[0]?.volume_options?.labels ?? {} });
     if (isVolumeAccessible(volume)) return volume;
-    if (project.digest === '' && !mounts.some(getSubpath)) return undefined;
-    throw createMountError(project, `swarmd cannot reach the folder of the volume ${volume.Name}. Mount it read-only`);
+    if (projectMount.digest === '' && !mounts.some(getSubpath)) return undefined;
+    throw createMountError(
+      projectMount,
+      `swarmd cannot reach the folder of the volume ${volume.Name}. Mount it read-only`,
+    );
   }
   #getTaskFolder({ id }: Pick<Task, 'id'>): string {
     return join(this.#options.folder, 'tasks', id);
@@ -278,17 +281,17 @@ const listVolumeMounts = ({ volume }: ProjectMount, { mounts }: ContainerSpec): 
 const createMountError = ({ path }: Pick<ProjectMount, 'path'>, why: string, cause?: Error): SwarmError =>
   swarmError('PROJECT_MOUNT_FAILED', { path, why }, { cause });
 
-const toMountError = (project: Pick<ProjectMount, 'path'>, error: unknown): unknown =>
-  error instanceof Error && 'syscall' in error ? createMountError(project, error.message, error) : error;
+const toMountError = (projectMount: Pick<ProjectMount, 'path'>, error: unknown): unknown =>
+  error instanceof Error && 'syscall' in error ? createMountError(projectMount, error.message, error) : error;
 
 /** Runs `work` for each project mount, and names the mount in file system errors. */
 async function forEachProjectMount(
   spec: ContainerSpec,
-  work: (project: ProjectMount, index: number) => Promise<void>,
+  work: (projectMount: ProjectMount, index: number) => Promise<void>,
 ): Promise<void> {
-  for (const [index, project] of spec.project_mounts.entries()) {
-    await work(project, index).catch((error: unknown) => {
-      throw toMountError(project, error);
+  for (const [index, projectMount] of spec.project_mounts.entries()) {
+    await work(projectMount, index).catch((error: unknown) => {
+      throw toMountError(projectMount, error);
     });
   }
 }

@@ -8,7 +8,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { open, rename, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Millis } from '../../lib/clock.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { MovedSeed } from '../../model/project/calls.js';
@@ -55,7 +55,7 @@ export const getSiblingPath = (volume: EngineVolume, name: string): string => jo
 
 /** Whether swarmd can access the volume's folder. It cannot if it runs inside a container. */
 export const isVolumeAccessible = (volume: EngineVolume): boolean =>
-  !hasDriver(volume) &&
+  !usesCustomDriver(volume) &&
   basename(volume.Mountpoint) === '_data' &&
   trySystemCall(
     () => statSync(volume.Mountpoint).isDirectory(),

@@ -67,13 +67,13 @@ function needsMerge({ digest, isData, isFirst }: VolumeSeed, record: SeedRecord 
 }
 
 export class SeededVolumeManager {
-  readonly #work: Pick<VolumeGuard, 'engine' | 'mark'>;
+  readonly #volumeGuard: Pick<VolumeGuard, 'engine' | 'mark'>;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #mutexes = new Map<string, Mutex>();
 
   constructor(work: Pick<VolumeGuard, 'engine' | 'mark'>, { clock, random }: { clock: Clock; random: Random }) {
-    this.#work = work;
+    this.#volumeGuard = work;
     this.#clock = clock;
     this.#random = random;
   }
@@ -113,14 +113,14 @@ export class SeededVolumeManager {
             isWritten: true,
             isSettled: true,
           });
-        const { steps, conflicts, ...provenance } = await planSeedMerge(tree, record, fileset.manifest, seed.isFirst);
+        const { steps, conflicts, ...newBase } = await planSeedMerge(tree, record, fileset.manifest, seed.isFirst);
         // Caches compare modification times, so a changed file must never get an earlier time.
         const time = seed.time !== undefined && seed.time > (record.time ?? 0) ? seed.time : this.#clock.now();
         await writeSeed(volume, { ...record, digest: UNFINISHED_DIGEST, pending: steps });
         await applyMergeSteps(tree, fileset, steps, { time, mounted });
         // Give all files the same time as in a replica that is filled anew on another node. Leave a volume with data
         // alone, since its times may matter.
-        if (!record.isWritten) await updateFileTimes(tree, provenance.base, record.time, time);
+        if (!record.isWritten) await updateFileTimes(tree, newBase.base, record.time, time);
         const pending = conflicts.flatMap(({ path }): MergeStep[] => {
           const entry = fileset.manifest.get(path);
           return entry ? [{ do: 'put', path, entry }] : [];
@@ -129,7 +129,7 @@ export class SeededVolumeManager {
 
         await writeSeed(volume, {
           ...record,
-          ...provenance,
+          ...newBase,
           ...(steps.length > 0 && { replaced }),
           digest,
           time,
@@ -176,14 +176,14 @@ export class SeededVolumeManager {
     return this.#withLockedTree(volume, async (tree, record) => {
       if (!record || record.isWritten || record.digest === '') return record?.isWritten;
       if (!(await holdsData(tree, record, stamps && { stamps, now: this.#clock.now() }))) return false;
-      await this.#work.mark(volume.Name, generateId(this.#random), '');
+      await this.#volumeGuard.mark(volume.Name, generateId(this.#random), '');
       await writeSeed(volume, { ...record, isWritten: true });
       return true;
     });
   }
 
   get calls(): NodeCallHandlers<keyof ProjectCalls> {
-    const { engine } = this.#work;
+    const { engine } = this.#volumeGuard;
     return {
       'project-volumes': async ({ names }) => {
         const volumes = (await Promise.all(names.map((name) => engine.findVolume(name)))).filter(
@@ -202,8 +202,8 @@ export class SeededVolumeManager {
       'project-merge-preview': async ({ name, manifest, isFirst = false }) => {
         const volume = await engine.findVolume(name);
         if (!volume || !isVolumeAccessible(volume)) return { conflicts: [] };
-        const wanted = parseManifest(manifest);
-        return this.#withLockedTree(volume, (tree, record) => previewMerge(tree, record, wanted, isFirst)).catch(
+        const desired = parseManifest(manifest);
+        return this.#withLockedTree(volume, (tree, record) => previewMerge(tree, record, desired, isFirst)).catch(
           rethrowFileError,
         );
       },
@@ -249,24 +249,24 @@ const holdsData = async (tree: SafeTree, record: SeedRecord, cache?: VerifiedFil
 const planSeedMerge = async (
   tree: SafeTree,
   record: SeedRecord,
-  wanted: FilesetManifest,
+  desired: FilesetManifest,
   isFirst: boolean,
 ): Promise<MergePlan> =>
-  planVolumeMerge(tree, { ...record, desired: wanted, mayDelete: !isFirst || !(await holdsData(tree, record)) });
+  planVolumeMerge(tree, { ...record, desired, mayDelete: !isFirst || !(await holdsData(tree, record)) });
 
 async function previewMerge(
   tree: SafeTree,
   record: SeedRecord | undefined,
-  wanted: FilesetManifest,
+  desired: FilesetManifest,
   isFirst: boolean,
 ): Promise<NodeCallResult<'project-merge-preview'>> {
   if (
     record
-      ? record.digest === '' || listChangedPaths(record.base, wanted).length === 0
+      ? record.digest === '' || listChangedPaths(record.base, desired).length === 0
       : !(await hasWrites(tree, EMPTY_MANIFEST))
   )
     return { conflicts: [] };
-  const { steps, conflicts } = await planSeedMerge(tree, record ?? UNFILLED_RECORD, wanted, isFirst);
+  const { steps, conflicts } = await planSeedMerge(tree, record ?? UNFILLED_RECORD, desired, isFirst);
   if (record) {
     const deletions = steps.flatMap((step) =>
       step.do === 'remove' && isLeaf(record.base.get(step.path)) ? step.path : [],

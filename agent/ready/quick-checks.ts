@@ -146,14 +146,14 @@ export class QuickChecker {
     };
     if (target.check.path !== '') return run();
     const start = async (): Promise<{ verdict: Promise<boolean> }> => {
-      const verdict = run();
-      await resolvesWithin(clock, LIMITER_HOLD_MS, verdict);
-      return { verdict };
+      const hasPassed = run();
+      await resolvesWithin(clock, LIMITER_HOLD_MS, hasPassed);
+      return { verdict: hasPassed };
     };
     try {
       const started = checkGate.run(start, { urgent: this.#runningSince === undefined });
       return await raceWithAbort(
-        started.then(({ verdict }) => verdict),
+        started.then(({ verdict: hasPassed }) => hasPassed),
         this.#stopController.signal,
       );
     } catch (error) {

@@ -6,7 +6,7 @@
 import type { Readable } from 'node:stream';
 import type { EngineClient } from '../../engine/client.js';
 import { readImageArchive } from '../../engine/images/archive.js';
-import { createContentReader, listProvenDigests } from '../../engine/images/content-digest.js';
+import { createContentReader, listPossibleContentDigests } from '../../engine/images/content-digest.js';
 import { inspectArchiveInTransit } from '../../engine/images/watched-archive.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -25,7 +25,7 @@ export const verifyImageArchive = (archive: Readable, variants: string | null): 
     accept: (images) => {
       for (const image of images)
         for (const name of image.names)
-          checkBuiltName(name, { digests: () => listProvenDigests(image), variants, isTrusted: true });
+          checkBuiltName(name, { digests: () => listPossibleContentDigests(image), variants, isTrusted: true });
     },
   });
 
@@ -45,7 +45,7 @@ export class ImageDigestCache {
     if (this.#digestsById.has(id)) return this.#digestsById.get(id);
     try {
       const archive = await this.#engine.stream('GET', `/images/${id}/get`, { signal });
-      const digests = (await readImageArchive(archive, createContentReader())).flatMap(listProvenDigests);
+      const digests = (await readImageArchive(archive, createContentReader())).flatMap(listPossibleContentDigests);
       if (this.#digestsById.size >= limits.image_contents_max) this.#digestsById.clear();
       this.#digestsById.set(id, digests);
       return digests;

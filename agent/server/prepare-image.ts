@@ -1,7 +1,7 @@
 /** Pulls the image of a task that is about to move to this node. */
 import type { EngineClient } from '../../engine/client.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
-import { getSupplyCommand } from '../../model/image/built.js';
+import { getImageUploadCommand } from '../../model/image/built.js';
 import type { NodeCallRequest } from '../../model/volume/calls/calls.js';
 import { isImmutableImage, isRegistryUnreachable, withoutDigest, type ImagePuller } from '../task/images.js';
 import type { NodeCallHandlers } from './calls.js';
@@ -22,7 +22,7 @@ export function createImageHandlers(
     if (neverPull)
       throw swarmError('IMAGE_NOT_FOUND', {
         image,
-        detail: `try again in five minutes if it was pruned there, or copy it there with "${getSupplyCommand(image)}"`,
+        detail: `try again in five minutes if it was pruned there, or copy it there with "${getImageUploadCommand(image)}"`,
       });
     try {
       await puller.pullImage(image, login);

@@ -41,9 +41,9 @@ export function createLayerHandlers(
         if (best.present === layers.length && partialNames.length === 0) continue;
         const imageLayers = await fetchLayers(image, signal);
         const firstMismatch = layers.findIndex((id, index) => id !== imageLayers[index]);
-        const present = firstMismatch < 0 ? layers.length : firstMismatch;
-        if (present > best.present) best = { present, image };
-        if (present === imageLayers.length) partial.push(...partialNames);
+        const sharedLayerCount = firstMismatch < 0 ? layers.length : firstMismatch;
+        if (sharedLayerCount > best.present) best = { present: sharedLayerCount, image };
+        if (sharedLayerCount === imageLayers.length) partial.push(...partialNames);
       }
       // The manager will leave out these layers, so their image must not be cleaned up.
       for (const name of images.find(({ Id }) => Id === best.image)?.RepoTags ?? [])

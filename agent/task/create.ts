@@ -8,7 +8,7 @@ import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { toImageCopyName } from '../../model/image/pulled.js';
 import { isNameTaken } from '../engine/docker-errors.js';
 import type { ContainerDetails, ContainerConfig, Engine } from '../engine/engine.js';
-import { getSupplyCommand } from '../../model/image/built.js';
+import { getImageUploadCommand } from '../../model/image/built.js';
 import { selectRegistryLogin } from '../../model/image/registry-login.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import type { ConcurrencyLimiter } from './concurrency-limiter.js';
@@ -97,7 +97,7 @@ const createNotCopiedError = (image: string, { expectsImage }: ContainerCreation
     ? swarmError('IMAGE_AWAITED', { image })
     : swarmError('IMAGE_NOT_FOUND', {
         image,
-        detail: `the service never pulls it. Copy it to the nodes with "${getSupplyCommand(image)}"`,
+        detail: `the service never pulls it. Copy it to the nodes with "${getImageUploadCommand(image)}"`,
       });
 
 /**

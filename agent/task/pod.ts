@@ -61,11 +61,11 @@ export class PodCoordinator {
    * Returns the step that the owner's state forces on a member. Returns undefined if the task takes its ordinary next
    * step. An empty `network_owner` means that the task is no member.
    */
-  decideMemberStep(member: PodTask, view: TaskStepInput): TaskStep | undefined {
+  decideMemberStep(member: PodTask, input: TaskStepInput): TaskStep | undefined {
     if (member.task.spec.network_owner === '') return undefined;
     // Wait for an unknown owner: a manager will either send the owner later, or replace the member.
     return decideStepFromOwner(
-      view,
+      input,
       this.findOwner(member)?.namespace ?? 'coming',
       createOwnerEndedError(member.task).err,
     );
@@ -76,9 +76,9 @@ export class PodCoordinator {
  * To "withdraw" a task is to report that it must get no new connections, which precedes its stop. A container that is
  * 'unknown' must be inspected first.
  */
-function decideStepFromOwner(view: TaskStepInput, namespace: PodNamespaceState, err: string): TaskStep | undefined {
-  const { state, desired, container, reason, isWithdrawn } = view;
-  if (container === 'unknown' || view.hasRestartPolicy || isTerminal(state) || isAtLeast(desired, 'shutdown'))
+function decideStepFromOwner(input: TaskStepInput, namespace: PodNamespaceState, err: string): TaskStep | undefined {
+  const { state, desired, container, reason, isWithdrawn } = input;
+  if (container === 'unknown' || input.hasRestartPolicy || isTerminal(state) || isAtLeast(desired, 'shutdown'))
     return undefined;
   const phase = container === 'absent' ? 'absent' : container.state;
   // The status keeps the reason, so that the exit does not count as a failure even after a restart of the agent.

@@ -94,14 +94,14 @@ export class TaskPreparer {
     const networking = sharedNetwork ?? (await networks?.prepare(task)) ?? DEFAULT_NETWORKING;
     await this.#checkVolumes(task, container_spec);
     const drivers = this.#options.driverOptions?.();
-    const project = await this.#findProjectMounts(task)?.prepare(task, container_spec, info());
-    files.push(...(project?.files ?? []));
+    const projectMounts = await this.#findProjectMounts(task)?.prepare(task, container_spec, info());
+    files.push(...(projectMounts?.files ?? []));
     const mounts = [];
-    for (const mount of project?.mounts ?? container_spec.mounts)
+    for (const mount of projectMounts?.mounts ?? container_spec.mounts)
       mounts.push(drivers ? await drivers.resolveMount(mount) : mount);
     const runtime = selectRuntime(task, info());
     const expanded = { ...task, spec: { ...task.spec, container_spec: { ...specWithVariables, mounts, runtime } } };
-    const host = {
+    const hostContext = {
       nodeId,
       files,
       selinux,
@@ -110,7 +110,7 @@ export class TaskPreparer {
       networking,
       ...(dockerApi !== undefined && { dockerApi }),
     };
-    return buildContainerConfig(expanded, host);
+    return buildContainerConfig(expanded, hostContext);
   }
 
   /** Returns a function that redacts the variable values that `buildConfig` fills in from a text. */

@@ -37,12 +37,12 @@ export class RetryTracker {
    * Logs the error of a step, such as "create" or "start". Returns true if it has lasted long enough that users should
    * see it.
    */
-  recordError(effect: string, err: string): boolean {
+  recordError(stepName: string, err: string): boolean {
     const now = this.#clock.monotonic();
     const isNew = err !== this.#lastError;
     if (isNew) this.#lastErrorSince = now;
     this.#lastError = err;
-    this.#log[isNew ? 'warn' : 'debug']({ task: this.#taskId, err }, `${effect} failed; trying again`);
+    this.#log[isNew ? 'warn' : 'debug']({ task: this.#taskId, err }, `${stepName} failed; trying again`);
     return now - this.#lastErrorSince >= REPORT_AFTER;
   }
   clearError(): void {

@@ -112,20 +112,20 @@ const reportStep = (state: TaskState, message: string, err = '') => ({ do: 'repo
 const isRunning = (container: ObservedContainer): boolean =>
   typeof container === 'object' && container.state === 'running';
 
-export function decideNextStep(view: TaskStepInput): TaskStep {
-  const { state, desired, container } = view;
+export function decideNextStep(input: TaskStepInput): TaskStep {
+  const { state, desired, container } = input;
   if (container === 'unknown') return { do: 'inspect' };
-  if (view.hasRestartPolicy) return { do: 'forbid-restart' };
+  if (input.hasRestartPolicy) return { do: 'forbid-restart' };
   if (isTerminal(state)) {
     if (isRunning(container)) return { do: 'stop', cause: '' };
-    return view.hasFiles ? { do: 'release' } : { do: 'wait' };
+    return input.hasFiles ? { do: 'release' } : { do: 'wait' };
   }
   if (isAtLeast(desired, 'shutdown')) {
     if (isRunning(container)) return { do: 'stop', cause: '' };
-    if (view.mayBeRestarted) return { do: 'await-return' };
+    if (input.mayBeRestarted) return { do: 'await-return' };
     // Keep the error, since it explains why the service's update has failed.
-    if (view.reason === 'port_overdue')
-      return { ...reportStep('shutdown', 'shutdown', view.err), reason_code: view.reason };
+    if (input.reason === 'port_overdue')
+      return { ...reportStep('shutdown', 'shutdown', input.err), reason_code: input.reason };
     return reportStep('shutdown', 'shutdown');
   }
   switch (state) {
@@ -137,18 +137,18 @@ export function decideNextStep(view: TaskStepInput): TaskStep {
       return reportStep('preparing', 'preparing');
     case 'preparing':
       return container === 'absent'
-        ? decideWithoutContainer(view, 'preparing')
-        : reportStep('ready', `prepared${view.note}`);
+        ? decideWithoutContainer(input, 'preparing')
+        : reportStep('ready', `prepared${input.note}`);
     case 'ready':
       // The container never ran, so it can be created again. `docker container prune` removes containers that are
       // waiting for their predecessors to exit.
-      if (container === 'absent') return decideWithoutContainer(view, 'prepared');
+      if (container === 'absent') return decideWithoutContainer(input, 'prepared');
       return isAtLeast(desired, 'running') || container.state !== 'created'
-        ? reportStep('starting', view.obstacle === '' ? 'starting' : `waits until ${view.obstacle} has ended`)
+        ? reportStep('starting', input.obstacle === '' ? 'starting' : `waits until ${input.obstacle} has ended`)
         : { do: 'wait' };
     case 'starting':
     case 'running':
-      return container === 'absent' ? reportStep('failed', 'started', DESTROYED) : decideAfterStart(view, container);
+      return container === 'absent' ? reportStep('failed', 'started', DESTROYED) : decideAfterStart(input, container);
     case 'complete':
     case 'shutdown':
     case 'failed':
@@ -166,29 +166,29 @@ function decideWithoutContainer({ cause, awaitsManager }: TaskStepInput, message
   return awaitsManager ? { do: 'wait' } : { do: 'create' };
 }
 
-function decideAfterStart(view: TaskStepInput, container: ContainerDetails): TaskStep {
-  const { state, isWithdrawn, err } = view;
+function decideAfterStart(input: TaskStepInput, container: ContainerDetails): TaskStep {
+  const { state, isWithdrawn, err } = input;
   // A withdrawn task does not recover, even if its container becomes healthy again.
   const withdrawalReason = isWithdrawn ? err : undefined;
-  const fault = findFault(view, container) ?? withdrawalReason;
+  const fault = findFault(input, container) ?? withdrawalReason;
   // If the agent restarted while the container stopped, only the status still has the reason.
   const cause =
-    view.cause || (withdrawalReason !== undefined && view.reason !== 'container_ended' ? withdrawalReason : '');
+    input.cause || (withdrawalReason !== undefined && input.reason !== 'container_ended' ? withdrawalReason : '');
   switch (container.state) {
     case 'created':
       if (cause !== '') return { ...reportStep('failed', 'starting', cause), reason_code: 'start_failed' };
-      return view.obstacle === '' ? { do: 'start' } : { do: 'wait' };
+      return input.obstacle === '' ? { do: 'start' } : { do: 'wait' };
     case 'running':
       if (fault !== undefined && isWithdrawn) return { do: 'stop', cause: fault };
       if (fault !== undefined)
         return { do: 'withdraw', err: fault, ...(container.health === 'unhealthy' && { reason_code: 'unhealthy' }) };
-      if (state === 'running') return decideWhileRunning(view);
-      return view.ports.is === 'over' ? decideWhileStarting(view, container) : decidePortWait(view);
+      if (state === 'running') return decideWhileRunning(input);
+      return input.ports.is === 'over' ? decideWhileStarting(input, container) : decidePortWait(input);
     case 'exited':
-      if (view.endedWithEngine) return { ...reportExit(container, cause || STOPPED), unheard: true };
+      if (input.endedWithEngine) return { ...reportExit(container, cause || STOPPED), unheard: true };
       // Report the exit only when it is final. Otherwise a successor would run beside a container that is restarted.
-      if (!view.mayBeRestarted) {
-        const reason_code = getExitReason(view, container);
+      if (!input.mayBeRestarted) {
+        const reason_code = getExitReason(input, container);
         return { ...reportExit(container, cause), ...(reason_code && { reason_code }) };
       }
       return state === 'running' && !isWithdrawn ? { do: 'withdraw', ...CONTAINER_ENDED } : { do: 'await-return' };

@@ -344,7 +344,7 @@ export class TaskRunner implements PodTask {
     const container = getLastSeenContainer(this.#watch);
     const isCompletedJob = this.#task.job_iteration !== null && container?.exitCode === 0;
     this.#stepState.obstacle = container?.state === 'created' ? findBlockingContainer(this.#task) : '';
-    const view: TaskStepInput = {
+    const input: TaskStepInput = {
       ...this.#stepState,
       state: this.#status.state,
       desired: this.#task.desired_state,
@@ -370,7 +370,7 @@ export class TaskRunner implements PodTask {
       endedWithEngine: container?.endedWithEngine === true && !isCompletedJob,
       hasRestartPolicy: hasRemovablePolicy(this.#watch),
     };
-    return this.#deps.pods.decideMemberStep(this, view) ?? decideNextStep(view);
+    return this.#deps.pods.decideMemberStep(this, input) ?? decideNextStep(input);
   }
 
   /**

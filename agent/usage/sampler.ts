@@ -75,9 +75,9 @@ export class UsageSampler {
 
     const previous = this.#previous;
     this.#previous = new Map();
-    const computeUse = (key: string, counted: CounterReading): Use => {
-      this.#previous.set(key, counted);
-      return computeUsageRates(previous.get(key), counted);
+    const computeUse = (key: string, counterReading: CounterReading): Use => {
+      this.#previous.set(key, counterReading);
+      return computeUsageRates(previous.get(key), counterReading);
     };
     return {
       ...(requests && { requests }),
@@ -87,8 +87,8 @@ export class UsageSampler {
         use: computeUse(HOST_KEY, { at, totals: reading.host.use ?? {} }),
       },
       tasks: running.flatMap(({ task, container: { id } }) => {
-        const counted = reading.containers.get(id) ?? engineStats.get(id);
-        return counted ? [{ task, totals: counted.totals, use: computeUse(id, counted) }] : [];
+        const counterReading = reading.containers.get(id) ?? engineStats.get(id);
+        return counterReading ? [{ task, totals: counterReading.totals, use: computeUse(id, counterReading) }] : [];
       }),
     };
   }

@@ -24,13 +24,13 @@ import type { CopyTarget, VolumeGuard } from './volume-guard.js';
 const REPLACED_BY_LABEL = 'com.docker.swarm.replaced-by';
 
 export class StagingAdopter {
-  readonly #work: VolumeGuard;
+  readonly #volumeGuard: VolumeGuard;
   readonly #engine: VolumeEngine;
   readonly #clock: Clock;
 
-  constructor(work: VolumeGuard, clock: Clock) {
-    this.#work = work;
-    this.#engine = work.engine;
+  constructor(volumeGuard: VolumeGuard, clock: Clock) {
+    this.#volumeGuard = volumeGuard;
+    this.#engine = volumeGuard.engine;
     this.#clock = clock;
   }
 
@@ -40,13 +40,13 @@ export class StagingAdopter {
    */
   async adopt(staging: EngineVolume, target: CopyTarget, signal: AbortSignal): Promise<string> {
     const { name } = target;
-    await this.#work.findUnfilled(name); // throws while another copy replaces the data
+    await this.#volumeGuard.findUnfilled(name); // throws while another copy replaces the data
     const old = await ensureReplaceable(this.#engine, name);
     // If the folder exists on this host, it is the staging volume's, since no other engine has a volume with that name.
     const setAside = existsSync(staging.Mountpoint)
       ? await this.#adoptByRename(staging, old, target, signal)
-      : await this.#work.runCopy(() => this.#adoptByCopy(staging, old, target, signal));
-    await this.#work.markFilled(name);
+      : await this.#volumeGuard.runCopy(() => this.#adoptByCopy(staging, old, target, signal));
+    await this.#volumeGuard.markFilled(name);
     return setAside;
   }
 
@@ -115,13 +115,15 @@ export class StagingAdopter {
       if (aside) await Promise.allSettled([this.#engine.remove(aside.Name)]);
       throw error;
     }
-    await this.#work.fillTemporaryVolume(staging.Name, target, () => Promise.resolve({ next: 'replace' as const }));
+    await this.#volumeGuard.fillTemporaryVolume(staging.Name, target, () =>
+      Promise.resolve({ next: 'replace' as const }),
+    );
     return aside?.Name ?? '';
   }
 
   async #copyByEngine(from: string, to: string): Promise<void> {
-    await this.#work.withPlaceholder(from, (reader) =>
-      this.#work.withPlaceholder(to, async (writer) =>
+    await this.#volumeGuard.withPlaceholder(from, (reader) =>
+      this.#volumeGuard.withPlaceholder(to, async (writer) =>
         this.#engine.unpack(writer, await openArchive(await this.#engine.pack(reader), PLACEHOLDER_MOUNT_PATH)),
       ),
     );

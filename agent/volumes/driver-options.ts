@@ -11,7 +11,7 @@
  */
 import { createHmac } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { isTaskContainer } from '../../engine/own-containers.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
@@ -94,7 +94,7 @@ export class VolumeDriverReconciler {
    */
   async inspect(name: string): Promise<{ hasDriver: boolean; creator: string }> {
     const volume = await this.#withVolumeLock(name, () => this.#engine.findVolume(name));
-    return { hasDriver: volume !== undefined && hasDriver(volume), creator: getVolumeCreator(volume?.Labels) };
+    return { hasDriver: volume !== undefined && usesCustomDriver(volume), creator: getVolumeCreator(volume?.Labels) };
   }
 
   /**

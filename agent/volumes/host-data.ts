@@ -3,7 +3,7 @@
  * may have its own volume of the same name. The one with the authoritative data has a "mark", a file with a random id.
  * `readMark` gives "" for no mark, and undefined if it cannot tell.
  */
-import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
 import { formatFilters } from '../../engine/http/query.js';
 import { NODE_LABEL } from '../../engine/labels.js';
@@ -37,7 +37,7 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
   const listMounts = (selected: readonly ListedTaskContainer[]) =>
     selected.flatMap(({ Mounts: mounts }) => mounts ?? []);
   const hasData = (volume: EngineVolume): boolean => {
-    if (hasDriver(volume) || isAnonymousName(volume.Name)) return false;
+    if (usesCustomDriver(volume) || isAnonymousName(volume.Name)) return false;
     const { mark } = readMark(volume);
     // A volume whose data has been moved to another node has no mark, but stopped containers still mount it. So an
     // unmarked volume counts only if a running task uses it, unless marks cannot be read here.
@@ -49,7 +49,9 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
   const movable = running.filter(({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)));
   const folders = listMounts(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
   const built = await client.get<unknown[]>('/images/json', toFilterQuery('label', BUILT_LABEL));
-  const stackVolumes = (listed.Volumes ?? []).filter((volume) => volume.Labels?.[STACK_LABEL] && !hasDriver(volume));
+  const stackVolumes = (listed.Volumes ?? []).filter(
+    (volume) => volume.Labels?.[STACK_LABEL] && !usesCustomDriver(volume),
+  );
   return {
     otherVolumes: stackVolumes
       .filter((volume) => !hasData(volume))

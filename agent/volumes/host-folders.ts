@@ -57,10 +57,12 @@ export class HostFolderCopier {
       'folder-copy': async (request, { signal }) => {
         const { volume, staging } = request;
         const lastPass = this.#lastPasses.get(volume);
-        const before = lastPass?.staging === staging ? lastPass.manifest : undefined;
+        const previousManifest = lastPass?.staging === staging ? lastPass.manifest : undefined;
         const runPass = (target: EngineVolume) =>
-          this.#copyPass(request, target, before, signal).catch(rethrowFileError);
-        const manifest = await (before ? this.#staging.resume(request, runPass) : this.#staging.fill(request, runPass));
+          this.#copyPass(request, target, previousManifest, signal).catch(rethrowFileError);
+        const manifest = await (previousManifest
+          ? this.#staging.resume(request, runPass)
+          : this.#staging.fill(request, runPass));
         this.#lastPasses.set(volume, { staging, manifest });
         return {};
       },
@@ -83,9 +85,9 @@ export class HostFolderCopier {
   }
 
   async #copyPass(
-    { path, file, last }: NodeCallRequest<'folder-copy'>,
+    { path, file, last: isLastPass }: NodeCallRequest<'folder-copy'>,
     target: EngineVolume,
-    before: VolumeManifest | undefined,
+    previousManifest: VolumeManifest | undefined,
     signal: AbortSignal,
   ): Promise<VolumeManifest> {
     const createRefusal = (why: string): Error => swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
@@ -94,26 +96,32 @@ export class HostFolderCopier {
       throw createRefusal('that needs GNU tar, and an engine on the same host that is not rootless');
     const original = await resolveSource(path);
     if ((original.file === '') !== (file === '')) throw createRefusal('it has been replaced since the plan');
-    await this.#checkWriters(path, last);
+    await this.#checkWriters(path, isLastPass);
     /**
      * A file that has changed since this time is copied again in the next pass, since file times are too coarse to show
      * a second change.
      */
-    const settledBefore = last ? Infinity : this.#clock.now() - limits.file_time_step_ms;
-    if (!last) await syncToDisk(this.#clock, original.top); // so that the next write to a mapped file changes its times
+    const settledBefore = isLastPass ? Infinity : this.#clock.now() - limits.file_time_step_ms;
+    if (!isLastPass) await syncToDisk(this.#clock, original.top); // so that the next write to a mapped file changes its times
     const manifest = await buildVolumeManifest(walkSource(original, signal), settledBefore);
-    const difference = await diffVolumeManifests(before, manifest, last);
-    if (!before) checkSpaceForCopy([path], difference.bytes, readDiskSpace(targetFolder).free);
+    const difference = await diffVolumeManifests(previousManifest, manifest, isLastPass);
+    if (!previousManifest) checkSpaceForCopy([path], difference.bytes, readDiskSpace(targetFolder).free);
     // The original already has this host's owners, even if the engine remaps users.
-    const chunks = packPass({ path: original.top, root: undefined }, difference, { root: HOST_ROOT, mayChange: !last });
+    const chunks = packPass({ path: original.top, root: undefined }, difference, {
+      root: HOST_ROOT,
+      mayChange: !isLastPass,
+    });
     const upload = Readable.from(chunks, { signal });
-    const digest = await applyPass(targetFolder, upload, { last, signal, clock: this.#clock }).finally(() =>
+    const digest = await applyPass(targetFolder, upload, { last: isLastPass, signal, clock: this.#clock }).finally(() =>
       upload.destroy(),
     );
-    if (!last) return manifest;
+    if (!isLastPass) return manifest;
 
-    const after = await buildVolumeManifest(walkSource(original, signal), Infinity);
-    if (after.digest !== manifest.digest || (await diffVolumeManifests(manifest, after, false)).files > 0)
+    const manifestAfterCopy = await buildVolumeManifest(walkSource(original, signal), Infinity);
+    if (
+      manifestAfterCopy.digest !== manifest.digest ||
+      (await diffVolumeManifests(manifest, manifestAfterCopy, false)).files > 0
+    )
       throw swarmError('FOLDER_IN_USE', { path, writers: 'a program outside the stack' });
     if (digest !== manifest.digest) throw createRefusal('its copy differs from it');
     if (file !== original.file) {
@@ -127,14 +135,14 @@ export class HostFolderCopier {
    * Throws FOLDER_IN_USE if a container can write to the path. Tasks are allowed until the last pass, before which they
    * stop. Other containers would keep using the original.
    */
-  async #checkWriters(path: string, last: boolean): Promise<void> {
+  async #checkWriters(path: string, isLastPass: boolean): Promise<void> {
     const names = [path, await realpath(path)];
     const writesToPath = ({ Mounts: mounts }: ContainerWithMounts): boolean =>
       (mounts ?? []).some(
         ({ Type, RW, Source }) => Type === 'bind' && RW && names.some((name) => isWithin(Source, name)),
       );
     const writers = (await this.#engine.listContainers({})).filter(
-      (container) => writesToPath(container) && (last || !isTaskContainer(container)),
+      (container) => writesToPath(container) && (isLastPass || !isTaskContainer(container)),
     );
     if (writers.length > 0)
       throw swarmError('FOLDER_IN_USE', { path, writers: `the container ${formatContainerNames(writers)}` });

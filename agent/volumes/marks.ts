@@ -10,7 +10,7 @@
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { toFileError } from '../../lib/files.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
@@ -21,7 +21,7 @@ export type VolumeMarkResult = Pick<VolumeFinding, 'mark'>;
 
 /** Returns undefined if only the engine can access the volume, as when swarmd runs in a container. */
 function findMarkPath(volume: EngineVolume): string | undefined {
-  if (hasDriver(volume) || basename(volume.Mountpoint) !== '_data') return undefined;
+  if (usesCustomDriver(volume) || basename(volume.Mountpoint) !== '_data') return undefined;
   const folder = dirname(volume.Mountpoint);
   const getPathIfWritable = (): string => {
     accessSync(folder, constants.W_OK);

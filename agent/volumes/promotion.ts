@@ -18,30 +18,37 @@ import type { VolumeGuard } from './volume-guard.js';
 type Handlers = NodeCallHandlers<'standby-promote'>;
 
 export function createPromotionHandlers(
-  work: VolumeGuard,
+  volumeGuard: VolumeGuard,
   clock: Clock,
   commands: NodeCallHandlers<'archive-command'>,
 ): Handlers {
-  const adopter = new StagingAdopter(work, clock);
+  const adopter = new StagingAdopter(volumeGuard, clock);
   const mutex = new Mutex();
   const promote: Handlers['standby-promote'] = async ({ volume: name, labels, clone, mark, promotion }, context) => {
-    const [old, source] = await Promise.all([work.engine.findVolume(name), work.engine.findVolume(clone)]);
-    const currentMark = (old && readMark(old).mark) ?? '';
+    const [databaseVolume, standbyVolume] = await Promise.all([
+      volumeGuard.engine.findVolume(name),
+      volumeGuard.engine.findVolume(clone),
+    ]);
+    const currentMark = (databaseVolume && readMark(databaseVolume).mark) ?? '';
     if (currentMark === mark) return { setAside: await adopter.findSetAsideName(clone) };
-    if (!source || readMark(source).mark === undefined || parseMarkEpoch(currentMark) >= parseMarkEpoch(mark))
+    if (
+      !standbyVolume ||
+      readMark(standbyVolume).mark === undefined ||
+      parseMarkEpoch(currentMark) >= parseMarkEpoch(mark)
+    )
       return { refused: true };
     // If the clone already has the new mark, this is a retry, and only the adoption is left. Otherwise run the
     // promotion command in the standby's container.
-    if (readMark(source).mark !== mark) {
-      await ensureReplaceable(work.engine, name);
+    if (readMark(standbyVolume).mark !== mark) {
+      await ensureReplaceable(volumeGuard.engine, name);
       const { code, output } = await commands['archive-command']({ ...promotion, input: '' }, context);
       if (code === REFUSED_EXIT_CODE) return { refused: true };
       if (code !== 0) throw swarmError('STANDBY_FAILED', { why: output });
-      await work.mark(clone, mark);
+      await volumeGuard.mark(clone, mark);
     }
-    await adopter.revert(source, name);
-    if (existsSync(source.Mountpoint)) await adopter.adopt(source, { name, labels }, context.signal);
-    await work.mark(name, mark);
+    await adopter.revert(standbyVolume, name);
+    if (existsSync(standbyVolume.Mountpoint)) await adopter.adopt(standbyVolume, { name, labels }, context.signal);
+    await volumeGuard.mark(name, mark);
     return { setAside: await adopter.findSetAsideName(clone) };
   };
   return { 'standby-promote': (...args) => mutex.run(() => promote(...args)) };

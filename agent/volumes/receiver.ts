@@ -35,10 +35,10 @@ export function createReceiverHandlers(
         const { bavail, bsize } = await statfs(folder.path);
         return { root: folder.root ?? HOST_ROOT, freeBytes: bavail * bsize };
       }),
-    'transfer-receive': ({ last, ...names }, { upload, signal }) =>
+    'transfer-receive': ({ last: isLastPass, ...names }, { upload, signal }) =>
       staging
-        .resume(names, async ({ Mountpoint: top }) => ({
-          digest: await applyPass(top, upload, { last, signal, clock }),
+        .resume(names, async ({ Mountpoint: rootFolder }) => ({
+          digest: await applyPass(rootFolder, upload, { last: isLastPass, signal, clock }),
         }))
         .catch(rethrowFileError),
   };
@@ -46,26 +46,29 @@ export function createReceiverHandlers(
 
 /** Writes one pass into the folder, and returns the digest of the result. */
 export async function applyPass(
-  top: string,
+  rootFolder: string,
   upload: Readable,
-  { last, signal, clock }: { last: boolean; signal: AbortSignal; clock: Clock },
+  { last: isLastPass, signal, clock }: { last: boolean; signal: AbortSignal; clock: Clock },
 ): Promise<string> {
   // The connection must stay open after a failure, since it carries the error response.
   const chunks = upload.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
-  const archive = Readable.from(await applyRemovals(top, chunks), { objectMode: false });
-  await unpackInto(top, archive, clock);
-  const [digest] = await Promise.all([digestTree(top, last, signal), syncToDisk(clock, top)]);
+  const archive = Readable.from(await applyRemovals(rootFolder, chunks), { objectMode: false });
+  await unpackInto(rootFolder, archive, clock);
+  const [digest] = await Promise.all([digestTree(rootFolder, isLastPass, signal), syncToDisk(clock, rootFolder)]);
   return digest;
 }
 
 /** Removes the paths that are listed at the beginning of an upload, and returns the rest of the upload. */
-async function applyRemovals(top: string, chunks: AsyncIterableIterator<Buffer>): Promise<AsyncIterable<Buffer>> {
+async function applyRemovals(
+  rootFolder: string,
+  chunks: AsyncIterableIterator<Buffer>,
+): Promise<AsyncIterable<Buffer>> {
   let buffered = Buffer.alloc(0);
   for (;;) {
     const end = buffered.indexOf(0);
     if (end === 0) return prependChunk(buffered.subarray(1), chunks);
     if (end > 0) {
-      await removePath(top, buffered.toString('latin1', 0, end));
+      await removePath(rootFolder, buffered.toString('latin1', 0, end));
       buffered = buffered.subarray(end + 1);
       continue;
     }
@@ -83,18 +86,18 @@ async function* prependChunk(first: Buffer, rest: AsyncIterable<Buffer>): AsyncG
   }
 }
 
-async function removePath(top: string, path: TreePath): Promise<void> {
+async function removePath(rootFolder: string, path: TreePath): Promise<void> {
   const [dot, ...names] = path.split('/');
   if (dot !== '.' || names.length === 0 || names.some((name) => ['', '.', '..'].includes(name)))
     throw createUnreadableError('it names a file outside of the volume');
-  await rm(toAbsolutePath(top, path), { recursive: true }).catch(ignoreVanished);
+  await rm(toAbsolutePath(rootFolder, path), { recursive: true }).catch(ignoreVanished);
 }
 
 /** Returns the digest of the tree. Unless this is the last pass, also removes the tree's symbolic links. */
-async function digestTree(top: string, last: boolean, signal: AbortSignal): Promise<string> {
+async function digestTree(rootFolder: string, isLastPass: boolean, signal: AbortSignal): Promise<string> {
   const digest = new TreeDigest();
-  for await (const entry of walkTree(top, signal)) {
-    if (!last && entry.stats.isSymbolicLink()) await rm(toAbsolutePath(top, entry.path));
+  for await (const entry of walkTree(rootFolder, signal)) {
+    if (!isLastPass && entry.stats.isSymbolicLink()) await rm(toAbsolutePath(rootFolder, entry.path));
     else digest.add(entry);
   }
   return digest.end();

@@ -66,7 +66,7 @@ export class VolumeRetainer {
     serviceLabels: Record<string, string>,
     remove: RemoveContainer,
   ): Promise<void> {
-    const keepVolumes = await this.#record(containerId, serviceLabels).catch((error: unknown) => {
+    const keepVolumes = await this.#writeRecords(containerId, serviceLabels).catch((error: unknown) => {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
       this.#options.log.warn(
         { container: containerId, err: getErrorMessage(error) },
@@ -121,7 +121,7 @@ export class VolumeRetainer {
    * anonymous volumes of earlier tasks that this task has mounted by name. They lose their records, so they are never
    * removed.
    */
-  async #record(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
+  async #writeRecords(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
     const { engine, clock } = this.#options;
     const task = await inspectTaskVolumes(engine.client, containerId);
     if (!task) return false;

@@ -39,35 +39,35 @@ interface OutgoingTransfer {
 }
 
 export class VolumeSender {
-  readonly #work: VolumeGuard;
+  readonly #volumeGuard: VolumeGuard;
   readonly #clock: Clock;
   /** By the volume's name. */
   readonly #transfers = new Map<string, OutgoingTransfer>();
 
-  constructor(work: VolumeGuard, clock: Clock) {
-    this.#work = work;
+  constructor(volumeGuard: VolumeGuard, clock: Clock) {
+    this.#volumeGuard = volumeGuard;
     this.#clock = clock;
   }
 
   get calls(): NodeCallHandlers<'transfer-scan' | 'transfer-send' | 'transfer-close'> {
     return {
-      'transfer-scan': async ({ last, mark, ...transfer }, { signal }) => {
-        await this.#work.check(transfer.volume, { mustExist: mark !== undefined, mark });
-        return this.#scan(transfer, last, signal).catch(rethrowFileError);
+      'transfer-scan': async ({ last: isLastPass, mark, ...transfer }, { signal }) => {
+        await this.#volumeGuard.check(transfer.volume, { mustExist: mark !== undefined, mark });
+        return this.#scan(transfer, isLastPass, signal).catch(rethrowFileError);
       },
       'transfer-send': async ({ root, ...transfer }, { download }) => {
         const outgoing = this.#find(transfer);
         if (!outgoing?.scanned) throw swarmError('MOVE_FORGOTTEN', {});
-        const { manifest, difference, last } = outgoing.scanned;
+        const { manifest, difference, last: isLastPass } = outgoing.scanned;
         outgoing.scanned = undefined;
         outgoing.cancelExpiry();
         await withCleanup(
-          () => sendChunks(packPass(outgoing.folder, difference, { root, mayChange: !last }), download),
+          () => sendChunks(packPass(outgoing.folder, difference, { root, mayChange: !isLastPass }), download),
           () => Promise.resolve(this.#scheduleExpiry(transfer, outgoing)),
         );
-        if (last) await this.#assertUnused(transfer.volume);
+        if (isLastPass) await this.#assertUnused(transfer.volume);
         outgoing.sent = manifest;
-        const seed = last ? exportSeed(outgoing.volume) : undefined;
+        const seed = isLastPass ? exportSeed(outgoing.volume) : undefined;
         return { digest: manifest.digest, labels: outgoing.volume.Labels ?? {}, ...(seed && { seed }) };
       },
       'transfer-close': (transfer) => Promise.resolve(this.#forget(transfer)).then(() => ({})),
@@ -78,28 +78,28 @@ export class VolumeSender {
     for (const [volume, { staging }] of this.#transfers) this.#forget({ volume, staging });
   }
 
-  async #scan(transfer: TransferRef, last: boolean, signal: AbortSignal): Promise<TransferChanges> {
-    const outgoing = this.#find(transfer) ?? (await this.#begin(transfer, last));
+  async #scan(transfer: TransferRef, isLastPass: boolean, signal: AbortSignal): Promise<TransferChanges> {
+    const outgoing = this.#find(transfer) ?? (await this.#begin(transfer, isLastPass));
     const { path } = outgoing.folder;
     /**
      * A file that has changed since this time is sent again in the next pass, since file times are too coarse to show a
      * second change.
      */
-    const settledBefore = last ? Infinity : this.#clock.now() - limits.file_time_step_ms;
+    const settledBefore = isLastPass ? Infinity : this.#clock.now() - limits.file_time_step_ms;
     // Flush first: a write to a memory-mapped file changes the file's times only if the page was written to disk since
     // the previous write.
-    await (last ? this.#assertUnused(transfer.volume) : syncToDisk(this.#clock, path));
+    await (isLastPass ? this.#assertUnused(transfer.volume) : syncToDisk(this.#clock, path));
     const manifest = await buildVolumeManifest(walkTree(path, signal), settledBefore);
-    const difference = await diffVolumeManifests(outgoing.sent, manifest, last);
-    outgoing.scanned = { manifest, difference, last };
+    const difference = await diffVolumeManifests(outgoing.sent, manifest, isLastPass);
+    outgoing.scanned = { manifest, difference, last: isLastPass };
     const { bytes, files, others } = difference;
     return { bytes, files, others };
   }
 
-  async #begin({ volume: name, staging }: TransferRef, last: boolean): Promise<OutgoingTransfer> {
+  async #begin({ volume: name, staging }: TransferRef, isLastPass: boolean): Promise<OutgoingTransfer> {
     // After a restart, this node no longer knows what the receiving node has.
-    if (last) throw swarmError('MOVE_FORGOTTEN', {});
-    const { engine } = this.#work;
+    if (isLastPass) throw swarmError('MOVE_FORGOTTEN', {});
+    const { engine } = this.#volumeGuard;
     const volume = await engine.findVolume(name);
     if (!volume) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
     let folder: VolumeFolder | undefined;
@@ -107,7 +107,9 @@ export class VolumeSender {
       folder = await findVolumeFolder(engine.client, volume, container);
     };
     const [user] = await engine.listContainers({ volume: name }, true);
-    await (user ? resolveFolder(user.Id) : this.#work.runCopy(() => this.#work.withPlaceholder(name, resolveFolder)));
+    await (user
+      ? resolveFolder(user.Id)
+      : this.#volumeGuard.runCopy(() => this.#volumeGuard.withPlaceholder(name, resolveFolder)));
     if (!folder) throw swarmError('MOVE_UNREACHABLE', { name });
     const outgoing = { staging, folder, volume, cancelExpiry: () => undefined };
     this.#transfers.get(name)?.cancelExpiry();
@@ -117,7 +119,7 @@ export class VolumeSender {
   }
 
   async #assertUnused(volume: string): Promise<void> {
-    const users = await this.#work.engine.listContainers({ volume });
+    const users = await this.#volumeGuard.engine.listContainers({ volume });
     if (users.length > 0) throw createInUseError(volume, users, '. A move stops only tasks, so stop these first');
   }
 

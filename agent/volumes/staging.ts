@@ -30,7 +30,7 @@ export interface StagingNames {
 export class StagingVolumeManager {
   /** Resolves when the removals that run in the background have finished. */
   pendingRemovals = Promise.resolve();
-  readonly #work: VolumeGuard;
+  readonly #volumeGuard: VolumeGuard;
   readonly #engine: VolumeEngine;
   readonly #adopter: StagingAdopter;
   readonly #clock: Clock;
@@ -41,7 +41,7 @@ export class StagingVolumeManager {
   readonly #idleTimers = new Map<string, Cancel>();
 
   constructor(work: VolumeGuard, { clock, log }: { clock: Clock; log: Log }) {
-    this.#work = work;
+    this.#volumeGuard = work;
     this.#engine = work.engine;
     this.#adopter = new StagingAdopter(work, clock);
     this.#clock = clock;
@@ -61,7 +61,7 @@ export class StagingVolumeManager {
         }));
         this.#removeInBackground(names.staging);
         if (seed) await this.#importSeedRecord(names.volume, seed);
-        return { setAside, ...(mark !== undefined && (await this.#work.mark(names.volume, mark))) };
+        return { setAside, ...(mark !== undefined && (await this.#volumeGuard.mark(names.volume, mark))) };
       },
       'staging-create': (names) => this.fill(names, () => Promise.resolve({})),
       'staging-discard': async ({ volume }) => {
@@ -166,8 +166,8 @@ export class StagingVolumeManager {
     if (!staging || volume === undefined) return;
     // An adoption that is half done needs the staging volume. So does a volume that a failed copy has left "unfilled",
     // if its data is here.
-    await this.#work.recoveryDone;
-    if ((await this.#work.findUnfilled(volume))?.from === name) return;
+    await this.#volumeGuard.recoveryDone;
+    if ((await this.#volumeGuard.findUnfilled(volume))?.from === name) return;
     await this.#adopter.revert(staging, volume);
     for (const { Id: id } of await this.#engine.listContainers({ volume: name }, true))
       await this.#engine.forceRemoveContainer(id);

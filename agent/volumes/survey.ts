@@ -6,7 +6,7 @@
  */
 import { existsSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
-import { isPlainVolume, hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { isPlainVolume, usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { isTaskContainer } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -31,11 +31,11 @@ const SEPARATOR = Buffer.from('/');
  * not scan the files of those in `unread`, and scans without a time limit if `whole` is set.
  */
 export function createSurveyHandlers(
-  work: VolumeGuard,
+  volumeGuard: VolumeGuard,
   clock: Clock,
   isWritten: (volume: EngineVolume) => Promise<boolean | undefined> = () => Promise.resolve(undefined),
 ): NodeCallHandlers<keyof SurveyCalls> {
-  const { engine } = work;
+  const { engine } = volumeGuard;
   return {
     'volume-survey': async ({ names, unread = [], marked = false, whole = false }, { signal }) => {
       const now = clock.now();
@@ -68,7 +68,7 @@ export function createSurveyHandlers(
       // have diverged.
       const replaced = mark === '' ? await engine.findVolume(name) : undefined;
       if (replaced && readMark(replaced).mark) await isWritten(replaced).catch(rethrowFileError);
-      const marked = await work.mark(name, mark, replaces);
+      const marked = await volumeGuard.mark(name, mark, replaces);
       if (!marked) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
       return marked;
     },
@@ -89,7 +89,7 @@ const EXITED_STATES = new Set(['exited', 'dead']);
 async function inspectVolume(volume: EngineVolume, isTimedOut: () => boolean): Promise<VolumeFinding> {
   const stack = getVolumeCreator(volume.Labels);
   /** `shared` means that the volume has a driver or driver options, so its data may not be on this node. */
-  const metadata = { shared: hasDriver(volume), ...readMark(volume), ...(stack && { stack }) };
+  const metadata = { shared: usesCustomDriver(volume), ...readMark(volume), ...(stack && { stack }) };
   // A folder that only the engine can access may contain any data.
   if (!isPlainVolume(volume) || !existsSync(volume.Mountpoint)) return { ...metadata, empty: false, modified: 0 };
   return { ...metadata, ...(await scanFolder(volume.Mountpoint, isTimedOut)) };

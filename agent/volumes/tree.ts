@@ -15,8 +15,8 @@ export interface TreeEntry {
 /** The number of entries that are read at a time. It is small because the same threads also write the raft log. */
 const STAT_BATCH_SIZE = 32;
 
-export const toAbsolutePath = (top: string, path: TreePath): Buffer =>
-  Buffer.concat([Buffer.from(`${top}/`), Buffer.from(path, 'latin1')]);
+export const toAbsolutePath = (rootFolder: string, path: TreePath): Buffer =>
+  Buffer.concat([Buffer.from(`${rootFolder}/`), Buffer.from(path, 'latin1')]);
 
 /** Whether `walkTree` yields `a` before `b`. */
 export const isBeforeInTree = (a: TreePath, b: TreePath): boolean => a.replaceAll('/', '\0') < b.replaceAll('/', '\0');
@@ -25,23 +25,23 @@ export const isBeforeInTree = (a: TreePath, b: TreePath): boolean => a.replaceAl
  * Yields `rootFolder` and everything in it, each folder directly before its content. Leaves out sockets, which an
  * archive cannot contain.
  */
-export async function* walkTree(top: string, signal: AbortSignal): AsyncGenerator<TreeEntry> {
-  yield { path: '.', stats: await lstat(top, { bigint: true }) };
-  yield* walkFolder(top, '.', signal);
+export async function* walkTree(rootFolder: string, signal: AbortSignal): AsyncGenerator<TreeEntry> {
+  yield { path: '.', stats: await lstat(rootFolder, { bigint: true }) };
+  yield* walkFolder(rootFolder, '.', signal);
 }
 
-async function* walkFolder(top: string, folder: TreePath, signal: AbortSignal): AsyncGenerator<TreeEntry> {
-  const names = ((await readdir(toAbsolutePath(top, folder), 'latin1').catch(ignoreVanished)) ?? []).sort();
+async function* walkFolder(rootFolder: string, folder: TreePath, signal: AbortSignal): AsyncGenerator<TreeEntry> {
+  const names = ((await readdir(toAbsolutePath(rootFolder, folder), 'latin1').catch(ignoreVanished)) ?? []).sort();
   for (let start = 0; start < names.length; start += STAT_BATCH_SIZE) {
     signal.throwIfAborted();
     const batch = names.slice(start, start + STAT_BATCH_SIZE).map(async (name) => {
       const path = `${folder}/${name}`;
-      return { path, stats: await lstat(toAbsolutePath(top, path), { bigint: true }).catch(ignoreVanished) };
+      return { path, stats: await lstat(toAbsolutePath(rootFolder, path), { bigint: true }).catch(ignoreVanished) };
     });
     for (const { path, stats } of await Promise.all(batch)) {
       if (!stats || stats.isSocket()) continue;
       yield { path, stats };
-      if (stats.isDirectory()) yield* walkFolder(top, path, signal);
+      if (stats.isDirectory()) yield* walkFolder(rootFolder, path, signal);
     }
   }
 }

@@ -24,12 +24,12 @@ const SEPARATOR = Buffer.from('/');
  * `cp -p`). A `chown` changes neither time. Empty files do not count, since the engine creates them as mount points.
  */
 export async function measureWrites(
-  top: string,
+  rootFolder: string,
   { createdAt, startedAt }: ContainerLifetime,
   isTimedOut: () => boolean,
 ): Promise<WrittenData> {
   let bytes = 0;
-  const folders = [Buffer.from(top)];
+  const folders = [Buffer.from(rootFolder)];
   for (const folder of folders) {
     for (const name of (await readdir(folder, { encoding: 'buffer' }).catch(ignoreVanished)) ?? []) {
       if (isTimedOut()) return { isWritten: true, bytes };

@@ -60,11 +60,11 @@ function withNewerLimits(
   if (!stored || apiVersion >= SWAP_SINCE) return requested;
   const { limits, swap_bytes, memory_swappiness } = stored;
   const pids = apiVersion < PIDS_SINCE ? (limits?.pids ?? 0) : 0;
-  const newer = {
+  const preservedLimits = {
     ...(pids > 0 && { limits: { pids, ...requested?.limits } }),
     // Swap can only be set together with a memory limit.
     ...(swap_bytes !== undefined && requested?.limits?.memory_bytes && { swap_bytes }),
     ...(memory_swappiness !== undefined && { memory_swappiness }),
   };
-  return Object.keys(newer).length > 0 ? { ...requested, ...newer } : requested;
+  return Object.keys(preservedLimits).length > 0 ? { ...requested, ...preservedLimits } : requested;
 }

@@ -40,14 +40,18 @@ export const createContainer: RouteHandler = async (exchange) => {
   const body = readNewContainer(bytes);
   rejectServicePorts(exchange.host, body.HostConfig?.PortBindings ?? {});
   const hasRenamedNetworks = await rewriteNetworkNames(exchange, body);
-  const links = body.HostConfig && usesDockerSocket(engine) ? rewriteSocketMounts(body.HostConfig, socket) : undefined;
-  const forwardedBody = hasRenamedNetworks || links ? Buffer.from(stringifyExactJson(body)) : bytes;
-  if (!links?.length) {
+  const socketLinks =
+    body.HostConfig && usesDockerSocket(engine) ? rewriteSocketMounts(body.HostConfig, socket) : undefined;
+  const forwardedBody = hasRenamedNetworks || socketLinks ? Buffer.from(stringifyExactJson(body)) : bytes;
+  if (!socketLinks?.length) {
     await engine.forward(request, response, await engine.buildVersionedPath(url, apiVersion), forwardedBody);
     return undefined;
   }
   const reply = await engine.client.fetch('POST', url, { apiVersion, body: forwardedBody, signal: call.signal });
-  return sendEngineReply(exchange, reply.status === 201 ? await writeSocketLinks(engine.client, reply, links) : reply);
+  return sendEngineReply(
+    exchange,
+    reply.status === 201 ? await writeSocketLinks(engine.client, reply, socketLinks) : reply,
+  );
 };
 
 /**

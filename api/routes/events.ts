@@ -16,7 +16,7 @@ const LAST_LEGACY_FORMAT_VERSION = 51;
 /**
  * Past and live events overlap by this time, since an engine starts to send shortly after it has accepted the request.
  */
-const OVERLAP: Millis = 100;
+const OVERLAP_MS: Millis = 100;
 /** How many of the last past events are remembered for deduplication. Only those can arrive again as live events. */
 const OVERLAP_EVENTS_MAX = 5_000;
 
@@ -55,22 +55,22 @@ export const streamEvents: RouteHandler = async (exchange) => {
   }
 
   const includesPast = since !== undefined || until !== undefined;
-  const pastUntil = Math.min(until ?? Infinity, clock.now() + (endsInPast ? 0 : OVERLAP));
-  const span = { url, api: apiVersion, since: since ?? 0, until: pastUntil };
+  const pastUntil = Math.min(until ?? Infinity, clock.now() + (endsInPast ? 0 : OVERLAP_MS));
+  const pastRange = { url, api: apiVersion, since: since ?? 0, until: pastUntil };
   const pastEngineEvents =
-    includesPast && canMatchEngineEvents(eventFilters) ? await fetchPastEngineEvents(exchange, span) : [];
+    includesPast && canMatchEngineEvents(eventFilters) ? await fetchPastEngineEvents(exchange, pastRange) : [];
   if (!Array.isArray(pastEngineEvents)) return sendEngineError(exchange, pastEngineEvents, cleanups);
   response.writeHead(200, { 'Content-Type': format.type });
   response.flushHeaders(); // clients wait for the headers, even before there is an event
   const alreadySent = includesPast
-    ? await sendPastEvents(exchange, { eventFilters, span, format, pastEngineEvents })
+    ? await sendPastEvents(exchange, { eventFilters, span: pastRange, format, pastEngineEvents })
     : new Set();
   if (response.destroyed) return undefined;
   const write = (line: EventLine): void => writeOrDisconnect(response, format, line);
   deliver = (line) => void (alreadySent.has(line.text) || write(line));
   buffered.splice(0).forEach(deliver);
   // For a short time, live events may repeat the last past events. After that, deduplication stops.
-  cleanups.push(clock.after(OVERLAP * 10, () => (deliver = write)));
+  cleanups.push(clock.after(OVERLAP_MS * 10, () => (deliver = write)));
   if (endsInPast) response.end();
   else if (until !== undefined) cleanups.push(clock.after(Math.max(0, until - clock.now()), () => response.end()));
   return undefined;
@@ -104,7 +104,7 @@ interface PastEventsRequest {
  */
 async function sendPastEvents(
   { events, response, call }: ApiExchange,
-  { eventFilters, span, format, pastEngineEvents }: PastEventsRequest,
+  { eventFilters, span: pastRange, format, pastEngineEvents }: PastEventsRequest,
 ): Promise<Set<string>> {
   const unsentEngineEvents = pastEngineEvents
     .map((line) => ({ line, event: JSON.parse(line.text) as { timeNano: number } }))
@@ -116,7 +116,7 @@ async function sendPastEvents(
     return !response.writableNeedDrain;
   };
   if (canMatchSwarmEvents(eventFilters)) {
-    await events.sendPastEvents(span.since, span.until, call.signal, {
+    await events.sendPastEvents(pastRange.since, pastRange.until, call.signal, {
       write: (clusterEvents) => {
         const matching = clusterEvents.filter(({ event }) => matchesEventFilters(eventFilters, event));
         return write(mergeByTime(matching, unsentEngineEvents, ({ event }) => event.timeNano));

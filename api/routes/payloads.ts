@@ -18,14 +18,14 @@ import { sendList } from '../send-list.js';
 const toRefRequest = (params: Readonly<Record<string, string>>) => ({ ref: params.id ?? '' });
 
 /** Some clients send the filter `names` instead of `name`. */
-function parsePayloadFilters(query: URLSearchParams) {
+function parseListFilters(query: URLSearchParams) {
   const { names, ...otherFilters } = parseFilters(query);
   return { filters: names ? { ...otherFilters, name: names } : otherFilters };
 }
 
 export const listSecrets: RouteHandler = async (exchange) => {
   const { reads, query, call } = exchange;
-  const { secrets } = await reads().listSecrets(parsePayloadFilters(query), call);
+  const { secrets } = await reads().listSecrets(parseListFilters(query), call);
   return sendList(exchange, secrets, toDockerJson);
 };
 
@@ -54,7 +54,7 @@ export const removeSecret: RouteHandler = async ({ cluster, params, call }) => {
 /** The list contains the data, as in Docker, since proxies read their configuration from it. */
 export const listConfigs: RouteHandler = async (exchange) => {
   const { reads, query, call } = exchange;
-  const { configs } = await reads().listConfigs({ ...parsePayloadFilters(query), with_data: true }, call);
+  const { configs } = await reads().listConfigs({ ...parseListFilters(query), with_data: true }, call);
   return sendList(exchange, withData(exchange, configs), toDockerJson);
 };
 

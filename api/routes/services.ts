@@ -63,8 +63,8 @@ export const updateService: RouteHandler = async (exchange) => {
   const parsed = parseServiceUpdate(await readBody(exchange), stored, exchange.api);
   const requested = withStoredExtensions(withNewerFields(parsed, stored, exchange.api), stored);
   const desired = makeServiceSpec(withRegistryAuth(exchange, requested));
-  const next = rollback === 'previous' ? (previous_spec ?? stored) : withAllRoutes(desired);
-  const changeWarnings = await listSpecWarnings(exchange, next, stored, rollback === 'previous');
+  const resultingSpec = rollback === 'previous' ? (previous_spec ?? stored) : withAllRoutes(desired);
+  const changeWarnings = await listSpecWarnings(exchange, resultingSpec, stored, rollback === 'previous');
   const { spec, stopped } = await cluster().updateService(
     {
       ref: id,
@@ -101,15 +101,17 @@ function listScaleWarnings(requested: ServiceSpec, { name, mode }: ServiceSpec):
 async function listSpecWarnings(
   { cluster, call }: ApiExchange,
   spec: ServiceSpec,
-  before: ServiceSpec | null,
+  previousSpec: ServiceSpec | null,
   isRollback = false,
 ): Promise<string[]> {
   const access = { cluster: cluster(), call };
-  const warnings = await collectWarnings({ services: [{ spec, before }] }, access);
+  const warnings = await collectWarnings({ services: [{ spec, before: previousSpec }] }, access);
   // Downtime is only reported for a service with HTTP routes or `start_first`. With any other update, Docker's users
   // expect downtime, and their scripts do not expect a warning about it.
   const expectsNoDowntime = spec.routes.length > 0 || spec.update_config?.order === 'start_first';
-  const downtimes = expectsNoDowntime ? await forecastServiceChange(access, { spec, before, isRollback }) : [];
+  const downtimes = expectsNoDowntime
+    ? await forecastServiceChange(access, { spec, before: previousSpec, isRollback })
+    : [];
   return [...downtimes.map(describeDowntime), ...warnings.map(({ text }) => text)];
 }
 

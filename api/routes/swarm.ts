@@ -16,9 +16,9 @@ import { ANY_OBJECT, parseWithShape } from '../../model/json/shape.js';
 import { parseSigningCa, parseSwarmSpec, toSwarmJson } from '../../model/json/swarm.js';
 import { parseFlag, parseObjectVersion } from '../../engine/http/query.js';
 
-const initRequest = getCodec<Partial<InitRequest>, InitRequest>('InitRequest');
-const updateRequest = getCodec<Partial<UpdateClusterRequest>, UpdateClusterRequest>('UpdateClusterRequest');
-const joinRequest = getCodec<Partial<JoinRequest>, JoinRequest>('JoinRequest');
+const initRequestCodec = getCodec<Partial<InitRequest>, InitRequest>('InitRequest');
+const updateRequestCodec = getCodec<Partial<UpdateClusterRequest>, UpdateClusterRequest>('UpdateClusterRequest');
+const joinRequestCodec = getCodec<Partial<JoinRequest>, JoinRequest>('JoinRequest');
 
 /** Whether this host is in a swarm, even if it cannot work there now. */
 const isMember = ({ host }: ApiExchange): boolean => (host.status().state ?? 'inactive') !== 'inactive';
@@ -38,7 +38,7 @@ export const initSwarm: RouteHandler = async (exchange) => {
   if (autoLock === true) settings.encryption_config = { auto_lock_managers: true };
   // Docker's clients set ForceNewCluster even if the host is in no swarm.
   const force_new_cluster = requested.force_new_cluster === true && isMember(exchange);
-  const request = initRequest.canonical({
+  const request = initRequestCodec.canonical({
     ...requested,
     force_new_cluster,
     spec: makeCluster({ spec: settings }).spec,
@@ -54,7 +54,7 @@ async function applySettings({ cluster, call }: ApiExchange, requested: ClusterS
   if (Object.keys(explicit).length === 0) return;
   const { version, spec: stored } = await cluster().getCluster({}, call);
   const { spec } = makeCluster({ spec: { ...stored, ...explicit } });
-  await cluster().updateCluster(updateRequest.canonical({ version: version.index, spec }), call);
+  await cluster().updateCluster(updateRequestCodec.canonical({ version: version.index, spec }), call);
 }
 
 /** Clients send all fields, most of them empty. */
@@ -79,7 +79,7 @@ export const joinSwarm: RouteHandler = async (exchange) => {
   const joinThrough = async ([addr, ...others]: readonly unknown[]): Promise<void> => {
     const requested = { ...body, RemoteAddr: addr, Token: body.JoinToken };
     try {
-      await exchange.host.join(joinRequest.canonical(fromApiJson<Partial<JoinRequest>>('JoinRequest', requested)));
+      await exchange.host.join(joinRequestCodec.canonical(fromApiJson<Partial<JoinRequest>>('JoinRequest', requested)));
     } catch (error) {
       if (others.length === 0 || !hasCode(error, 'UNREACHABLE')) throw error;
       await joinThrough(others); // clients name several managers, since one may be down

@@ -26,14 +26,14 @@ export class Auditor {
    * Records a request that acts in a task's container or copies a volume, and ignores all others. A container call
    * without an `action` is one that is not audited. `command` is what an exec instance will run.
    */
-  record({ request, call }: ApiRequest, subject: AccessedObject | undefined, command?: string): void {
-    if (subject?.kind === 'volume') {
+  record({ request, call }: ApiRequest, accessed: AccessedObject | undefined, command?: string): void {
+    if (accessed?.kind === 'volume') {
       const action = request.method === 'GET' ? 'copy-from' : 'copy-to';
-      const { name: volume, node } = subject;
+      const { name: volume, node } = accessed;
       this.#log.info({ user: getUserName(request, call), node: node.name, action, volume }, 'somebody copies a volume');
-    } else if (subject?.kind === 'container' && subject.call.action !== undefined) {
-      const { action } = subject.call;
-      const { task, node, id } = subject.container;
+    } else if (accessed?.kind === 'container' && accessed.call.action !== undefined) {
+      const { action } = accessed.call;
+      const { task, node, id } = accessed.container;
       const details = { user: getUserName(request, call), task, node, ...(command !== undefined && { command }) };
       this.#log.info({ ...details, action, container: id }, 'somebody works in a container');
       this.#events.publishAuditEvent({ action, container_id: id, attributes: { name: task, ...details } });

@@ -20,14 +20,14 @@ interface AuthorizationContext {
  * Throws CONTAINER_CLOSED or VOLUME_CLOSED if the request is forbidden, and ENGINE_UNREACHABLE. Calls that neither run
  * anything nor access files, such as reading logs, are always allowed.
  */
-export async function enforceExecPolicy(subject: AccessedObject, context: AuthorizationContext): Promise<void> {
-  switch (subject.kind) {
+export async function enforceExecPolicy(accessed: AccessedObject, context: AuthorizationContext): Promise<void> {
+  switch (accessed.kind) {
     case 'container':
-      return subject.call.isAlwaysAllowed ? undefined : checkContainer(subject.container);
+      return accessed.call.isAlwaysAllowed ? undefined : checkContainer(accessed.container);
     case 'exec':
-      return subject.isStart ? checkExec(subject.id, context) : undefined;
+      return accessed.isStart ? checkExec(accessed.id, context) : undefined;
     case 'volume':
-      return checkVolume(subject.name, context);
+      return checkVolume(accessed.name, context);
   }
 }
 

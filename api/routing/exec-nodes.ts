@@ -58,9 +58,9 @@ export class ExecNodeTracker {
       throw swarmError('CONTAINER_NOT_FOUND', { id });
     });
     try {
-      const found = await Promise.any(probes);
-      this.remember(id, found);
-      return found;
+      const execNode = await Promise.any(probes);
+      this.remember(id, execNode);
+      return execNode;
     } catch {
       return undefined; // not found: this host's engine reports that to the client
     }

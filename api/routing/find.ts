@@ -87,9 +87,11 @@ export class DestinationFinder {
     const { ref, verb, isAlwaysAllowed } = containerCall;
     const { containers, local } = this.#engines;
     if (!containers) return undefined;
-    const found = containers.find(ref);
+    const matchedContainer = containers.find(ref);
     const candidate =
-      found && VERBS_NEEDING_CONTAINER_REF.includes(verb) && isTaskOrServiceRef(ref, found) ? undefined : found;
+      matchedContainer && VERBS_NEEDING_CONTAINER_REF.includes(verb) && isTaskOrServiceRef(ref, matchedContainer)
+        ? undefined
+        : matchedContainer;
     if (node && candidate?.nodeId !== node.id) return undefined;
     if (!candidate && isAlwaysAllowed) return undefined; // needs no check, so no lookup
     if (

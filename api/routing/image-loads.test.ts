@@ -14,7 +14,7 @@ import { SystemClock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { callAs } from '../../manager/testing/roles.js';
 import { toContentTag, computeMultiPlatformTag } from '../../model/image/built.js';
-import { forwardConfinedLoad, forwardAdminLoad } from './image-loads.js';
+import { forwardNonAdminLoad, forwardAdminLoad } from './image-loads.js';
 
 const REPOSITORY = 'swarm.internal/shop/web';
 const REFUSED = /does not match the content/;
@@ -50,7 +50,7 @@ async function setUp(t: TestContext, role: 'deploy' | 'admin') {
     const loading =
       role === 'admin'
         ? forwardAdminLoad(load, { path: '/images/load', isForAgent: false })
-        : forwardConfinedLoad(load, holder, holders);
+        : forwardNonAdminLoad(load, holder, holders);
     loading.catch((error: unknown) => response.end(getErrorMessage(error)));
   });
   const load = async (archive: Buffer, query = ''): Promise<string> =>

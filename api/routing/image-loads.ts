@@ -5,12 +5,12 @@
 import type { ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
 import type { SavedImage } from '../../engine/images/archive.js';
-import { confineArchive } from '../../engine/images/confined-archive.js';
+import { restrictArchiveImageNames } from '../../engine/images/confined-archive.js';
 import {
   createContentReader,
   parseLayerIds,
-  listProvenDigests,
-  type ContentPart,
+  listPossibleContentDigests,
+  type ImageArchivePart,
 } from '../../engine/images/content-digest.js';
 import { createVerifyingReader } from '../../engine/images/layer-digests.js';
 import { inspectArchiveInTransit } from '../../engine/images/watched-archive.js';
@@ -59,14 +59,16 @@ export function forwardAdminLoad(
  * Forwards the archive of a user whose role is below `admin`, if the user may use all image names in it. The archive is
  * checked here, since the node may run an older version.
  */
-export async function forwardConfinedLoad(
+export async function forwardNonAdminLoad(
   load: ImageLoadRequest,
-  holder: GrantHolder,
-  holders: () => Pick<AccessChecker, 'checkImageName'>,
+  user: GrantHolder,
+  getAccessChecker: () => Pick<AccessChecker, 'checkImageName'>,
 ): Promise<void> {
   const { request, target, call } = load.incoming;
-  const confined = confineArchive(request, (image) => holders().checkImageName(holder, image));
-  const upload = withArchiveChecks(confined, load, false);
+  const nameCheckedArchive = restrictArchiveImageNames(request, (image) =>
+    getAccessChecker().checkImageName(user, image),
+  );
+  const upload = withArchiveChecks(nameCheckedArchive, load, false);
   const options = {
     apiVersion: target.apiVersion,
     upload,
@@ -79,7 +81,7 @@ export async function forwardConfinedLoad(
     throw upload.errored ?? error;
   } finally {
     upload.destroy();
-    confined.destroy();
+    nameCheckedArchive.destroy();
     request.resume(); // clients read the response only after sending the whole body
   }
 }
@@ -91,11 +93,11 @@ export async function forwardConfinedLoad(
  */
 function withArchiveChecks(archive: Readable, { incoming, record }: ImageLoadRequest, isTrusted: boolean): Readable {
   const variants = incoming.target.query.get('variants');
-  const accept = (images: SavedImage<ContentPart>[]): void => {
+  const accept = (images: SavedImage<ImageArchivePart>[]): void => {
     for (const image of images) {
       if (!isTrusted) checkLayersSent(image);
       for (const name of image.names)
-        checkBuiltName(name, { digests: () => listProvenDigests(image), variants, isTrusted });
+        checkBuiltName(name, { digests: () => listPossibleContentDigests(image), variants, isTrusted });
     }
     record(listImageNames(images));
   };
@@ -110,7 +112,7 @@ function withArchiveChecks(archive: Readable, { incoming, record }: ImageLoadReq
  * Requires the content of every layer. An engine that already has a layer does not read the layer's file, so a dummy
  * file would give access to another stack's layer.
  */
-function checkLayersSent({ names, config, layers }: SavedImage<ContentPart>): void {
+function checkLayersSent({ names, config, layers }: SavedImage<ImageArchivePart>): void {
   if (parseLayerIds(config.text ?? '')?.some((_, index) => layers[index]?.bytes === undefined))
     throw swarmError('LAYER_UNCHECKED', { image: names[0] ?? '' });
 }

@@ -26,8 +26,8 @@ async function listVolumes(
   { target: { query, apiVersion }, call }: ApiRequest,
   { engine }: HandlerContext,
 ): Promise<EngineReply> {
-  const { safe: open, matchesLabels: fits } = splitFilters(parseFilters(query));
-  const url = `/volumes?filters=${encodeURIComponent(formatFilters(open))}`;
+  const { safe: engineFilters, matchesLabels } = splitFilters(parseFilters(query));
+  const url = `/volumes?filters=${encodeURIComponent(formatFilters(engineFilters))}`;
   const reply = await engine.fetch('GET', url, { apiVersion, signal: call.signal });
   if (reply.status !== 200) return reply;
   const { Volumes: volumes } = JSON.parse(reply.bytes.toString()) as {
@@ -40,6 +40,6 @@ async function listVolumes(
       Options: Options && hideValues(Options),
       Status: undefined,
     }))
-    .filter(({ Labels }) => fits(Labels ?? {}));
+    .filter(({ Labels }) => matchesLabels(Labels ?? {}));
   return { ...reply, bytes: Buffer.from(JSON.stringify({ Volumes, Warnings: null })) };
 }

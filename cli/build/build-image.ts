@@ -105,10 +105,10 @@ async function buildVariant(
 ): Promise<ImageVariant> {
   const { builder, engine, io } = tools;
   // The temporary name is unique, since other deploys may use the engine at the same time.
-  const draftName = `${repository}:draft-${generateId(io.random)}`;
-  await builder.build(build, { tag: draftName, platform });
+  const temporaryName = `${repository}:draft-${generateId(io.random)}`;
+  await builder.build(build, { tag: temporaryName, platform });
   try {
-    const inspected = await engine.get<ImageInspectResponse>(`${getImagePath(draftName)}/json`);
+    const inspected = await engine.get<ImageInspectResponse>(`${getImagePath(temporaryName)}/json`);
     checkPlatform(inspected, build.service, platform);
     const exported = new ExportedImage(
       tools,
@@ -120,7 +120,7 @@ async function buildVariant(
     await tagImage(tools, variant, repository);
     return variant;
   } finally {
-    await engine.delete(getImagePath(draftName), { noprune: 1 });
+    await engine.delete(getImagePath(temporaryName), { noprune: 1 });
   }
 }
 

@@ -12,7 +12,7 @@ import {
   computeDigestFromParts,
   EMPTY_LAYER,
   computeLayerFilesDigest,
-  type ContentPart,
+  type ImageArchivePart,
 } from '../../engine/images/content-digest.js';
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
@@ -74,12 +74,12 @@ export class ExportedImage {
   /** Returns the digest of the image's content. Reads only the layers whose digests are not in the layer cache. */
   async computeDigest(): Promise<string> {
     const { text, layers } = await this.#read((id) => this.#tools.cache.get('files', id) === undefined);
-    const parts: ContentPart[] = [];
+    const parts: ImageArchivePart[] = [];
     for (const id of layers) parts.push(await this.#getLayerContent(id));
     return computeDigestFromParts(text, parts);
   }
 
-  async #getLayerContent(id: string): Promise<ContentPart> {
+  async #getLayerContent(id: string): Promise<ImageArchivePart> {
     const { cache } = this.#tools;
     const filesDigest =
       cache.get('files', id) ??

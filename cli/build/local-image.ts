@@ -35,10 +35,10 @@ export async function findLocalImage(app: App, image: string): Promise<LocalImag
     stream: (path, query) => docker.stream('GET', path, { query }),
   };
   try {
-    const found = await findInSource(dockerSource, image);
+    const localImage = await findInSource(dockerSource, image);
     return {
-      ...found,
-      readStore: (request) => withLocalEngine(app.io, (engine) => readStore(engine, found.inspected, request)),
+      ...localImage,
+      readStore: (request) => withLocalEngine(app.io, (engine) => readStore(engine, localImage.inspected, request)),
     };
   } catch (error) {
     if (!app.endpoint.isLocal || !FALLBACK_ERROR_CODES.some((code) => hasCode(error, code))) throw error;

@@ -24,13 +24,20 @@ export const meetsConstraints = ({ constraints }: BuildPlacement, node: Node): b
  * because a changed set of platforms would change the image's name, and so restart its tasks.
  */
 export function selectPlatforms(build: BuildPlacement, nodes: readonly Node[]): string[] {
-  const described = nodes.filter(({ description }) => description !== null);
-  const eligible = described.filter((node) => meetsConstraints(build, node));
-  const hosts = (eligible.length > 0 ? eligible : described).map(({ description }) => getHostPlatform(description));
-  const { platforms: allowed = [] } = build;
-  if (allowed.length === 0) return sortUnique(hosts.map((host) => formatPlatform(getNativePlatform(host))));
-  const chosen = hosts.flatMap((host) => choosePlatformImage(allowed.map(parsePlatformBuild), host) ?? []);
-  return sortUnique(chosen.length > 0 ? chosen.map((choice) => formatPlatform(choice.build.platform)) : allowed);
+  const nodesWithPlatform = nodes.filter(({ description }) => description !== null);
+  const eligible = nodesWithPlatform.filter((node) => meetsConstraints(build, node));
+  const hostPlatforms = (eligible.length > 0 ? eligible : nodesWithPlatform).map(({ description }) =>
+    getHostPlatform(description),
+  );
+  const { platforms: declaredPlatforms = [] } = build;
+  if (declaredPlatforms.length === 0)
+    return sortUnique(hostPlatforms.map((host) => formatPlatform(getNativePlatform(host))));
+  const chosen = hostPlatforms.flatMap(
+    (host) => choosePlatformImage(declaredPlatforms.map(parsePlatformBuild), host) ?? [],
+  );
+  return sortUnique(
+    chosen.length > 0 ? chosen.map((choice) => formatPlatform(choice.build.platform)) : declaredPlatforms,
+  );
 }
 
 const sortUnique = (platforms: readonly string[]): string[] => [...new Set(platforms)].sort();

@@ -26,15 +26,16 @@ export async function pushImage(
 ): Promise<boolean> {
   const { io } = app;
   const localImage = await findLocalImage(app, image);
-  const builds = listPlatformImages(localImage.inspected);
+  const platformImages = listPlatformImages(localImage.inspected);
   const nodesToUpdate: { node: NodeTarget; build: PlatformImage }[] = [];
   const inspectExitCode = await forEachNode(app, nodes, async (node) => {
     /**
      * The platform of the image that suits the node best. `runs` is 'perhaps' if it needs an emulator that the node may
      * lack.
      */
-    const choice = choosePlatformImage(builds, node.host);
-    if (!choice) throw swarmError('IMAGE_NOT_RUNNABLE', { image, why: describePlatformMismatch(builds, node.host) });
+    const choice = choosePlatformImage(platformImages, node.host);
+    if (!choice)
+      throw swarmError('IMAGE_NOT_RUNNABLE', { image, why: describePlatformMismatch(platformImages, node.host) });
     if (choice.runs === 'perhaps')
       io.err(`Warning: node ${node.name} needs an emulator for ${image}, and does not say whether it has one\n`);
     const imageOnNode = await sender.nodeImages.inspect(node, image);

@@ -39,32 +39,34 @@ export async function sendImages(
   images: readonly BuiltImage[],
   nodes: readonly Node[],
 ): Promise<void> {
-  const found = (
+  const initialStates = (
     await mapNodesConcurrently(nodes, (node) => checkImagesOnNode(sender.nodeImages, node, images))
   ).flat();
-  const copies: NodeImageState[] = found.filter((copy) => !('variant' in copy));
-  const pendingCopies = found.filter((copy) => 'variant' in copy);
+  const imageStates: NodeImageState[] = initialStates.filter((imageState) => !('variant' in imageState));
+  const pendingCopies = initialStates.filter((imageState) => 'variant' in imageState);
   for (const [variant, sameVariant] of groupBy(pendingCopies, (pending) => pending.variant))
     for await (const { node, error } of sender.send(buildTransfer(variant, sameVariant)))
       for (const pending of sameVariant.filter((other) => other.node === node)) {
         if (error === undefined) reportCopied(io, pending);
-        copies.push(error === undefined ? { ...pending, state: 'present' } : { ...pending, state: 'failed', error });
+        imageStates.push(
+          error === undefined ? { ...pending, state: 'present' } : { ...pending, state: 'failed', error },
+        );
       }
   for (const image of images) {
-    const imageCopies = copies.filter((copy) => copy.image === image);
-    const failed = imageCopies.filter((copy) => copy.state === 'failed');
+    const statesOfImage = imageStates.filter((imageState) => imageState.image === image);
+    const failed = statesOfImage.filter((imageState) => imageState.state === 'failed');
     const describeFailure = ({ node, error }: (typeof failed)[number]): string =>
       `node ${node.name}: ${getErrorMessage(error)}`;
-    if (!imageCopies.some(({ state, isNeeded }) => state === 'present' && isNeeded)) {
+    if (!statesOfImage.some(({ state, isNeeded }) => state === 'present' && isNeeded)) {
       const builds = [...image.variants.values()].map(({ build }) => build);
       const reason = failed[0]
         ? describeFailure(failed[0])
         : describePlatformMismatch(builds, getHostPlatform(nodes[0]?.description ?? null));
       throw swarmError('IMAGE_NOT_SENT', { image: image.name, why: reason });
     }
-    for (const copy of failed)
+    for (const imageState of failed)
       io.err(
-        `Warning: cannot ${copy.isNeeded ? `copy ${image.name} to` : `check ${image.name} on`} ${describeFailure(copy)}\n`,
+        `Warning: cannot ${imageState.isNeeded ? `copy ${image.name} to` : `check ${image.name} on`} ${describeFailure(imageState)}\n`,
       );
   }
 }
@@ -75,19 +77,19 @@ async function checkImagesOnNode(
   images: readonly BuiltImage[],
 ): Promise<NodeImageState[]> {
   const targetNode = toNodeTarget(node);
-  const copies: NodeImageState[] = [];
+  const imageStates: NodeImageState[] = [];
   for (const image of images) {
     // Managers get every image, because they supply the nodes that need it later.
     const canRunService = node.spec.availability !== 'drain' && meetsConstraints(image.build, node);
     const target = { image, node: targetNode, isNeeded: node.spec.role === 'manager' || canRunService };
-    const copy = await checkImageOnNode(nodeImages, target).catch((error: unknown): NodeImageState => ({
+    const imageState = await checkImageOnNode(nodeImages, target).catch((error: unknown): NodeImageState => ({
       ...target,
       state: 'failed',
       error,
     }));
-    if (copy) copies.push(copy);
+    if (imageState) imageStates.push(imageState);
   }
-  return copies;
+  return imageStates;
 }
 
 async function checkImageOnNode(

@@ -71,7 +71,7 @@ function throwUnwritable(cause: unknown): never {
 async function* readRange(file: FileHandle, start: number, end: number): AsyncGenerator<Buffer> {
   for (let position = start; position < end; position += CHUNK_SIZE) {
     const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(Math.min(CHUNK_SIZE, end - position)), {
-      position: position,
+      position,
     });
     yield buffer.subarray(0, bytesRead);
     trackSpentBuffer(buffer);

@@ -54,7 +54,14 @@ export async function checkPeers(prober: NetworkProber, peers: readonly PeerNode
 
 /** Returns one finding for all checks that ran, and one finding for each check that could not run. */
 async function checkPeer(prober: NetworkProber, peer: PeerNode): Promise<HostCheckFinding[]> {
-  const { name, manager, data, encrypted, lacksOpenNetworks = false, networks: fetchNetworks } = peer;
+  const {
+    name,
+    manager,
+    data,
+    encrypted,
+    lacksOpenNetworks: hasOnlyEncryptedNetworks = false,
+    networks: fetchNetworks,
+  } = peer;
   const results: string[] = [];
   const unchecked = manager || data || encrypted ? [] : ['the managers do not know its address yet'];
   let level: HostCheckFinding['level'] = 'good';
@@ -77,9 +84,9 @@ async function checkPeer(prober: NetworkProber, peer: PeerNode): Promise<HostChe
     const port = `${data.port}/udp`;
     const failure = await prober.probeUdp(data.host, data.port);
     const isRefused = failure?.includes('ECONNREFUSED') === true;
-    const networkState = isRefused && !lacksOpenNetworks ? await fetchNetworks?.() : undefined;
+    const networkState = isRefused && !hasOnlyEncryptedNetworks ? await fetchNetworks?.() : undefined;
     if (failure === undefined) addResult(`${port} is not refused`, true);
-    else if (isRefused && lacksOpenNetworks)
+    else if (isRefused && hasOnlyEncryptedNetworks)
       unchecked.push(`${port} cannot be checked until ${name} has tasks in a network that is not encrypted`);
     else if (networkState?.err === '' && networkState.facts === 0)
       unchecked.push(`${port} cannot be checked until ${name} has an overlay network`);

@@ -49,14 +49,14 @@ export async function waitForConvergence(
   if (flags.detach || services.length === 0) return exitCodes.done;
   const view = new ConvergenceView(app.io, chooseDisplay(app, flags), { ...flags, hint });
   const names = services.map(({ name }) => name);
-  const wait = { ...criteria, serviceIds: services.map(({ id }) => id), timeout: flags.timeout ?? 0 };
+  const waitRequest = { ...criteria, serviceIds: services.map(({ id }) => id), timeout: flags.timeout ?? 0 };
   /**
    * Progress is either the current convergence state of each service ('verdicts'), or an obstacle that keeps the
    * command from seeing that state.
    */
   const report = (progress: WaitProgress): void =>
     progress.type === 'verdicts' ? view.show({ names, ...progress }) : view.showObstacle(progress.obstacle);
-  const result = await waitForServices(createClusterContext(app), wait, report).catch((error: unknown) => {
+  const result = await waitForServices(createClusterContext(app), waitRequest, report).catch((error: unknown) => {
     view.printContinuesInBackground();
     throw error;
   });

@@ -31,32 +31,34 @@ export async function copyToContainer(
   destination: ContainerPath,
   { follow, signal, progress }: CopyInOptions,
 ): Promise<number> {
-  const { engine, place } = destination;
+  const { engine, place: containerLocation } = destination;
   const source = statLocalPath(from, follow || isFolderContentPath(from) || from.endsWith('/'));
   if (!source) throw usageError(`there is no ${from}`);
   const pathStat = await statContainerPath(destination);
   const path = pathStat?.linkTarget
     ? posix.resolve(posix.dirname(toAbsolutePath(destination.path)), pathStat.linkTarget)
     : destination.path;
-  const existing = pathStat?.linkTarget ? await statContainerPath({ engine, place, path }) : pathStat;
-  const put = (folder: string, archive: Readable, size?: number): Promise<number> =>
-    uploadArchive({ engine, place, path: folder }, archive, { size, signal, progress });
+  const existing = pathStat?.linkTarget
+    ? await statContainerPath({ engine, place: containerLocation, path })
+    : pathStat;
+  const uploadTo = (folder: string, archive: Readable, size?: number): Promise<number> =>
+    uploadArchive({ engine, place: containerLocation, path: folder }, archive, { size, signal, progress });
   const isIntoDirectory = existing !== undefined && isDirectory(existing);
   const target = isIntoDirectory && !isFolderContentPath(from) ? posix.join(path, basename(resolve(from))) : path;
   const folder = posix.dirname(toAbsolutePath(target));
   if (source.isDirectory()) {
     if (existing && !isIntoDirectory) throw usageError(`${path} is a file: a folder cannot replace it`);
     const folderBytes =
-      target === path && isIntoDirectory ? 0 : await put(folder, packEntry(toTarEntry(target, source)));
-    return folderBytes + (await put(target, packFolder(from)));
+      target === path && isIntoDirectory ? 0 : await uploadTo(folder, packEntry(toTarEntry(target, source)));
+    return folderBytes + (await uploadTo(target, packFolder(from)));
   }
   if (!existing && path.endsWith('/')) throw usageError(`there is no folder ${path}`);
   if (source.isSymbolicLink())
-    return put(folder, packEntry({ ...toTarEntry(target, source), linkname: readlinkSync(from) }));
+    return uploadTo(folder, packEntry({ ...toTarEntry(target, source), linkname: readlinkSync(from) }));
   if (!source.isFile()) throw usageError(`${from} is neither a folder nor a file`);
   const entry = toTarEntry(target, source);
   // With a known length, the request needs no chunked encoding, which each proxy on the way would have to decode.
-  return put(folder, packEntry(entry, openContent(from, source.size)), computeArchiveSize(entry));
+  return uploadTo(folder, packEntry(entry, openContent(from, source.size)), computeArchiveSize(entry));
 }
 
 /**
@@ -76,7 +78,7 @@ function openContent(path: string, size: number): Readable | undefined {
 
 /** Extracts a tar archive at a path in a container. Resolves to the number of bytes sent. */
 export async function uploadArchive(
-  { engine, place, path }: ContainerPath,
+  { engine, place: containerLocation, path }: ContainerPath,
   archive: Readable,
   { size, signal, progress }: Pick<CopyInOptions, 'signal' | 'progress'> & { size?: number | undefined },
 ): Promise<number> {
@@ -84,7 +86,12 @@ export async function uploadArchive(
   progress.start(count);
   const length = size === undefined ? undefined : { 'Content-Length': String(size) };
   const headers = { 'Content-Type': 'application/x-tar', ...length };
-  const response = await engine.stream('PUT', place, 'archive', { query: { path }, headers, upload: counted, signal });
+  const response = await engine.stream('PUT', containerLocation, 'archive', {
+    query: { path },
+    headers,
+    upload: counted,
+    signal,
+  });
   response.resume();
   return count();
 }

@@ -32,39 +32,44 @@ interface CopyOutOptions {
 export async function copyFromContainer(
   source: ContainerPath,
   requestedPath: string,
-  { follow, clock, signal, progress }: CopyOutOptions,
+  { follow: followLinks, clock, signal, progress }: CopyOutOptions,
 ): Promise<number> {
-  const { engine, place, path } = source;
+  const { engine, place: containerLocation, path } = source;
   const destination = resolveSymlinks(requestedPath);
   const destinationStat = statLocalPath(destination, true);
   if (destinationStat && !destinationStat.isDirectory() && !destinationStat.isFile())
     throw usageError(`${requestedPath} is neither a folder nor a file`);
   const folder = dirname(resolve(destination));
   if (!destinationStat && !statLocalPath(folder, true)) throw usageError(`there is no folder ${folder}`);
-  const linkTarget = follow ? (await statContainerPath(source))?.linkTarget : '';
-  const isContent = isFolderContentPath(path);
+  const linkTarget = followLinks ? (await statContainerPath(source))?.linkTarget : '';
+  const isFolderContent = isFolderContentPath(path);
   // The target of a link gets the name of the link.
-  const isRenamed = Boolean(linkTarget) && !isContent && destinationStat?.isDirectory() === true;
+  const isRenamed = Boolean(linkTarget) && !isFolderContent && destinationStat?.isDirectory() === true;
   const to = isRenamed ? join(destination, posix.basename(toAbsolutePath(path))) : destination;
   const existing = isRenamed ? statLocalPath(to, true) : destinationStat;
-  const response = await engine.stream('GET', place, 'archive', { query: { path: linkTarget || path }, signal });
+  const response = await engine.stream('GET', containerLocation, 'archive', {
+    query: { path: linkTarget || path },
+    signal,
+  });
   const { socket } = response;
   const bytesBefore = socket.bytesRead;
   progress.start(() => socket.bytesRead - bytesBefore);
   const isFolder = isDirectory(parseStatHeader(response));
   if (isFolder && existing && !existing.isDirectory()) throw usageError(`${to} is a file: a folder cannot replace it`);
   if (!isFolder && !existing && /\/\.?$/.test(requestedPath)) throw usageError(`there is no folder ${requestedPath}`);
-  if (!existing?.isDirectory()) return unpackAs(response, resolve(to), { isContent, clock });
-  return unpack(response, to, clock, isContent || isRenamed ? ['--strip-components=1'] : []);
+  if (!existing?.isDirectory()) return unpackAs(response, resolve(to), { isContent: isFolderContent, clock });
+  return unpack(response, to, clock, isFolderContent || isRenamed ? ['--strip-components=1'] : []);
 }
 
 /** Writes the tar archive of a path in a container to `output`. */
 export async function downloadArchive(
-  { engine, place, path }: ContainerPath,
+  { engine, place: containerLocation, path }: ContainerPath,
   output: Writable,
   signal: AbortSignal,
 ): Promise<void> {
-  await pipeline(await engine.stream('GET', place, 'archive', { query: { path }, signal }), output, { end: false });
+  await pipeline(await engine.stream('GET', containerLocation, 'archive', { query: { path }, signal }), output, {
+    end: false,
+  });
 }
 
 /**
@@ -75,14 +80,14 @@ export async function downloadArchive(
 async function unpackAs(
   archive: Readable,
   to: string,
-  { isContent = false, clock }: { isContent?: boolean; clock: Clock },
+  { isContent: isFolderContent = false, clock }: { isContent?: boolean; clock: Clock },
 ): Promise<number> {
   const folder = mkdtempSync(join(dirname(to), '.swarm-cp-'));
   try {
     const inner = join(folder, 'new');
     mkdirSync(inner);
     const bytes = await unpack(archive, inner, clock);
-    const [name = '.'] = isContent ? [] : readdirSync(inner);
+    const [name = '.'] = isFolderContent ? [] : readdirSync(inner);
     // Remove first, or ext4 would flush the whole new file to disk before the rename replaces the old file.
     rmSync(to, { force: true });
     renameSync(join(inner, name), to);

@@ -5,7 +5,7 @@ import {
   choosePlatformImage,
   listPlatformImages,
   checkImageLoaded,
-  mayBeBroken,
+  mayHaveFailedToUnpack,
   type PlatformChoice,
   type InspectedImage,
 } from '../../engine/images/platforms.js';
@@ -78,6 +78,8 @@ export class EngineImageClient {
 export function isImageUsable(image: InspectedImage, { host }: NodeTarget, offered: PlatformChoice): boolean {
   const existing = choosePlatformImage(listPlatformImages(image), host);
   return (
-    existing !== undefined && !mayBeBroken(existing) && (existing.runs === 'natively' || offered.runs !== 'natively')
+    existing !== undefined &&
+    !mayHaveFailedToUnpack(existing) &&
+    (existing.runs === 'natively' || offered.runs !== 'natively')
   );
 }

@@ -20,9 +20,9 @@ export class RunFollower {
   #waiters: (() => void)[] = [];
   /** Set when the task can no longer be followed. */
   #failure: Error | undefined;
-  #wantsStart = false;
+  #isStartRequested = false;
   #ending: Promise<void> | undefined;
-  #interrupts = 0;
+  #interruptCount = 0;
   readonly #closeController = new AbortController();
   /** The last progress message. Undefined while it is too early to print progress. */
   #lastProgress: string | undefined;
@@ -42,7 +42,7 @@ export class RunFollower {
     return this.#task;
   }
   get isInterrupted(): boolean {
-    return this.#interrupts > 0;
+    return this.#interruptCount > 0;
   }
 
   /** Rejects if the task can no longer be followed. */
@@ -55,13 +55,13 @@ export class RunFollower {
   }
   /** Lets the task's container start. The request is repeated with every later poll. */
   start(): void {
-    this.#wantsStart = true;
+    this.#isStartRequested = true;
     void Promise.allSettled([this.#poll()]); // after a failure, #follow retries
   }
   /** Stops the task. After a second interrupt, the command no longer waits for the task to exit. */
   interrupt(): void {
     void this.#endRun();
-    if (++this.#interrupts > 1) this.#updateTask(toRemovedTask(this.#task));
+    if (++this.#interruptCount > 1) this.#updateTask(toRemovedTask(this.#task));
     else if (this.#task.status.state === 'running') this.#app.io.err(`Stopping ${formatTaskName(this.#task)}.\n`);
   }
   async close(): Promise<void> {
@@ -95,7 +95,7 @@ export class RunFollower {
     }
   }
   async #poll(): Promise<void> {
-    const request = { id: this.#task.id, seen: this.#task.version.index, start: this.#wantsStart };
+    const request = { id: this.#task.id, seen: this.#task.version.index, start: this.#isStartRequested };
     const options = { isIdempotent: true, notice: '', timeoutMs: 3 * limits.run_renewal_ms };
     const task = await this.#app.cluster.followRun(request, options);
     if (task.version.index > this.#task.version.index) this.#updateTask(task);

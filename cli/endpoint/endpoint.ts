@@ -98,21 +98,21 @@ export class Endpoint {
    * cleanly.
    */
   createDialer(): DaemonDialer {
-    let dialed: RouteSelection | undefined;
+    let lastSelection: RouteSelection | undefined;
     return {
       addr: () => this.addr,
-      dial: async (wasDismissed) => {
-        if (dialed && wasDismissed) this.#selector?.markClosed(dialed);
-        else if (dialed) this.#selector?.markFailed(dialed);
+      dial: async (wasClosedGracefully) => {
+        if (lastSelection && wasClosedGracefully) this.#selector?.markClosed(lastSelection);
+        else if (lastSelection) this.#selector?.markFailed(lastSelection);
         const { choice, connection } = await this.#open('control');
-        dialed = choice;
+        lastSelection = choice;
         return connection;
       },
       // A local socket needs no idle timeout: it closes when the daemon exits, so a silent daemon is only busy.
       ...(!this.isLocal && { silenceMs: this.#idleTimeoutMs }),
       judge: (code): ConnectionAction => {
         if (!this.canFailOver) return 'stay';
-        if (NO_MANAGER_CODES.includes(code)) return dialed?.lacksManager ? 'leave' : 'broken';
+        if (NO_MANAGER_CODES.includes(code)) return lastSelection?.lacksManager ? 'leave' : 'broken';
         return NO_QUORUM_CODES.includes(code) ? 'leave' : 'stay';
       },
     };

@@ -36,10 +36,10 @@ export class ManagerSelector implements RouteSelector {
     return this.#current ?? (this.#choosing ??= this.#choose().finally(() => (this.#choosing = undefined)));
   }
 
-  markFailed(from: RouteSelection): void {
-    if (from !== this.#current) return;
+  markFailed(failedSelection: RouteSelection): void {
+    if (failedSelection !== this.#current) return;
     this.#current = undefined;
-    this.#routes = [...this.#routes.filter((route) => route !== from.route), from.route];
+    this.#routes = [...this.#routes.filter((route) => route !== failedSelection.route), failedSelection.route];
   }
 
   markClosed(choice: RouteSelection): void {

@@ -10,8 +10,7 @@ import { parseCount, parseDuration } from './units.js';
  */
 export function parseCanary(flag: string, text: string): Canary {
   const canary: Canary = { tasks: 1, promote_after: 0 };
-  const invalid = (expected: string): Error =>
-    swarmError('INVALID_FIELD', { field: flag, value: text, expected: expected });
+  const invalid = (expected: string): Error => swarmError('INVALID_FIELD', { field: flag, value: text, expected });
   for (const field of parseCsv(flag, text)) {
     const [, key, value = ''] = /^\s*(tasks|traffic|promote)\s*=\s*(.+?)\s*$/.exec(field.toLowerCase()) ?? [];
     if (key === 'tasks') {

@@ -11,14 +11,14 @@ export function parseNameserver(flag: string, text: string): string {
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: 'an IP address' });
 }
 
-const SEARCH_MAX = 254; // maximum length of a domain name (RFC 1035, 3.1)
+const DOMAIN_LENGTH_MAX = 254; // maximum length of a domain name (RFC 1035, 3.1)
 
 /** Parses a domain name, or "." for no search domains at all. */
 export function parseSearchDomain(flag: string, text: string): string {
   const domain = text.trim().replace(/(.)\.$/, '$1');
   const label = '[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?';
   const isName = new RegExp(`^${label}(?:\\.${label})*$`).test(domain) && /[a-zA-Z]/.test(domain);
-  if (domain === '.' || (isName && domain.length <= SEARCH_MAX)) return domain;
+  if (domain === '.' || (isName && domain.length <= DOMAIN_LENGTH_MAX)) return domain;
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: 'a valid domain' });
 }
 

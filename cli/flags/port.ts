@@ -91,9 +91,9 @@ export function removePorts(
   const unmatched = values.flatMap((value): UnmatchedValue[] => {
     const selectors = parsePublishFlag(flag, value);
     const unmatchedSelectors = selectors.filter((candidate) => {
-      const found = resolvedPorts.filter((port) => matchesSelector(port, candidate, /mode=/.test(value)));
-      for (const port of found) matched.add(port);
-      return found.length === 0;
+      const matchingPorts = resolvedPorts.filter((port) => matchesSelector(port, candidate, /mode=/.test(value)));
+      for (const port of matchingPorts) matched.add(port);
+      return matchingPorts.length === 0;
     });
     if (unmatchedSelectors.length === 0) return [];
     if (unmatchedSelectors.length < selectors.length) return [unmatchedSelectors.map(formatPort).join(', ')];

@@ -28,13 +28,14 @@ export const routeEdit: ListEdit = {
   remove: ({ spec, formerRoutes = [] }, values) =>
     values.flatMap((value): UnmatchedValue[] => {
       const key = parseRouteKey(value);
-      const found = spec.routes.find((route) => getRouteKey(route) === key);
-      if (!found && formerRoutes.some((route) => getRouteKey(route) === key)) {
+      const matchingRoute = spec.routes.find((route) => getRouteKey(route) === key);
+      if (!matchingRoute && formerRoutes.some((route) => getRouteKey(route) === key)) {
         const why = `route ${key} stays until the last release of its stack runs. Deploy a version that works, or use "swarm stack rollback" and then remove the route`;
         throw swarmError('USAGE', { why });
       }
-      if (!found || found.from_label) return [{ value, hint: formatRemovalHint(found, spec.routes) }];
-      spec.routes = without(spec.routes, (route) => route === found);
+      if (!matchingRoute || matchingRoute.from_label)
+        return [{ value, hint: formatRemovalHint(matchingRoute, spec.routes) }];
+      spec.routes = without(spec.routes, (route) => route === matchingRoute);
       return [];
     }),
 };
@@ -49,7 +50,7 @@ function parseRouteKey(value: string): string {
   return getRouteKey(normalizeRoute({ host: address, ...(path !== undefined && { path }), tls: 'none' }, value));
 }
 
-function formatRemovalHint(found: Route | undefined, routes: readonly Route[]): string {
-  if (found) return `it comes from the label ${ROUTE_LABEL}, so change or remove that`;
+function formatRemovalHint(matchingRoute: Route | undefined, routes: readonly Route[]): string {
+  if (matchingRoute) return `it comes from the label ${ROUTE_LABEL}, so change or remove that`;
   return routes.length === 0 ? '' : `the service has ${routes.map(getRouteKey).join(', ')}`;
 }

@@ -61,12 +61,12 @@ export class ManagedHost implements Installer {
   #hasInstaller = false;
 
   /** `socket` is the address of the control socket of the host's daemon. */
-  constructor(name: string, shell: ScriptShell, socket: string, { installer, supply }: InstallerKit) {
+  constructor(name: string, shell: ScriptShell, socket: string, { installer, supply: nodejsProvider }: InstallerKit) {
     this.name = name;
     this.shell = withRootAccess(shell, name);
     this.#socket = socket;
     this.#installerSource = installer;
-    this.#runtime = new HostRuntime(name, (...call) => this.#runScript(...call), supply);
+    this.#runtime = new HostRuntime(name, (...call) => this.#runScript(...call), nodejsProvider);
   }
 
   /** Returns the Node.js that `unpack` would send. Changes nothing. Throws the errors of `HostRuntime`. */

@@ -63,8 +63,8 @@ export const loadInstallerKit = (io: Io): InstallerKit => ({
  * with FOLDER/dist/bundle/node/main.js, so the top folder is four levels up. Throws NOT_BUNDLED if the command does not
  * run from a built package.
  */
-function getOwnFolder({ swarmd }: Io): string {
-  const folder = resolve(swarmd.at(-1) ?? '', '../../../..');
+function getOwnFolder({ swarmd: swarmdCommand }: Io): string {
+  const folder = resolve(swarmdCommand.at(-1) ?? '', '../../../..');
   if (!existsSync(join(folder, INSTALLER_FILE))) throw swarmError('NOT_BUNDLED', {});
   return folder;
 }

@@ -19,8 +19,8 @@ export const isBuild = (text: string): boolean => /^\d+\.\d+\.\d+[\w.+-]*$/.test
 
 /** Compares the numeric parts of two versions. Different commits of one version have no order. */
 export function isOlderVersion(version: string, other: string): boolean {
-  const [ours, theirs] = [parseVersionNumbers(version), parseVersionNumbers(other)];
-  const differences = theirs.map((number, index) => (ours[index] ?? 0) - number);
+  const [versionNumbers, otherNumbers] = [parseVersionNumbers(version), parseVersionNumbers(other)];
+  const differences = otherNumbers.map((number, index) => (versionNumbers[index] ?? 0) - number);
   return (differences.find((difference) => difference !== 0) ?? 0) < 0;
 }
 

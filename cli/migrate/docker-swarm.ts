@@ -14,7 +14,7 @@ export interface DockerNode {
   Spec: { Labels?: Labels; Role?: string; Availability?: string };
   Description?: { Hostname?: string };
 }
-export interface DockerPayload {
+export interface DockerSecretOrConfig {
   ID: string;
   /** `Data` is in base64. Docker's API never returns the data of a secret. */
   Spec: { Name: string; Labels?: Labels; Data?: string; Templating?: object | null; Driver?: object | null };
@@ -36,8 +36,8 @@ export interface DockerSwarm {
   init: string;
   nodes: DockerNode[];
   networks: (DockerNetwork & { Id: string })[];
-  secrets: DockerPayload[];
-  configs: DockerPayload[];
+  secrets: DockerSecretOrConfig[];
+  configs: DockerSecretOrConfig[];
   services: DockerService[];
   /** The names of the hosts on which tasks were running, keyed by service id. */
   places: Record<string, string[]>;
@@ -62,17 +62,17 @@ const FILE_FORMAT = 'docker-swarm-1';
 const optionalStringMap = optional(dictionary(text));
 const optionalString = optional(text);
 const optionalBoolean = optional(flag);
-const driver = optional(objectWith({ Name: optionalString, Options: optionalStringMap }));
-const payload = objectWith({
+const driverShape = optional(objectWith({ Name: optionalString, Options: optionalStringMap }));
+const secretOrConfigShape = objectWith({
   Spec: objectWith({
     Name: name,
     Labels: optionalStringMap,
     Data: optional(base64),
-    Templating: driver,
-    Driver: driver,
+    Templating: driverShape,
+    Driver: driverShape,
   }),
 });
-const subnet = objectWith({ Subnet: optionalString, IPRange: optionalString, Gateway: optionalString });
+const subnetShape = objectWith({ Subnet: optionalString, IPRange: optionalString, Gateway: optionalString });
 
 /**
  * Covers only what the migration plan relies on. The plan checks the rest of each service itself, and skips only a
@@ -98,12 +98,12 @@ const SAVED_SWARM_SHAPE = objectWith({
       Attachable: optionalBoolean,
       Ingress: optionalBoolean,
       IPAM: optional(
-        objectWith({ Driver: optionalString, Options: optionalStringMap, Config: optional(list(subnet)) }),
+        objectWith({ Driver: optionalString, Options: optionalStringMap, Config: optional(list(subnetShape)) }),
       ),
     }),
   ),
-  secrets: list(payload),
-  configs: list(payload),
+  secrets: list(secretOrConfigShape),
+  configs: list(secretOrConfigShape),
   services: list(objectWith({ ID: optionalString, Spec: objectWith({ Name: name }) })),
   places: dictionary(optional(list(text))),
 });

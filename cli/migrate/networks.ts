@@ -60,7 +60,7 @@ export function describeNetworkSpec(spec: NetworkSpec): string {
 function planIngress(
   saved: DockerSwarm,
   { ingress, nodes }: ExistingNetworks,
-  others: readonly NetworkSpec[],
+  otherNetworks: readonly NetworkSpec[],
   warnings: string[],
 ): NetworkSpec | undefined {
   const savedIngress = saved.networks.find(({ Ingress }) => Ingress === true);
@@ -68,7 +68,10 @@ function planIngress(
     savedIngress && withoutNodeSubnets(withoutDefaultSubnet(toNetworkSpec(savedIngress)), nodes, warnings);
   if (!ingress) return desired;
   const { network: current, isInUse } = ingress;
-  const differences = [...(desired ? listDifferences(desired, current) : []), ...listSubnetConflicts(current, others)];
+  const differences = [
+    ...(desired ? listDifferences(desired, current) : []),
+    ...listSubnetConflicts(current, otherNetworks),
+  ];
   if (differences.length === 0) return undefined;
   if (!isInUse && isDefaultIngress(current.spec)) {
     const spec = desired ?? current.spec;
@@ -119,7 +122,7 @@ function listDifferences(desired: NetworkSpec, { spec, state }: Network): string
         other.subnet === subnet && other.ip_range === ip_range && (gateway === '' || other.gateway === gateway),
     );
   const lacking = (desired.ipam?.configs ?? []).filter((config) => !hasIpamConfig(config));
-  const table: [boolean, string][] = [
+  const differenceChecks: [boolean, string][] = [
     [isEncrypted({ options: desiredOptions }) && !isEncrypted({ options: currentOptions }), 'is not encrypted'],
     [
       desiredOptions[mtu] !== undefined && desiredOptions[mtu] !== currentOptions[mtu],
@@ -130,17 +133,19 @@ function listDifferences(desired: NetworkSpec, { spec, state }: Network): string
     [desired.name !== spec.name, `is not named ${desired.name}`],
     [!isSameMessage({ ...spec.labels, ...desired.labels }, { ...spec.labels }), 'has other labels'],
   ];
-  return table.flatMap(([differs, description]) => (differs ? [description] : []));
+  return differenceChecks.flatMap(([differs, description]) => (differs ? [description] : []));
 }
 
 /** Returns the overlaps between the existing ingress network and the networks to create. */
-function listSubnetConflicts({ state }: Network, others: readonly NetworkSpec[]): string[] {
+function listSubnetConflicts({ state }: Network, otherNetworks: readonly NetworkSpec[]): string[] {
   const taken = (state?.ipam ?? []).flatMap(({ subnet }) => parseBlock(subnet) ?? []);
   const isTaken = (subnet: string): boolean => {
     const block = parseBlock(subnet);
     return block !== undefined && taken.some((other) => blocksOverlap(other, block));
   };
-  return others.filter((spec) => listSubnets(spec).some(isTaken)).map(({ name }) => `overlaps with network ${name}`);
+  return otherNetworks
+    .filter((spec) => listSubnets(spec).some(isTaken))
+    .map(({ name }) => `overlaps with network ${name}`);
 }
 
 const isDefaultIngress = (spec: NetworkSpec): boolean =>

@@ -12,7 +12,7 @@ import { makeConfig, makeSecret, makeServiceSpec } from '../../proto/objects.js'
 import { isJob } from '../../model/service/mode.js';
 import type { Config, Node, Secret, ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { compareNaturally } from '../../lib/human.js';
-import { mergeNodesByHost, type DockerPayload, type DockerService, type DockerSwarm } from './docker-swarm.js';
+import { mergeNodesByHost, type DockerSecretOrConfig, type DockerService, type DockerSwarm } from './docker-swarm.js';
 import { planNetworks, type NetworkMigrationPlan, type ExistingNetworks } from './networks.js';
 
 export interface ExistingObjects extends ExistingNetworks {
@@ -37,7 +37,7 @@ export interface MigrationPlan extends NetworkMigrationPlan {
 
 export function planMigration(saved: DockerSwarm, existing: ExistingObjects): MigrationPlan {
   const warnings: string[] = [];
-  const selectMissing = <Item extends DockerPayload | DockerService>(
+  const selectMissing = <Item extends DockerSecretOrConfig | DockerService>(
     objects: readonly Item[],
     names: ReadonlySet<string>,
   ): Item[] =>

@@ -9,7 +9,7 @@ import type { TrialHost, TrialSetup } from '../../model/trial.js';
 import {
   mergeNodesByHost,
   type DockerNode,
-  type DockerPayload,
+  type DockerSecretOrConfig,
   type DockerService,
   type DockerSwarm,
 } from './docker-swarm.js';
@@ -46,19 +46,19 @@ export async function fetchDockerSwarm(engine: EngineClient): Promise<DockerSwar
     throw swarmError('USAGE', { why: 'the container engine of this host is not in a Docker Swarm' });
   if (!membership.ControlAvailable)
     throw swarmError('USAGE', { why: 'this host is a worker: run the command on a manager of the Docker Swarm' });
-  const [cluster, listed, overlays, secrets, configs, services, tasks] = await Promise.all([
+  const [cluster, listedNodes, overlays, secrets, configs, services, tasks] = await Promise.all([
     engine.get<DockerCluster>('/swarm'),
     engine.get<ListedNode[]>('/nodes'),
     engine.get<DockerSwarm['networks']>('/networks', { filters: { scope: { swarm: true } } }),
-    engine.get<DockerPayload[]>('/secrets'),
-    engine.get<DockerPayload[]>('/configs'),
+    engine.get<DockerSecretOrConfig[]>('/secrets'),
+    engine.get<DockerSecretOrConfig[]>('/configs'),
     engine.get<DockerService[]>('/services'),
     engine.get<DockerTask[]>('/tasks', { filters: { 'desired-state': { running: true } } }),
   ]);
   const networks = [...overlays, ...(await fetchPredefinedNetworks(engine, services, overlays))];
   // Ready nodes are sorted last, since the last of two nodes with the same host name is used.
   const rankByReadiness = ({ Status }: ListedNode): number => Number(Status?.State === 'ready');
-  const nodes = listed.toSorted((a, b) => rankByReadiness(a) - rankByReadiness(b));
+  const nodes = listedNodes.toSorted((a, b) => rankByReadiness(a) - rankByReadiness(b));
   const swarm: DockerSwarm = {
     init: buildInitCommand(cluster),
     nodes: nodes.map(({ ID, Spec, Description }) => ({
@@ -77,10 +77,10 @@ export async function fetchDockerSwarm(engine: EngineClient): Promise<DockerSwar
     subnet_size: cluster.SubnetSize ?? 0,
     data_path_port: cluster.DataPathPort ?? 0,
   };
-  return { swarm, setup: { addressing, hosts: mergeNodesByHost(nodes).map(toTrialHost) } };
+  return { swarm, setup: { addressing, hosts: mergeNodesByHost(nodes).map(toDryRunHost) } };
 }
 
-function toTrialHost({ Spec, Description, Status, ManagerStatus }: ListedNode): TrialHost {
+function toDryRunHost({ Spec, Description, Status, ManagerStatus }: ListedNode): TrialHost {
   return {
     hostname: Description?.Hostname ?? '',
     // The status of a manager may have the address 0.0.0.0.
@@ -102,20 +102,20 @@ function buildInitCommand({ Spec, DefaultAddrPool, SubnetSize, DataPathPort }: D
 async function fetchPredefinedNetworks(
   engine: EngineClient,
   services: readonly DockerService[],
-  listed: DockerSwarm['networks'],
+  listedNetworks: DockerSwarm['networks'],
 ): Promise<DockerSwarm['networks']> {
   const used = services.flatMap(({ Spec }) => (Spec.TaskTemplate?.Networks ?? []).map(({ Target = '' }) => Target));
-  const unlisted = new Set(used.filter((id) => id !== '' && !listed.some(({ Id }) => Id === id)));
+  const unlisted = new Set(used.filter((id) => id !== '' && !listedNetworks.some(({ Id }) => Id === id)));
   return Promise.all([...unlisted].map((id) => engine.get<DockerSwarm['networks'][number]>(`/networks/${id}`)));
 }
 
 function listHostsByService(tasks: readonly DockerTask[], nodes: readonly DockerNode[]): DockerSwarm['places'] {
   const hosts = new Map(nodes.map(({ ID, Description }) => [ID, Description?.Hostname ?? ID]));
-  const places = new Map<string, Set<string>>();
+  const hostsByService = new Map<string, Set<string>>();
   for (const { ServiceID: service = '', NodeID = '', Status } of tasks) {
     const host = hosts.get(NodeID);
     if (Status?.State !== 'running' || host === undefined) continue;
-    places.set(service, (places.get(service) ?? new Set()).add(host));
+    hostsByService.set(service, (hostsByService.get(service) ?? new Set()).add(host));
   }
-  return Object.fromEntries([...places].map(([service, names]) => [service, [...names].sort()]));
+  return Object.fromEntries([...hostsByService].map(([service, names]) => [service, [...names].sort()]));
 }

@@ -13,7 +13,7 @@ import { swarmError } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
 import { createDemultiplexer } from '../../engine/streams/frames.js';
-import type { DockerNode, DockerPayload, DockerService } from './docker-swarm.js';
+import type { DockerNode, DockerSecretOrConfig, DockerService } from './docker-swarm.js';
 
 interface Options {
   clock: Clock;
@@ -43,7 +43,7 @@ const TASK_LIFETIME_S = 600;
 /** Returns the data, keyed by secret id. Throws ENGINE_REFUSED with the reason if the task cannot start. */
 export async function readSecretData(
   engine: EngineClient,
-  secrets: readonly DockerPayload[],
+  secrets: readonly DockerSecretOrConfig[],
   options: Options,
 ): Promise<ReadonlyMap<string, Buffer>> {
   const { Swarm: membership } = await engine.get<{ Swarm: { NodeID: string } }>('/info');

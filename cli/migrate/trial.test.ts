@@ -11,7 +11,7 @@ import type { Io } from '../app.js';
 import { parseSocketPath } from '../connect.js';
 import { FakeSwarm, type Result } from '../testing/fake-swarm.js';
 import { decodeSwarm } from './docker-swarm.js';
-import { withTrialManager } from './trial.js';
+import { withInMemoryManager } from './trial.js';
 
 let fake: FakeSwarm;
 beforeEach(async () => {
@@ -73,7 +73,7 @@ async function save(more: Record<string, unknown>, io: Partial<Io> = {}): Promis
 function inNewSwarm(file: string, use: (swarm: (line: string) => Promise<Result>) => Promise<void>): Promise<void> {
   const addressing = { default_addr_pool: [], subnet_size: 0, data_path_port: 0 };
   const hosts = [{ hostname: 'h1', addr: '192.0.2.1', isManager: true, availability: 'active' as const }];
-  return withTrialManager(fake.io(), { addressing, hosts }, (SWARM_HOST) =>
+  return withInMemoryManager(fake.io(), { addressing, hosts }, (SWARM_HOST) =>
     use((line) =>
       fake.swarm(line.split(' '), {
         clock,
@@ -146,7 +146,7 @@ test('migrate save: fails if the trial cannot start, and says why', async () => 
 
 test('migrate: the manager of a trial leaves nothing behind', async () => {
   const setup = { addressing: { default_addr_pool: [], subnet_size: 0, data_path_port: 0 }, hosts: [] };
-  const host = await withTrialManager(fake.io(), setup, (host) => Promise.resolve(host));
+  const host = await withInMemoryManager(fake.io(), setup, (host) => Promise.resolve(host));
   assert.equal(existsSync(dirname(parseSocketPath(host))), false);
 });
 

@@ -10,18 +10,18 @@ import type { TrialSetup } from '../../model/trial.js';
 import { App, type Io } from '../app.js';
 import { addCommand as addLoadCommand } from '../commands/migrate/load.js';
 import { exitCodes } from '../exit-codes.js';
-import { encodeSwarm, type DockerPayload, type DockerSwarm } from './docker-swarm.js';
+import { encodeSwarm, type DockerSecretOrConfig, type DockerSwarm } from './docker-swarm.js';
 
-export interface MigrationTrialResult {
+export interface MigrationDryRunResult {
   passed: boolean;
   /** The warnings and errors of `load`. */
   report: string;
 }
 
 /** Rejects if the dry run cannot be started. */
-export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Promise<MigrationTrialResult> {
+export async function dryRunLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Promise<MigrationDryRunResult> {
   const file = Buffer.from(encodeSwarm({ ...swarm, secrets: swarm.secrets.map(withPlaceholderData) }));
-  return withTrialManager(io, setup, async (host) => {
+  return withInMemoryManager(io, setup, async (host) => {
     let report = '';
     const app = new App({
       ...io,
@@ -47,14 +47,14 @@ export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Pr
  * If a secret's data could not be saved, the user creates the secret by hand. The dry run assumes that this was done,
  * and uses "x" in base64 as the data.
  */
-const withPlaceholderData = (secret: DockerPayload): DockerPayload =>
+const withPlaceholderData = (secret: DockerSecretOrConfig): DockerSecretOrConfig =>
   secret.Spec.Data === undefined ? { ...secret, Spec: { Name: secret.Spec.Name, Data: 'eA==' } } : secret;
 
 /**
  * Starts an in-memory manager in a child process, and calls `use` with the address of its control socket.
  * `io.trialManager` is the command line that starts it, and `setup` has the settings and hosts of the future swarm.
  */
-export async function withTrialManager<T>(io: Io, setup: TrialSetup, use: (host: string) => Promise<T>): Promise<T> {
+export async function withInMemoryManager<T>(io: Io, setup: TrialSetup, use: (host: string) => Promise<T>): Promise<T> {
   const [program, ...args] = io.trialManager;
   // Detached, so that Ctrl-C does not reach the child. The child cleans up and exits when its stdin closes, however
   // this process ends.

@@ -28,9 +28,9 @@ export function formatServiceLines(verdict: ConvergenceVerdict): string[] {
 }
 
 function formatHeaderLines(verdict: ConvergenceVerdict): string[] {
-  const { active, wanted, scheduleNote: outlook, isSkipped } = verdict;
+  const { active, wanted, scheduleNote, isSkipped } = verdict;
   if (!active) return [`overall progress: ${formatProgressSummary(verdict)}`];
-  if (outlook !== undefined || isSkipped) return [`job progress: ${formatProgressSummary(verdict)}`];
+  if (scheduleNote !== undefined || isSkipped) return [`job progress: ${formatProgressSummary(verdict)}`];
   if (wanted === 0) return ['job progress: waiting for tasks'];
   return [`job progress: ${formatProgressSummary(verdict)}`, `active tasks: ${active.now} out of ${active.most} tasks`];
 }

@@ -63,10 +63,13 @@ export class ConvergenceView {
   show({ names, verdicts: rawVerdicts }: NamedVerdicts, notes: readonly string[] = []): void {
     const verdicts = rawVerdicts.map((verdict, i) => this.#hideWaitReasonUntilStalled(names[i] ?? '', verdict));
     const { terminalSize } = this.#io;
-    const [only] = verdicts.length === 1 ? verdicts : [];
+    const [onlyVerdict] = verdicts.length === 1 ? verdicts : [];
     if (!terminalSize) this.#lines = verdicts.flatMap((verdict, i) => formatPlainLines(names[i] ?? '', verdict));
     else if (this.#focus) this.#lines = formatFocusedLines(names, verdicts, this.#focus);
-    else this.#lines = only ? formatServiceLines(only) : formatSummaries(names, verdicts, terminalSize().rows);
+    else
+      this.#lines = onlyVerdict
+        ? formatServiceLines(onlyVerdict)
+        : formatSummaries(names, verdicts, terminalSize().rows);
     this.#display.show([...this.#lines, ...notes]);
   }
 
@@ -84,8 +87,8 @@ export class ConvergenceView {
    * With a focus, the last progress line already says that a service has converged. Only the next run of a scheduled
    * job (`scheduleNote`) still needs a message.
    */
-  #needsFinalMessage(name: string, { scheduleNote: outlook }: ConvergenceVerdict): boolean {
-    return !this.#focus || (this.#focus.has(name) && outlook !== undefined);
+  #needsFinalMessage(name: string, { scheduleNote }: ConvergenceVerdict): boolean {
+    return !this.#focus || (this.#focus.has(name) && scheduleNote !== undefined);
   }
 
   /** Says above the last progress lines why the command cannot get the current state from the managers. */
@@ -115,17 +118,17 @@ export class ConvergenceView {
     verdicts.forEach((verdict, i) => {
       if (verdict.phase === 'waiting') return;
       /** The service's canaries (tasks of the new version) run, and its update waits until they are promoted. */
-      const isOnHold = verdict.phase === 'awaits_promotion';
-      const failed = !hasSucceeded(verdict) && !isOnHold;
+      const awaitsPromotion = verdict.phase === 'awaits_promotion';
+      const failed = !hasSucceeded(verdict) && !awaitsPromotion;
       const name = names[i] ?? '';
       if (failed)
         io.err(
           `Error: ${name}: ${formatFinalMessage(name, verdict, areErrorsPrinted ? listSlotErrors(verdict) : [])}\n`,
         );
-      else if (isOnHold || (!this.#isQuiet && this.#needsFinalMessage(name, verdict)))
+      else if (awaitsPromotion || (!this.#isQuiet && this.#needsFinalMessage(name, verdict)))
         io.err(`${formatFinalMessage(name, verdict)}\n`);
       if (failed) code = exitCodes.failed;
-      else if (isOnHold && code === exitCodes.done) code = exitCodes.awaitsPromotion;
+      else if (awaitsPromotion && code === exitCodes.done) code = exitCodes.awaitsPromotion;
     });
     return code;
   }

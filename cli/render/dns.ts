@@ -51,11 +51,13 @@ export const dnsNameColumns: ListColumn<DnsNameRow>[] = [
 /** Returns each zone's settings, and a line for each problem that needs attention. */
 export function listZoneNotes({ zones, nodes }: MethodResponse<'listDnsZones'>, now: Millis): string[] {
   const advice = toDnsNameRows(zones).map(adviseOnDnsName).filter(Boolean);
-  const used = zones.filter(({ status }) => status.addresses.length > 0);
-  const byObstacle = groupBy(used.length > 0 ? nodes : [], (node) => describeNodeProblem(node, used, now));
+  const zonesWithAddresses = zones.filter(({ status }) => status.addresses.length > 0);
+  const nodesByProblem = groupBy(zonesWithAddresses.length > 0 ? nodes : [], (node) =>
+    describeNodeProblem(node, zonesWithAddresses, now),
+  );
   return [
     ...zones.flatMap((zone) => [describeZoneSettings(zone), ...listZoneProblems(zone, now)]),
-    ...[...byObstacle].flatMap(([problem, reports]) =>
+    ...[...nodesByProblem].flatMap(([problem, reports]) =>
       problem ? `${formatShortList(reports.map((entry) => entry.node_name))} ${problem}` : [],
     ),
     ...advice.slice(0, ADVICE_LINES_MAX),
@@ -88,8 +90,10 @@ function listZoneProblems({ spec, status }: DnsZone, now: Millis): string[] {
 function describeNodeProblem({ addresses, obstacle }: DnsNodeReport, zones: readonly DnsZone[], now: Millis): string {
   const entries = zones.flatMap(({ status }) => status.addresses.filter((entry) => addresses.includes(entry.address)));
   if (entries.some((entry) => entry.is_published)) return obstacle && `stays in DNS, although ${obstacle}`;
-  const remaining = Math.max(...entries.map(computeRepublishTime)) - now;
-  const problem = obstacle || (remaining > 0 ? `it has failed lately, and returns in ${formatWait(remaining)}` : '');
+  const timeUntilRepublish = Math.max(...entries.map(computeRepublishTime)) - now;
+  const problem =
+    obstacle ||
+    (timeUntilRepublish > 0 ? `it has failed lately, and returns in ${formatWait(timeUntilRepublish)}` : '');
   return problem && `gets no visitors: ${problem}`;
 }
 

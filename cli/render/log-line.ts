@@ -52,14 +52,14 @@ const COLOURS = ['36', '33', '32', '35', '34', '1;36', '1;33', '1;32', '1;35', '
  */
 export function createStackPrefixer(
   stack: string,
-  known: readonly LineOrigin[],
+  knownOrigins: readonly LineOrigin[],
   format: LogLineFormat,
   hasColours: boolean,
 ): LogPrefixer {
   const getName = (origin: LineOrigin): string =>
     formatOrigin(origin, stripStackPrefix(stack, origin.task?.service_name ?? ''), format);
-  const services = [...new Set(known.flatMap(({ task }) => task?.service_name ?? []))].sort();
-  let width = known.reduce((widest, origin) => Math.max(widest, getName(origin).length), 0);
+  const services = [...new Set(knownOrigins.flatMap(({ task }) => task?.service_name ?? []))].sort();
+  let width = knownOrigins.reduce((widest, origin) => Math.max(widest, getName(origin).length), 0);
   return (origin) => {
     const name = getName(origin);
     width = Math.max(width, name.length);

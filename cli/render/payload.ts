@@ -5,12 +5,12 @@ import { formatHumanDuration } from '../../lib/human.js';
 import type { ListColumn } from './list.js';
 import { joinLines } from './escape.js';
 
-type Payload = Secret | Config;
-type PayloadKind = 'secret' | 'config';
+type SecretOrConfig = Secret | Config;
+type ObjectKind = 'secret' | 'config';
 
-export function buildPayloadColumns(kind: PayloadKind, now: Millis): readonly ListColumn<Payload>[] {
+export function buildSecretOrConfigColumns(kind: ObjectKind, now: Millis): readonly ListColumn<SecretOrConfig>[] {
   const formatAge = (time: string): string => `${formatHumanDuration(now - parseTime(time))} ago`;
-  const driver: ListColumn<Payload> = { key: 'Driver', header: 'DRIVER', value: getDriverName };
+  const driver: ListColumn<SecretOrConfig> = { key: 'Driver', header: 'DRIVER', value: getDriverName };
   return [
     { key: 'ID', header: 'ID', value: ({ id }) => id },
     { key: 'Name', header: 'NAME', value: ({ spec }) => spec.name },
@@ -29,14 +29,14 @@ export function buildPayloadColumns(kind: PayloadKind, now: Millis): readonly Li
   ];
 }
 
-const getDriverName = ({ spec }: Payload): string => ('driver' in spec ? (spec.driver?.name ?? '') : '');
+const getDriverName = ({ spec }: SecretOrConfig): string => ('driver' in spec ? (spec.driver?.name ?? '') : '');
 
 const sortLabels = (map: Readonly<Record<string, string>>): [string, string][] =>
   Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
 
 /** Returns the output of `inspect --pretty`. A secret's data is never available to clients. */
-export function renderPayloadPretty(kind: PayloadKind, payload: Payload): string {
-  const { id, spec, created_at: created, updated_at: updated } = payload;
+export function renderSecretOrConfigPretty(kind: ObjectKind, secretOrConfig: SecretOrConfig): string {
+  const { id, spec, created_at: created, updated_at: updated } = secretOrConfig;
   const labelLines = sortLabels(spec.labels).map(([key, value]) => ` - ${key}${value ? `=${value}` : ''}`);
   const labelSection = labelLines.length > 0 ? ['Labels:', ...labelLines] : [];
   const templating = spec.templating
@@ -48,7 +48,7 @@ export function renderPayloadPretty(kind: PayloadKind, payload: Payload): string
           `ID:              ${id}`,
           `Name:              ${spec.name}`,
           ...labelSection,
-          `Driver:            ${getDriverName(payload)}`,
+          `Driver:            ${getDriverName(secretOrConfig)}`,
           ...templating,
           `Created at:        ${created}`,
           `Updated at:        ${updated}`,

@@ -36,11 +36,11 @@ export function buildRevisionColumns({
 }: HistoryView): ListColumn<ServiceRevision>[] {
   const getImage = ({ spec }: ServiceRevision): string => spec.task_template.container_spec.image;
   // The image's value is omitted here, since it has its own column.
-  const describe = (difference: SettingDifference): string =>
+  const describeChange = (difference: SettingDifference): string =>
     difference.key === 'image' ? difference.key : describeDifference(difference);
-  const formatChanges = (row: ServiceRevision, isMasked: boolean): string => {
+  const formatChanges = (row: ServiceRevision, hidesPasswords: boolean): string => {
     const differences = diffServiceRevision(row, history, networks) ?? [];
-    return (isMasked ? maskDifferences(differences) : differences).map(describe).join(', ');
+    return (hidesPasswords ? maskDifferences(differences) : differences).map(describeChange).join(', ');
   };
   const crashedRevisions = findRelapsedRevisions(history, tasks, now);
   return [

@@ -137,7 +137,7 @@ function formatAutoUpdate({ spec: { auto_update: schedule }, auto_update_status:
 }
 
 function formatUpdateStatus(service: Service, status: UpdateStatus, now: Millis): string[] {
-  const steps = describeNextSteps(service);
+  const nextSteps = describeNextSteps(service);
   const formatAge = (time: string): string => `${formatHumanDuration(now - parseTime(time)).toLowerCase()} ago`;
   return [
     'UpdateStatus:',
@@ -146,7 +146,7 @@ function formatUpdateStatus(service: Service, status: UpdateStatus, now: Millis)
     ...(status.completed_at ? [` Completed:	${formatAge(status.completed_at)}`] : []),
     ` Message:	${status.message}`,
     ...(status.canary && isInCanaryTrial(service) ? [` Since:		${formatAge(status.canary.since)}`] : []),
-    ...(steps === undefined ? [] : [` Next:		${steps}`]),
+    ...(nextSteps === undefined ? [] : [` Next:		${nextSteps}`]),
   ];
 }
 

@@ -22,7 +22,15 @@ const PROBLEM_GROUPS_MAX = 8;
 const LINES_MAX = 6;
 
 export function renderStatus(health: Health, trunc: boolean): string {
-  const { troubles, counts, under_way, trials, silences, is_own_copy, notes } = health;
+  const {
+    troubles: problemGroups,
+    counts,
+    under_way,
+    trials: canaryStatistics,
+    silences,
+    is_own_copy: mayBeOutdated,
+    notes,
+  } = health;
   const now = parseTime(health.time);
   const renderTruncated = <T>(items: readonly T[], maxItems: number, renderItem: (item: T) => string[]): string[] => {
     const shown = trunc ? items.slice(0, maxItems) : items;
@@ -41,7 +49,7 @@ export function renderStatus(health: Health, trunc: boolean): string {
     until,
     is_muted,
     problems,
-    before,
+    before: previousChange,
     advice,
   }: Trouble): string[] => {
     const [mainProblem, ...others] = problems;
@@ -53,20 +61,20 @@ export function renderStatus(health: Health, trunc: boolean): string {
     return [
       '',
       `${title} (${tags.join(', ')})`,
-      ...[mainProblem && stripTitlePrefix(title, mainProblem.text), mainProblem?.detail, before].flatMap((line) =>
-        line ? [`  ${line}`] : [],
+      ...[mainProblem && stripTitlePrefix(title, mainProblem.text), mainProblem?.detail, previousChange].flatMap(
+        (line) => (line ? [`  ${line}`] : []),
       ),
       ...renderTruncated(others, LINES_MAX, ({ text }) => [`  - ${text}`]),
       ...renderAdvice(advice),
     ];
   };
-  const headline = troubles.length > 0 ? `${formatCount(troubles.length, 'problem')}.` : 'All is well.';
+  const headline = problemGroups.length > 0 ? `${formatCount(problemGroups.length, 'problem')}.` : 'All is well.';
   return joinLines([
-    counts ? `${headline} ${formatCounts(counts)}` : troubles.length > 0 ? headline : 'This node is well.',
-    ...(is_own_copy ? ["This is from this manager's own copy of the state, which may be outdated."] : []),
-    ...renderTruncated(troubles, PROBLEM_GROUPS_MAX, renderProblemGroup),
+    counts ? `${headline} ${formatCounts(counts)}` : problemGroups.length > 0 ? headline : 'This node is well.',
+    ...(mayBeOutdated ? ["This is from this manager's own copy of the state, which may be outdated."] : []),
+    ...renderTruncated(problemGroups, PROBLEM_GROUPS_MAX, renderProblemGroup),
     ...renderSection('Under way:', under_way),
-    ...renderTruncated(trials, LINES_MAX, renderCanaryTrial),
+    ...renderTruncated(canaryStatistics, LINES_MAX, renderCanaryStatistics),
     ...renderSection(
       'Silenced:',
       silences.map((silence) => formatSilence(silence, now)),
@@ -95,7 +103,7 @@ function renderAdvice(advice: string): string[] {
   return ['  What to do:', ...lines.map((line) => `    ${line}`)];
 }
 
-function renderCanaryTrial({ service, stable, canary }: Trial): string[] {
+function renderCanaryStatistics({ service, stable, canary }: Trial): string[] {
   if (!stable || !canary) return [];
   if (stable.requests + canary.requests === 0) return ['', `Canaries of ${service}: no requests are counted yet.`];
   const formatVersionLine = (version: string, responses: Answers): string =>

@@ -20,8 +20,8 @@ export type FormatTemplate = (value: object) => string;
 
 const toTextFunction =
   (change: (value: string) => string): TemplateFunction =>
-  ([value], at) =>
-    change(requireString(value, at));
+  ([value], sourceOffset) =>
+    change(requireString(value, sourceOffset));
 
 const FUNCTIONS: Readonly<Record<string, TemplateFunction>> = {
   ...BUILTINS,
@@ -29,13 +29,18 @@ const FUNCTIONS: Readonly<Record<string, TemplateFunction>> = {
   upper: toTextFunction((value) => value.toUpperCase()),
   lower: toTextFunction((value) => value.toLowerCase()),
   title: toTextFunction((value) => value.replace(/(?<!\S)\S/g, (letter) => letter.toUpperCase())),
-  split: ([value, separator], at) => requireString(value, at).split(requireString(separator, at)),
-  join: ([list, separator], at) => toItems(list).map(formatTemplateValue).join(requireString(separator, at)),
-  truncate: ([value, length], at) => requireString(value, at).slice(0, toCount(length, at)),
+  split: ([value, separator], sourceOffset) =>
+    requireString(value, sourceOffset).split(requireString(separator, sourceOffset)),
+  join: ([list, separator], sourceOffset) =>
+    toItems(list).map(formatTemplateValue).join(requireString(separator, sourceOffset)),
+  truncate: ([value, length], sourceOffset) =>
+    requireString(value, sourceOffset).slice(0, toCount(length, sourceOffset)),
   /** Adds the given numbers of spaces before and after a text, unless the text is empty. */
-  pad: ([value, before, after], at) => {
-    const padded = requireString(value, at);
-    return padded === '' ? '' : ' '.repeat(toCount(before, at)) + padded + ' '.repeat(toCount(after, at));
+  pad: ([value, before, after], sourceOffset) => {
+    const padded = requireString(value, sourceOffset);
+    return padded === ''
+      ? ''
+      : ' '.repeat(toCount(before, sourceOffset)) + padded + ' '.repeat(toCount(after, sourceOffset));
   },
 };
 
@@ -61,10 +66,10 @@ export function parseTemplate(
   return (value) => {
     const root = value as TemplateValue;
     return withTemplateError(() =>
-      evaluateTemplate(nodes, root, functions, (name, holder, at) => {
-        if (holder !== root) return undefined;
+      evaluateTemplate(nodes, root, functions, (name, parentObject, sourceOffset) => {
+        if (parentObject !== root) return undefined;
         throw new TemplateError(
-          at,
+          sourceOffset,
           `no .${name}: use one of ${[...Object.keys(value), ...Object.keys(methods)].join(', ')}`,
         );
       }),
@@ -78,9 +83,9 @@ const expandEscapes = (source: string): string =>
 
 const toItems = (list: TemplateValue): readonly TemplateValue[] => (isList(list) ? list : []);
 
-function toCount(value: TemplateValue, at: number): number {
+function toCount(value: TemplateValue, sourceOffset: number): number {
   if (typeof value === 'number' && value >= 0 && value <= PAD_MAX) return value;
-  throw new TemplateError(at, `a number from 0 to ${PAD_MAX} is expected`);
+  throw new TemplateError(sourceOffset, `a number from 0 to ${PAD_MAX} is expected`);
 }
 const PAD_MAX = 1000;
 

@@ -79,7 +79,7 @@ export class TimelineRenderer {
   #renderEntry(entry: TimelineEntry, deploy: TimelineEntry | undefined): string[] {
     const { type, time, last_time, subject, facts } = entry;
     const [tone, indent] = [getEntryTone(entry), deploy ? '  ' : ''];
-    const [day, clock = ''] = this.#splitDateAndTime(time);
+    const [day, timeOfDay = ''] = this.#splitDateAndTime(time);
     const annotations = [
       deploy && day !== this.#splitDateAndTime(deploy.time)[0] && `on ${day}`,
       !deploy && entry.deploy > 0 && subject?.kind !== 'stack' && `in deploy ${entry.deploy} of ${entry.stack}`,
@@ -95,7 +95,7 @@ export class TimelineRenderer {
       ...this.#renderLogLines(entry).map((line) => this.#colourize('faint', line)),
     ];
     return [
-      `${this.#colourize('faint', clock)} ${sentence}${annotation}`,
+      `${this.#colourize('faint', timeOfDay)} ${sentence}${annotation}`,
       ...detailLines.map((line) => `${MARGIN}${indent}  ${line}`),
     ];
   }
@@ -111,9 +111,9 @@ export class TimelineRenderer {
   }
 
   #formatRepeatedUntil(from: string, to: string): string {
-    const [[firstDay, firstClock], [day, clock]] = [this.#splitDateAndTime(from), this.#splitDateAndTime(to)];
-    if (day !== firstDay) return `until ${day} ${clock}`;
-    return clock === firstClock ? '' : `until ${clock}`;
+    const [[firstDay, firstTimeOfDay], [day, timeOfDay]] = [this.#splitDateAndTime(from), this.#splitDateAndTime(to)];
+    if (day !== firstDay) return `until ${day} ${timeOfDay}`;
+    return timeOfDay === firstTimeOfDay ? '' : `until ${timeOfDay}`;
   }
 
   #renderDifferences({ type, differences, facts }: TimelineEntry): string[] {

@@ -162,8 +162,8 @@ export function renderSnapshots(
 ): string {
   const hasSuspect = repositories.some(({ backups }) => backups.some(({ suspect }) => suspect));
   const columns: ListColumn<SnapshotRow>[] = [
-    { key: 'Cluster', header: 'CLUSTER', value: ({ of }) => of.cluster_id, extra: !withOrigin },
-    { key: 'Volume', header: 'VOLUME', value: ({ of }) => of.volume_id, extra: !withOrigin },
+    { key: 'Cluster', header: 'CLUSTER', value: ({ of: repository }) => repository.cluster_id, extra: !withOrigin },
+    { key: 'Volume', header: 'VOLUME', value: ({ of: repository }) => repository.volume_id, extra: !withOrigin },
     { key: 'ID', header: 'SNAPSHOT', value: ({ id }) => id, cell: ({ id }) => id.slice(0, 8) },
     { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => truncateToSecond(time) },
     { key: 'Age', header: 'AGE', value: ({ time }) => formatHumanDuration(now - parseTime(time)) },
@@ -174,13 +174,13 @@ export function renderSnapshots(
     {
       key: 'Restorable',
       header: 'RESTORABLE',
-      value: ({ of }) => of.spans.map(({ from, until }) => `${from}/${until}`).join(','),
+      value: ({ of: repository }) => repository.spans.map(({ from, until }) => `${from}/${until}`).join(','),
       extra: true,
     },
-    { key: 'Repository', header: 'REPOSITORY', value: ({ of }) => of.address, extra: true },
+    { key: 'Repository', header: 'REPOSITORY', value: ({ of: repository }) => repository.address, extra: true },
   ];
   const rows = repositories
     .toSorted((a, b) => compareNaturally(a.address, b.address))
-    .flatMap((of) => of.backups.map((backup) => ({ ...backup, of })));
+    .flatMap((repository) => repository.backups.map((backup) => ({ ...backup, of: repository })));
   return renderList(rows, columns, { format, quiet: false });
 }

@@ -151,9 +151,9 @@ function listAnonymousRemarks({ target, kept_until, is_written }: AnonymousVolum
 
 /** The record's `missing` is 'present', unless the managers have found the true copy gone or replaced. */
 function formatStateCell(row: VolumeRow, now: Millis, trueCopyLabel: string): string {
-  const { operation, missing = 'present' } = findTrueCopyRecord(row) ?? {};
+  const { operation, missing: trueCopyPresence = 'present' } = findTrueCopyRecord(row) ?? {};
   const remarks = [
-    row.absence || (missing === 'present' ? '' : 'missing'),
+    row.absence || (trueCopyPresence === 'present' ? '' : 'missing'),
     operation ? `${operation.kind} under way` : '',
     ...(row.anonymous && !row.copy ? listAnonymousRemarks(row.anonymous, now) : []),
   ].filter((remark) => remark !== '');

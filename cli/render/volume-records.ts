@@ -66,7 +66,7 @@ function formatStandby(volume: Volume, formatNode: (id: string) => string): stri
     node_id = '',
     failovers = 0,
     switchovers = 0,
-    last_clone: clone,
+    last_clone: lastReplicaData,
     logical_slots: slots = [],
   } = volume.standby ?? {};
   const lag = describeStandbyLag(volume);
@@ -74,8 +74,10 @@ function formatStandby(volume: Volume, formatNode: (id: string) => string): stri
     ` Node:		${node_id === '' ? 'none' : formatNode(node_id)}`,
     ` State:		${describeStandbyState(volume)}`,
     ...(lag ? [` Lag:		${lag}`] : []),
-    ...(clone && !isStandbyInSync(volume)
-      ? [` Data:		on ${formatNode(clone.node_id)}, complete until ${truncateToSecond(clone.complete_until)}`]
+    ...(lastReplicaData && !isStandbyInSync(volume)
+      ? [
+          ` Data:		on ${formatNode(lastReplicaData.node_id)}, complete until ${truncateToSecond(lastReplicaData.complete_until)}`,
+        ]
       : []),
     ...(slots.length > 0 ? [` Logical slots:	${slots.join(', ')}`] : []),
     ` Failovers:	${failovers}`,

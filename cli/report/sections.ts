@@ -99,7 +99,7 @@ export async function printHostSections(
 /** Nodes with the same values share a row, so that a large swarm has a short table. */
 async function renderVersionTable({ cluster }: App): Promise<string> {
   const rowsByKey = new Map<string, { cells: string[]; count: number }>();
-  for (const { spec, status, description: description } of (await cluster.listNodes({})).nodes) {
+  for (const { spec, status, description } of (await cluster.listNodes({})).nodes) {
     const facts = [
       spec.role,
       status.state,

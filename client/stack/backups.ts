@@ -48,20 +48,22 @@ export async function withFeasibleBackups(
  * standby server.
  */
 export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, existing: readonly Service[]): void {
-  const archived = existing.flatMap(({ spec }) => listArchivedVolumes(spec));
+  const archivedVolumes = existing.flatMap(({ spec }) => listArchivedVolumes(spec));
   for (const input of wanted.services.filter(({ stack_backup }) => stack_backup)) {
     const spec = makeServiceSpec(input);
-    const sealed = findHidingVariables(spec.task_template.container_spec);
+    const sealedVariables = findHidingVariables(spec.task_template.container_spec);
     const volume = listNamedVolumeSources(spec.task_template).find((source) => {
       const policy = spec.volumes.find((candidate) => candidate.source === source);
-      return isCoveredByStackBackup(spec, source) && !policy?.backup && (policy?.standby || archived.includes(source));
+      return (
+        isCoveredByStackBackup(spec, source) && !policy?.backup && (policy?.standby || archivedVolumes.includes(source))
+      );
     });
-    if (sealed.length > 0 && volume !== undefined)
+    if (sealedVariables.length > 0 && volume !== undefined)
       throw swarmError('VARIABLE_SEALED', {
-        reason: describeSealedVariables(sealed),
+        reason: describeSealedVariables(sealedVariables),
         service: spec.name,
         volume,
-        remedy: formatSealedVariableAdvice(stack, sealed),
+        remedy: formatSealedVariableAdvice(stack, sealedVariables),
       });
   }
 }
@@ -87,10 +89,10 @@ export async function warnAboutOtherClusterBackups(
     if (!(await resolvesWithin(clock, timeoutMs, Promise.allSettled([responses]))))
       return [describeUnknown(`it has not answered within ${formatSpan(timeoutMs)}`)];
     const [{ sets, warnings }, { id }] = await responses;
-    const latestForeignSet = sets.findLast(({ cluster_id }) => cluster_id !== id);
-    if (!latestForeignSet) return warnings.map(describeUnknown);
+    const latestForeignBackup = sets.findLast(({ cluster_id }) => cluster_id !== id);
+    if (!latestForeignBackup) return warnings.map(describeUnknown);
     return [
-      `the target ${target} has backups of ${stack} from another cluster (${latestForeignSet.cluster_id}), the last from ${truncateToSecond(latestForeignSet.time)}. ` +
+      `the target ${target} has backups of ${stack} from another cluster (${latestForeignBackup.cluster_id}), the last from ${truncateToSecond(latestForeignBackup.time)}. ` +
         `A deploy starts without their data. To bring it back, use "swarm stack restore ${shellQuote(stack)}"`,
     ];
   } catch (error) {

@@ -21,10 +21,10 @@ import type { Service, ServiceSpec } from '../../proto/types.js';
 import { planServiceChange, resumeStoppedUpdate } from '../../stackfiles/plan/services.js';
 import {
   describeDeferredVariables,
-  findDisplacingVariables,
+  findOverwritingVariables,
   listWordSplitWarnings,
   listUnappliedVariableWarnings,
-  withAdoptedValues,
+  withLiteralsAsPlaceholders,
   withChangedVariables,
   type LocalCheckout,
 } from '../../stackfiles/plan/variables.js';
@@ -106,15 +106,17 @@ async function planVariableChange(
     stored: new Map(stored.variables.map((variable) => [variable.name, variable])),
   };
   /** `hasAdopted`: a literal value in the service's environment has become a reference to a stored variable. */
-  const pairs = services
+  const serviceChanges = services
     .filter(({ spec }) => !isStaged && spec.labels[STACK_LABEL] === stack)
     .map((current) => {
       const changed = withChangedVariables(current.spec, change);
-      const spec = checkout ? withAdoptedValues(changed, checkout, change) : changed;
+      const spec = checkout ? withLiteralsAsPlaceholders(changed, checkout, change) : changed;
       return { current, spec, hasAdopted: !isSameTaskTemplate(changed.task_template, spec.task_template) };
     });
-  const allOperations = sortForDeploy(pairs).map(({ current, spec }) => planServiceChange(current, spec, networks));
-  const specs = pairs.map(({ spec }) => spec);
+  const allOperations = sortForDeploy(serviceChanges).map(({ current, spec }) =>
+    planServiceChange(current, spec, networks),
+  );
+  const specs = serviceChanges.map(({ spec }) => spec);
   const usedNames = new Set(
     specs.flatMap(({ task_template }) => task_template.container_spec.variables.map(({ name }) => name)),
   );
@@ -129,7 +131,7 @@ async function planVariableChange(
     !spec.task_template.container_spec.variables.some(({ name }) => names.includes(name));
   // These migrations must not run again. After a rollback, the schema may be newer than the migration. After a failure,
   // the schema may be half changed.
-  const skipped = pairs
+  const skipped = serviceChanges
     .filter(({ current, spec }) => current.run_skipped || isUnrelatedFailure(current, spec))
     .map(({ spec }) => spec.name);
   // The revision covers all services, so that it cannot make a failed deploy count as successful.
@@ -137,7 +139,7 @@ async function planVariableChange(
     failedRevision?.name === message || allOperations.some(({ action }) => action === 'update')
       ? allOperations.map((item) => (skipped.includes(item.name) ? item : resumeStoppedUpdate(item)))
       : [];
-  const staysFailed = pairs.some(({ current, spec }) => isUnrelatedFailure(current, spec));
+  const staysFailed = serviceChanges.some(({ current, spec }) => isUnrelatedFailure(current, spec));
   const warnings = [
     ...(failedRevision && operations.length > 0
       ? [
@@ -145,10 +147,10 @@ async function planVariableChange(
         ]
       : []),
     ...listWordSplitWarnings(specs, changed),
-    ...pairs.flatMap(({ current }) => describeDeferredVariables(current.spec, change)),
-    ...describeStaleDerivations(request, before, changed),
+    ...serviceChanges.flatMap(({ current }) => describeDeferredVariables(current.spec, change)),
+    ...describeOutdatedDerivedVariables(request, before, changed),
     ...listUnappliedVariableWarnings(specs, names),
-    ...(pairs.some(({ hasAdopted }) => hasAdopted) ? [STILL_READABLE_WARNING] : []),
+    ...(serviceChanges.some(({ hasAdopted }) => hasAdopted) ? [STILL_READABLE_WARNING] : []),
   ];
   return {
     planned: {
@@ -164,7 +166,7 @@ async function planVariableChange(
 }
 
 /** Warns about variables that an import has computed from a variable that now changes. */
-function describeStaleDerivations(
+function describeOutdatedDerivedVariables(
   { set }: VariablesRequest,
   before: VariableList,
   requested: readonly StoredVariable[],
@@ -196,10 +198,10 @@ function checkNothingReplaced(
   const values = new Map(protectedSettings.map(({ name, value }) => [name, value]));
   const change = { stack, names: [...values.keys()], before: before.variables, stored: newByName };
   /** The variables whose new value would replace a different value in a running service. */
-  const displacedNames = planned.services
+  const overwritingNames = planned.services
     .filter(({ spec }) => spec.labels[STACK_LABEL] === stack)
     .flatMap(({ spec }) =>
-      findDisplacingVariables(values, spec, [
+      findOverwritingVariables(values, spec, [
         ...(spec.environment_recipe ? [withChangedVariables(spec, change)] : []),
         ...(checkout?.services ?? []).filter(({ name }) => name === spec.name),
       ]),
@@ -207,7 +209,7 @@ function checkNothingReplaced(
   const sealed = before.variables.filter(
     ({ name, is_plain, shape }) => values.has(name) && !is_plain && shape !== 'empty',
   );
-  const names = [...new Set([...sealed.map(({ name }) => name), ...displacedNames])];
+  const names = [...new Set([...sealed.map(({ name }) => name), ...overwritingNames])];
   const remedy =
     imported_file === ''
       ? 'To keep the running value, import it. To replace it, set a value of your own'

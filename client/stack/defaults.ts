@@ -16,10 +16,10 @@ export async function withSwarmDefaults(
   filesets: readonly LocalFileset[] = [],
 ): Promise<StackSpecs> {
   const cluster = await api.getCluster({}, call);
-  const withOrders = { ...wanted, services: await withDefaultOrders(wanted, cluster, filesets) };
+  const withUpdateOrders = { ...wanted, services: await withDefaultOrders(wanted, cluster, filesets) };
   return hasDefault(cluster, 'migration_tries_once')
-    ? { ...withOrders, services: withoutMigrationRetries(withOrders) }
-    : withOrders;
+    ? { ...withUpdateOrders, services: withoutMigrationRetries(withUpdateOrders) }
+    : withUpdateOrders;
 }
 
 /**

@@ -43,13 +43,13 @@ export async function predictPlanImpact(
     spec ? [{ spec, before: current?.spec ?? null }] : [],
   );
   /** A second database server would run on a volume that already has one. */
-  const conflict = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
-  if (conflict) throw swarmError('VOLUME_HAS_SERVER', { conflict: conflict.text });
+  const secondServerProblem = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
+  if (secondServerProblem) throw swarmError('VOLUME_HAS_SERVER', { conflict: secondServerProblem.text });
   /** The changes that would give a service older data than it last wrote. */
   const olderData = forecast.dataProblems.flatMap(({ kind, text }) => (kind === 'older_data' ? text : []));
   /** The volumes into which this deploy copies host folders (`--convert-folders`). */
-  const filled = (plan.converted ?? []).map(({ volume }) => volume);
-  const warnings = await collectWarnings({ services, removed, filled, networks, forecast }, access);
+  const filledVolumes = (plan.converted ?? []).map(({ volume }) => volume);
+  const warnings = await collectWarnings({ services, removed, filled: filledVolumes, networks, forecast }, access);
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
   const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
   const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? []);

@@ -83,10 +83,10 @@ export async function planDeploy(
 ): Promise<PlannedDeploy> {
   const { stack, prune, credentials, settings = [] } = request;
   const localValueWarnings = await checkLocalValues(context, stack, request.localValues ?? [], settings);
-  const feasible = await withFeasibleBackups(context, request.wanted);
-  const withDefaults = await withSwarmDefaults(context, feasible, request.files?.filesets);
+  const withBackups = await withFeasibleBackups(context, request.wanted);
+  const specsWithDefaults = await withSwarmDefaults(context, withBackups, request.files?.filesets);
   const history = await fetchStackHistory(context, stack);
-  const { wanted, warnings: variableWarnings } = await withLatestVariables(context, stack, withDefaults, settings);
+  const { wanted, warnings: variableWarnings } = await withLatestVariables(context, stack, specsWithDefaults, settings);
   const { services, networks, secrets, configs: listedConfigs } = await fetchClusterObjects(context);
   checkDatabasesRecognized(stack, wanted, services);
   const configs = await withConfigData(context, listedConfigs, request);

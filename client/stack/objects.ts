@@ -40,7 +40,7 @@ export async function prepareObjects(
         : await applyPayloadOperation(context, operation, report);
     ids.set(`${operation.kind} ${operation.name}`, id);
   }
-  const successors = await recoverRemovedObjects(context, plan, report);
+  const recreatedByOldId = await recoverRemovedObjects(context, plan, report);
   const services: ServiceOperation[] = [];
   for (const operation of plan.operations.filter((operation) => operation.kind === 'service')) {
     if (operation.action === 'remove') services.push(operation);
@@ -48,7 +48,7 @@ export async function prepareObjects(
       const spec = withIds(await withCredentials(operation.spec, credentials), (kind, name) =>
         ids.get(`${kind} ${name}`),
       );
-      services.push({ ...operation, spec: withSuccessors(spec, (id) => successors[id]) });
+      services.push({ ...operation, spec: withSuccessors(spec, (id) => recreatedByOldId[id]) });
     }
   }
   return services;

@@ -32,20 +32,23 @@ export function createConflictError(conflict: ShellConflict): SwarmError {
 
 function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConflict): string[] {
   const listUnique = (names: string[]): string[] => [...new Set(names)].filter((name) => !setNames.includes(name));
-  const direct = listUnique(conflicts.flatMap(({ name, origin }) => (origin === 'shell' ? name : [])));
-  const derived = listUnique(
+  const shellNames = listUnique(conflicts.flatMap(({ name, origin }) => (origin === 'shell' ? name : [])));
+  const derivedNames = listUnique(
     conflicts.flatMap((local) => (local.origin === 'shell' ? local.dependents : local.name)),
-  ).filter((name) => !direct.includes(name));
-  const exported = listUnique(conflicts.flatMap((local) => (local.origin === 'shell' ? local.name : local.sources)));
-  const flags = [...direct, ...derived.map((name) => `${name}=VALUE`)]
+  ).filter((name) => !shellNames.includes(name));
+  const namesToUnset = listUnique(
+    conflicts.flatMap((local) => (local.origin === 'shell' ? local.name : local.sources)),
+  );
+  const flags = [...shellNames, ...derivedNames.map((name) => `${name}=VALUE`)]
     .map((argument) => `--set-env ${argument}`)
     .join(' ');
-  const keepAdvice = exported.length > 0 ? [`To keep the stored values, run "unset ${exported.join(' ')}"`] : [];
-  const sealed = [...direct, ...derived].filter((name) => stored.get(name)?.is_plain === false);
-  if (sealed.length > 0)
+  const keepAdvice =
+    namesToUnset.length > 0 ? [`To keep the stored values, run "unset ${namesToUnset.join(' ')}"`] : [];
+  const sealedNames = [...shellNames, ...derivedNames].filter((name) => stored.get(name)?.is_plain === false);
+  if (sealedNames.length > 0)
     return [
       ...keepAdvice,
-      `Data may depend on the stored ${formatShortList(sealed)}, as a database does on its password`,
+      `Data may depend on the stored ${formatShortList(sealedNames)}, as a database does on its password`,
       `Only to replace the stored values, add "${flags}"`,
     ];
   // A service has no reference to a variable whose value is empty, but may still need that variable.
@@ -54,8 +57,8 @@ function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConfli
     specs.some(({ task_template }) =>
       task_template.container_spec.variables.some((reference) => reference.name === name),
     );
-  const removeAdvice = `To take them from the shell at each deploy, run "swarm stack env rm ${stack} ${direct.join(' ')}"`;
-  const isRemovable = derived.length === 0 && !direct.some(isNeeded);
+  const removeAdvice = `To take them from the shell at each deploy, run "swarm stack env rm ${stack} ${shellNames.join(' ')}"`;
+  const isRemovable = derivedNames.length === 0 && !shellNames.some(isNeeded);
   return [`To deploy and store the new values, add "${flags}"`, ...keepAdvice, ...(isRemovable ? [removeAdvice] : [])];
 }
 

@@ -24,8 +24,10 @@ export async function describeSlowChecks(
   forecast: ChangeForecast,
 ): Promise<string[]> {
   const updates = specs.flatMap((spec) => {
-    const old = forecast.restarted.find((task) => task.service_name === spec.name && task.status.state === 'running');
-    return old && waitsForEngine(spec, forecast) ? [{ spec, images: listImages(spec, old) }] : [];
+    const oldTask = forecast.restarted.find(
+      (task) => task.service_name === spec.name && task.status.state === 'running',
+    );
+    return oldTask && waitsForEngineCheck(spec, forecast) ? [{ spec, images: listCandidateImages(spec, oldTask) }] : [];
   });
   const checks = await findImageChecks(access, [...new Set(updates.flatMap(({ images }) => images))]);
   return updates.flatMap(({ spec, images }) => {
@@ -49,15 +51,15 @@ function describeRemedy({ task_template }: ServiceSpec, interval: string): strin
  * Whether new tasks wait for the engine's first check. If no old task serves meanwhile, they serve after an earlier
  * check by the agent (a "quick check").
  */
-function waitsForEngine(spec: ServiceSpec, { downtimes }: ChangeForecast): boolean {
+function waitsForEngineCheck(spec: ServiceSpec, { downtimes }: ChangeForecast): boolean {
   if (isJob(spec)) return false;
   const stopsAllFirst = downtimes.some(({ service }) => service === spec.name);
   return !stopsAllFirst || !allowsQuickChecks(spec.task_template, spec.update_config);
 }
 
 /** Usually no node has the new image yet. The running tag of the same repository is then inspected instead. */
-function listImages({ task_template }: ServiceSpec, old: Task): string[] {
-  const [newImage, oldImage] = [task_template.container_spec.image, old.spec.container_spec.image];
+function listCandidateImages({ task_template }: ServiceSpec, oldTask: Task): string[] {
+  const [newImage, oldImage] = [task_template.container_spec.image, oldTask.spec.container_spec.image];
   return stripVersion(newImage) === stripVersion(oldImage) ? [newImage, oldImage] : [newImage];
 }
 

@@ -52,12 +52,12 @@ const PACK_ARGS = ['--format=pax', '--pax-option=delete=atime,delete=ctime', '--
 const UNPACK_ARGS = ['--same-owner', '--same-permissions', '--warning=no-timestamp'];
 
 /** Whether the volume has a non-local driver or driver options, in which case other nodes may reach its data too. */
-export const hasDriver = ({ Driver: driver, Options: options }: EngineVolume): boolean =>
+export const usesCustomDriver = ({ Driver: driver, Options: options }: EngineVolume): boolean =>
   driver !== 'local' || Object.keys(options ?? {}).length > 0;
 
 /** Whether the volume is an ordinary folder: not mounted by a driver on each use, and not a symlink to another disk. */
 export const isPlainVolume = (volume: EngineVolume): boolean =>
-  !hasDriver(volume) && !lstatSync(volume.Mountpoint, { throwIfNoEntry: false })?.isSymbolicLink();
+  !usesCustomDriver(volume) && !lstatSync(volume.Mountpoint, { throwIfNoEntry: false })?.isSymbolicLink();
 
 /** The uid and gid on the host of the user that is root inside containers. They are 0 without userns-remap. */
 interface RootUser {

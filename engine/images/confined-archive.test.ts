@@ -7,7 +7,7 @@ import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { readTarEntries } from '../archives/tar-entries.js';
 import { inPieces, tarOf, type Packed } from '../testing/archives.js';
-import { confineArchive } from './confined-archive.js';
+import { restrictArchiveImageNames } from './confined-archive.js';
 
 const OWN = 'swarm.internal/shop/web:1';
 const OTHER = 'postgres:17';
@@ -26,7 +26,7 @@ function checkName(name: string): void {
 
 /** Returns each entry of the new archive as its type, name and content. */
 async function confined(entries: Packed[]): Promise<string[]> {
-  const archive = await buffer(confineArchive(inPieces(await tarOf(entries)), checkName));
+  const archive = await buffer(restrictArchiveImageNames(inPieces(await tarOf(entries)), checkName));
   const found: string[] = [];
   for await (const entry of extract().end(archive))
     found.push(`${entry.header.type} ${entry.header.name} ${await text(entry)}`);
@@ -38,7 +38,7 @@ async function assertRefused(archive: Packed[] | Buffer, message: RegExp): Promi
   let sent = '';
   await assert.rejects(
     async () => {
-      for await (const piece of confineArchive(source, checkName)) sent += String(piece);
+      for await (const piece of restrictArchiveImageNames(source, checkName)) sent += String(piece);
     },
     { name: 'SwarmError', message },
   );
@@ -124,7 +124,7 @@ test('a layer of 8 GiB keeps its size, and is read no faster than the engine tak
     for (yield head; ; pieces++) yield piece;
   };
   const source = Readable.from(endless(), { objectMode: false });
-  for await (const entry of readTarEntries(confineArchive(source, checkName))) {
+  for await (const entry of readTarEntries(restrictArchiveImageNames(source, checkName))) {
     assert.equal(entry.size, size);
     for (let turn = 0; turn < 100; turn++) await new Promise(setImmediate);
     break;
@@ -135,10 +135,10 @@ test('a layer of 8 GiB keeps its size, and is read no faster than the engine tak
 test('the source stays open after a refusal, and its own error is passed on', async () => {
   const open = new PassThrough();
   open.write(Buffer.alloc(512, 'x'));
-  await assert.rejects(text(confineArchive(open, checkName)), /no tar file/);
+  await assert.rejects(text(restrictArchiveImageNames(open, checkName)), /no tar file/);
   assert.equal(open.destroyed, false);
   const broken = new PassThrough();
-  const result = text(confineArchive(broken, checkName));
+  const result = text(restrictArchiveImageNames(broken, checkName));
   broken.destroy(new Error('the caller has left'));
   await assert.rejects(result, /the caller has left/);
 });

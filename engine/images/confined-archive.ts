@@ -13,7 +13,7 @@ import { MANIFEST, readImageArchive } from './archive.js';
  * with ARCHIVE_UNREADABLE. `archive` is then no longer read, but stays open, so that its sender can still get a
  * response.
  */
-export function confineArchive(archive: Readable, checkName: (name: string) => void): Readable {
+export function restrictArchiveImageNames(archive: Readable, checkName: (name: string) => void): Readable {
   return rewriteArchive(archive, (names) => {
     if (names.length === 0)
       throw swarmError('ARCHIVE_UNREADABLE', { why: 'an image in it has no name. Save it by its name, not its id' });

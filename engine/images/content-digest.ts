@@ -29,7 +29,7 @@ const IGNORED_KEYS = {
 };
 
 /** A file of the archive: a layer, a configuration, or neither. */
-export interface ContentPart {
+export interface ImageArchivePart {
   /** For a layer: `files` is the digest of its files without build metadata, `bytes` that of its uncompressed bytes. */
   files?: string;
   bytes?: string;
@@ -58,7 +58,7 @@ export async function computeContentDigest(archive: AsyncIterable<Buffer>): Prom
 }
 
 /** Computes the content digest from the configuration, and the result of `createContentReader` for each layer. */
-export function computeDigestFromParts(configText: string, layers: readonly ContentPart[]): string {
+export function computeDigestFromParts(configText: string, layers: readonly ImageArchivePart[]): string {
   const config = JSON.parse(configText) as ImageConfig;
   const digests = (config.rootfs?.diff_ids ?? []).map((diffId, index) => layers[index]?.files ?? diffId);
   return computeDigests(config, [digests]).join();
@@ -69,7 +69,7 @@ export function computeDigestFromParts(configText: string, layers: readonly Cont
  * several: that host may have been unable to read some of the lowest layers, and then hashed their ids instead of their
  * files. Returns none if an engine could find different content in the archive than we do.
  */
-export function listProvenDigests(image: SavedImage<ContentPart>): string[] {
+export function listPossibleContentDigests(image: SavedImage<ImageArchivePart>): string[] {
   const { config, ids } = parseConfig(image.config.text ?? '') ?? {};
   if (!config || !ids) return [];
   // An engine that already has a layer with this id ignores the file, so the id must match the file's content.
@@ -136,7 +136,7 @@ function withSortedKeys(_: string, value: unknown): unknown {
  * Returns a reader for the files of one archive. A layer that it cannot read, such as a zstd layer, gives an empty
  * result, and is then represented by its id in the digest.
  */
-export function createContentReader(): (file: TarEntry) => Promise<ContentPart> {
+export function createContentReader(): (file: TarEntry) => Promise<ImageArchivePart> {
   let remainingBytes: number = limits.image_answer_bytes_max;
   return async ({ size, content }) => {
     const [head, stream] = await peek(content, BLOCK_BYTES);
@@ -166,7 +166,7 @@ function ignoreUnreadable(error: unknown): undefined {
   if (!hasCode(error, 'ARCHIVE_UNREADABLE')) throw error;
 }
 
-async function readLayer(layer: AsyncIterable<Buffer>): Promise<ContentPart> {
+async function readLayer(layer: AsyncIterable<Buffer>): Promise<ImageArchivePart> {
   const hash = createHash('sha256');
   async function* hashChunks(): AsyncGenerator<Buffer> {
     for await (const chunk of layer) {

@@ -7,13 +7,13 @@ import { trackSpentBuffer } from '../../lib/spent-buffers.js';
 import { GZIP_MAGIC, peek } from '../archives/peek.js';
 import type { TarEntry } from '../archives/tar-entries.js';
 import { BLOCK_BYTES, isHeader } from '../archives/tar-header.js';
-import { createContentReader, computeFilesDigest, type ContentPart } from './content-digest.js';
+import { createContentReader, computeFilesDigest, type ImageArchivePart } from './content-digest.js';
 
 /**
  * `bytes` is the SHA-256 of the uncompressed tar file, which is the layer's id. `files` is a digest of the files in it
  * without their timestamps, and is missing if the tar file is unreadable.
  */
-export type LayerDigests = Pick<ContentPart, 'files'> & { bytes: string };
+export type LayerDigests = Pick<ImageArchivePart, 'files'> & { bytes: string };
 
 /** Reads the tar file to its end, whatever it contains. */
 export async function computeLayerDigests(tar: AsyncIterable<Buffer>): Promise<LayerDigests> {
@@ -73,7 +73,7 @@ export async function detectFileFormat({
  * Returns a function that reads one file of an image archive. For every tar or gzip layer it computes the id, even if
  * the layer's files are unreadable. Other files, such as the configuration, are left to `createContentReader`.
  */
-export function createVerifyingReader(): (file: TarEntry) => Promise<ContentPart> {
+export function createVerifyingReader(): (file: TarEntry) => Promise<ImageArchivePart> {
   const readOther = createContentReader();
   return async (file) => {
     const [format, content] = await detectFileFormat(file);

@@ -140,7 +140,8 @@ function findNativeBuild(builds: readonly PlatformImage[], host: HostPlatform): 
  * Whether the engine may have failed to unpack the build, which only loading it again would reveal. Engines unpack only
  * native builds when they load an image, so other builds stay packed until their first container.
  */
-export const mayBeBroken = ({ build, runs }: PlatformChoice): boolean => build.isPacked && runs === 'natively';
+export const mayHaveFailedToUnpack = ({ build, runs }: PlatformChoice): boolean =>
+  build.isPacked && runs === 'natively';
 
 /** Returns the platform for which an image for this host is built. */
 export function getNativePlatform(host: HostPlatform): ImagePlatform {

@@ -27,22 +27,22 @@ export class ChunkLoader {
   readonly #folder: string;
   readonly #cache: CodeCache;
   readonly #saveAt: CacheSaveTime;
-  readonly #requireOther: Require;
+  readonly #requireExternal: Require;
   readonly #exports = new Map<string, object>();
   readonly #unsaved: CompiledChunk[] = [];
   #hadCacheMiss = false;
 
-  constructor(folder: string, cache: CodeCache, saveAt: CacheSaveTime, requireOther: Require) {
+  constructor(folder: string, cache: CodeCache, saveAt: CacheSaveTime, requireExternal: Require) {
     this.#folder = folder;
     this.#cache = cache;
     this.#saveAt = saveAt;
-    this.#requireOther = requireOther;
+    this.#requireExternal = requireExternal;
     // Saves at the exit even if `saveAt` is "load": `swarmd --version` exits while it is being loaded.
     process.once('exit', () => this.#save());
   }
 
   readonly require: Require = (specifier) => {
-    if (!specifier.startsWith('./')) return this.#requireOther(specifier);
+    if (!specifier.startsWith('./')) return this.#requireExternal(specifier);
     const exports = this.#load(specifier);
     if (this.#saveAt === 'load') this.#save();
     return exports;

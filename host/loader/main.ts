@@ -24,14 +24,14 @@ declare const PROGRAM: BundledProgram;
  * The size of the binary distinguishes builds of one version of Node.js, which V8 does not do. An upgrade may have
  * removed the file.
  */
-const runtimeBytes = trySystemCall(
+const nodeBinaryBytes = trySystemCall(
   () => statSync(process.execPath).size,
   () => 0,
 );
-const runtime = [process.version, process.arch, runtimeBytes, ...process.execArgv, process.env['NODE_OPTIONS']];
-const bundle = join(__dirname, PROGRAM.bundle);
+const nodeIdentity = [process.version, process.arch, nodeBinaryBytes, ...process.execArgv, process.env['NODE_OPTIONS']];
+const bundleFolder = join(__dirname, PROGRAM.bundle);
 // Everything that the compiled code depends on. It includes the folder, because compiled code contains the path of its
 // source, for stack traces.
-const variant = [bundle, PROGRAM.chunk, ...runtime].join('\n');
-const cache = new CodeCache(join(bundle, CACHE_FOLDER), PROGRAM.name, variant);
-new ChunkLoader(join(bundle, CHUNK_FOLDER), cache, PROGRAM.saveAt, require).require(`./${PROGRAM.chunk}`);
+const cacheKey = [bundleFolder, PROGRAM.chunk, ...nodeIdentity].join('\n');
+const cache = new CodeCache(join(bundleFolder, CACHE_FOLDER), PROGRAM.name, cacheKey);
+new ChunkLoader(join(bundleFolder, CHUNK_FOLDER), cache, PROGRAM.saveAt, require).require(`./${PROGRAM.chunk}`);

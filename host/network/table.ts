@@ -149,7 +149,7 @@ export const hasBackendIndex = (name: SetName): boolean => SETS[name].declaratio
  * breaks, because the container's node forgets where the answers go. Kernels use a port again after a second at the
  * earliest (RFC 6191; Linux, tcp_tw_reuse_delay). By then, the old connection is forgotten.
  */
-const SHORT_TIMEOUTS = 'brief';
+const SHORT_TIMEOUTS_NAME = 'brief';
 const SHORT_TIMEOUT_SECONDS = { syn_sent: 1, time_wait: 1, close: 1 };
 
 const formatHex = (number: number): string => `0x${(number >>> 0).toString(16).padStart(8, '0')}`;
@@ -158,7 +158,7 @@ const buildOwnPortRules = (verdict: string): string[] =>
     (match) => `${match} ${verdict}`,
   );
 
-const TRANSPORT = 'meta l4proto { tcp, udp, sctp }';
+const TRANSPORT_PROTOCOLS_MATCH = 'meta l4proto { tcp, udp, sctp }';
 
 /** What clients connect to: a virtual address (n), a published port (p), or a port at one address (a). */
 type FrontendKind = 'n' | 'p' | 'a';
@@ -224,8 +224,8 @@ export const isOwnChain = (name: string): boolean =>
 const SHORT_TIMEOUT_POLICY = Object.entries(SHORT_TIMEOUT_SECONDS).map(
   ([state, count]) => `${state} : ${String(count)}`,
 );
-const SHORT_TIMEOUT_OBJECT = `ct timeout ${SHORT_TIMEOUTS} {\n    protocol tcp;\n    l3proto ip;\n    policy = { ${SHORT_TIMEOUT_POLICY.join(', ')} }\n  }`;
-const SHORT_TIMEOUT_RULE = `oifname @bridges meta l4proto tcp ct timeout set "${SHORT_TIMEOUTS}"`;
+const SHORT_TIMEOUT_OBJECT = `ct timeout ${SHORT_TIMEOUTS_NAME} {\n    protocol tcp;\n    l3proto ip;\n    policy = { ${SHORT_TIMEOUT_POLICY.join(', ')} }\n  }`;
+const SHORT_TIMEOUT_RULE = `oifname @bridges meta l4proto tcp ct timeout set "${SHORT_TIMEOUTS_NAME}"`;
 
 /** Shows whether the kernel has CONFIG_NF_CONNTRACK_TIMEOUT, and changes nothing. */
 export const TIMEOUTS_PROBE = {
@@ -288,7 +288,7 @@ const CHAINS: Record<string, string[]> = {
   pre: [
     'type nat hook prerouting priority -101',
     GATEWAY_DNS_RULE,
-    `${TRANSPORT} iifname . ip daddr vmap @vips`,
+    `${TRANSPORT_PROTOCOLS_MATCH} iifname . ip daddr vmap @vips`,
     'ip daddr @nets return',
     'ip6 daddr @nets6 return',
     'ip daddr 127.0.0.0/8 return',
@@ -314,11 +314,11 @@ const CHAINS: Record<string, string[]> = {
   ],
   to_vip: [`dnat ip to ip daddr . ${BACKEND_INDEX} map @backends`],
   to_port: [
-    `${TRANSPORT} dnat ip to meta l4proto . th dport . ${BACKEND_INDEX} map @port_backends : meta l4proto . th dport map @port_targets`,
-    `${TRANSPORT} dnat ip6 to meta l4proto . th dport . ${BACKEND_INDEX} map @port_backends6 : meta l4proto . th dport map @port_targets`,
+    `${TRANSPORT_PROTOCOLS_MATCH} dnat ip to meta l4proto . th dport . ${BACKEND_INDEX} map @port_backends : meta l4proto . th dport map @port_targets`,
+    `${TRANSPORT_PROTOCOLS_MATCH} dnat ip6 to meta l4proto . th dport . ${BACKEND_INDEX} map @port_backends6 : meta l4proto . th dport map @port_targets`,
   ],
   to_port_at: [
-    `${TRANSPORT} dnat ip to ip daddr . meta l4proto . th dport . ${BACKEND_INDEX} map @port_at_backends : ip daddr . meta l4proto . th dport map @port_at_targets`,
+    `${TRANSPORT_PROTOCOLS_MATCH} dnat ip to ip daddr . meta l4proto . th dport . ${BACKEND_INDEX} map @port_at_backends : ip daddr . meta l4proto . th dport map @port_at_targets`,
   ],
   // Before the engine's own masquerading. The addresses inside this host may exist on other nodes too.
   post: [
@@ -399,10 +399,10 @@ const CHAINS: Record<string, string[]> = {
     'ct state { established, related } return',
     `iifname . ip daddr @gateways ${REDIRECTED_QUERY_MATCH} return`,
     'iifname . ip daddr @gateways meta l4proto icmp return',
-    `iifname . ip daddr @gateways ${TRANSPORT} goto refuse`,
+    `iifname . ip daddr @gateways ${TRANSPORT_PROTOCOLS_MATCH} goto refuse`,
     'ip daddr @nets return',
     'meta l4proto ipv6-icmp return',
-    `${TRANSPORT} goto refuse`,
+    `${TRANSPORT_PROTOCOLS_MATCH} goto refuse`,
     'drop',
   ],
   // Encrypted packets from other nodes are for networks, never for a program of this host. The refusal shows the sender
@@ -425,7 +425,7 @@ const CHAINS: Record<string, string[]> = {
   own: [
     'iifname . ip daddr @gateways accept',
     'fib daddr . iif type != local drop',
-    `ct state new ${TRANSPORT} iifname . ip daddr @led_vips drop`,
+    `ct state new ${TRANSPORT_PROTOCOLS_MATCH} iifname . ip daddr @led_vips drop`,
     'goto refuse',
   ],
   refuse: ['meta l4proto tcp reject with tcp reset', 'meta l4proto { udp, sctp } reject'],

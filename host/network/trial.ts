@@ -27,19 +27,25 @@ type TrialPart = EssentialPartName | OptionalPartName;
 /** The command that runs the script, which it gets on stdin. */
 export const TRIAL_COMMAND = ['unshare', '--net', 'sh', '-s'] as const;
 
-const VNI = 4096;
-const ADDRESS = '192.0.2.1'; // RFC 5737
-const MTU = 1450;
-const SOCKET = { address: ADDRESS, port: '1', peer: ADDRESS, peerPort: '2', responder: ADDRESS };
+const SAMPLE_VNI = 4096;
+const SAMPLE_ADDRESS = '192.0.2.1'; // RFC 5737
+const SAMPLE_MTU = 1450;
+const SAMPLE_SOCKET = {
+  address: SAMPLE_ADDRESS,
+  port: '1',
+  peer: SAMPLE_ADDRESS,
+  peerPort: '2',
+  responder: SAMPLE_ADDRESS,
+};
 /**
  * One chain of each kind that is added to the table at runtime: two that choose a backend, one that sets a conntrack
  * mark, and one that clamps the MSS.
  */
-const CHAINS = [
+const SAMPLE_CHAINS = [
   formatBalancerChainName('n', [], 1, false),
   formatBalancerChainName('p', [], 2, true),
   formatMarkChainName(1),
-  formatClampChainName(MTU),
+  formatClampChainName(SAMPLE_MTU),
 ];
 
 const buildHereDoc = (command: string, lines: readonly string[]): string =>
@@ -56,20 +62,27 @@ const buildAddChainLines = (name: string): string[] => [
  * MTU discovery.
  */
 const STEPS: Record<TrialPart, () => string[]> = {
-  rules: () => [buildNftLoad(buildTableScript({ hasTimeouts: false }), ...CHAINS.flatMap(buildAddChainLines))],
+  rules: () => [buildNftLoad(buildTableScript({ hasTimeouts: false }), ...SAMPLE_CHAINS.flatMap(buildAddChainLines))],
   devices: () => [
     buildHereDoc('ip -batch -', [
-      `link add ${getBridgeName(VNI)} type bridge`, // on a node, the engine does this
-      buildBridgeFilterLine(VNI),
-      ...buildVxlanLines({ vni: VNI, port: 4789, name: getVxlanName(VNI), local: ADDRESS, link: '', mtu: MTU }),
+      `link add ${getBridgeName(SAMPLE_VNI)} type bridge`, // on a node, the engine does this
+      buildBridgeFilterLine(SAMPLE_VNI),
+      ...buildVxlanLines({
+        vni: SAMPLE_VNI,
+        port: 4789,
+        name: getVxlanName(SAMPLE_VNI),
+        local: SAMPLE_ADDRESS,
+        link: '',
+        mtu: SAMPLE_MTU,
+      }),
     ]),
   ],
   timeouts: () => [buildHereDoc(TIMEOUTS_PROBE.argv.join(' '), [TIMEOUTS_PROBE.input])],
   names: () => [buildNftLoad(FALLBACK_TABLE_SCRIPT)],
-  resets: () => [buildNftLoad(buildResetsScript([SOCKET], TICKLE_FLAGS.ack))],
+  resets: () => [buildNftLoad(buildResetsScript([SAMPLE_SOCKET], TICKLE_FLAGS.ack))],
   tc: () => [
-    buildHereDoc('ip -batch -', buildErrorPairLines(VNI)),
-    buildHereDoc('tc -batch -', buildErrorFilterLines(VNI)),
+    buildHereDoc('ip -batch -', buildErrorPairLines(SAMPLE_VNI)),
+    buildHereDoc('tc -batch -', buildErrorFilterLines(SAMPLE_VNI)),
   ],
 };
 

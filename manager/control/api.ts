@@ -110,15 +110,15 @@ interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions {
  * decides what each user role allows.
  */
 export function createClusterApi(options: ClusterApiOptions): ClusterApi {
-  const methods = buildClusterMethods((row) => (request, call, sink) => {
+  const methods = buildClusterMethods((callInfo) => (request, call, sink) => {
     const serve = (store: Store, servedRequest = request, servedSink = sink): Promise<unknown> => {
       const attributedStore = withOrigin(store, () => ({ author: call.author ?? '' }));
-      return createMethod({ ...options, store: attributedStore }, row)(servedRequest, call, servedSink);
+      return createMethod({ ...options, store: attributedStore }, callInfo)(servedRequest, call, servedSink);
     };
     /** The calling user (the holder of a certificate or sign-in), if their role is below `admin`. */
     const restrictedUser = findRestrictedHolder(call.caller);
     return restrictedUser
-      ? runGuardedCall(options, { name: row.method, holder: restrictedUser, request, sink }, serve)
+      ? runGuardedCall(options, { name: callInfo.method, holder: restrictedUser, request, sink }, serve)
       : serve(options.store);
   });
   return {
@@ -134,8 +134,8 @@ export function createClusterApi(options: ClusterApiOptions): ClusterApi {
  * for each call, any state that must outlive a call has to come in through the options.
  */
 function createMethod(options: ClusterApiOptions, { name, method }: ControlCallInfo): AnyMethod {
-  const special: Partial<ClusterMethods> = createSpecialMethods(options);
-  if (method in special) return special[method] as AnyMethod;
+  const specialMethods: Partial<ClusterMethods> = createSpecialMethods(options);
+  if (method in specialMethods) return specialMethods[method] as AnyMethod;
   const handle = createHandlers(options)[method as keyof Handlers] as (request: object, call: ClusterCall) => unknown;
   return async (request, call) => {
     await syncAndAuthorize(options, call, isAllowedForReaders(name) ? 'readers' : 'managers');
@@ -188,10 +188,10 @@ function createHandlers(options: ClusterApiOptions): Handlers {
   const channels = new AlertChannelApi(options);
   const zones = new DnsZoneApi(options);
   const backups = new BackupApi(options);
-  const sets = new BackupSetApi(options);
+  const backupSets = new BackupSetApi(options);
   const networks = new NetworkApi(options);
   const volumes = new VolumeApi(options);
-  const findings = new EngineInventory(options);
+  const engineInventory = new EngineInventory(options);
   const settings = new SettingsApi(options);
 
   return {
@@ -323,22 +323,22 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     restoreVolume: (request, { signal }) => backups.restore(request, signal),
     previewVolumeBackup: ({ ref }) => backups.previewBackup(ref),
     previewVolumeRestore: (request, { signal }) => backups.previewRestore(request, signal),
-    previewStackBackup: ({ stack }) => sets.previewBackup(stack),
+    previewStackBackup: ({ stack }) => backupSets.previewBackup(stack),
     listBackups: (request, { signal }) => backups.list(request, signal),
 
-    backupStack: (request, call) => sets.backUp(request, call),
-    restoreStack: (request, call) => sets.restore(request, call),
-    cancelStackOperation: ({ ref }) => sets.cancel(ref),
-    listStackBackups: () => ({ stacks: sets.listRecords() }),
-    listBackupSets: (request, { signal }) => sets.list(request, signal),
-    deleteStackBackups: (request, { signal }) => sets.delete(request, signal),
+    backupStack: (request, call) => backupSets.backUp(request, call),
+    restoreStack: (request, call) => backupSets.restore(request, call),
+    cancelStackOperation: ({ ref }) => backupSets.cancel(ref),
+    listStackBackups: () => ({ stacks: backupSets.listRecords() }),
+    listBackupSets: (request, { signal }) => backupSets.list(request, signal),
+    deleteStackBackups: (request, { signal }) => backupSets.delete(request, signal),
 
     listVolumes: () => ({ volumes: volumes.list() }),
     getVolume: ({ ref }) => volumes.get(ref),
     measureVolumes: ({ ref }, { signal }) => volumes.measure(ref, signal),
-    listAnonymousVolumes: (request, { signal }) => findings.listAnonymousVolumes(request, signal),
-    findImageVolumes: (request, { signal }) => findings.findImageVolumes(request, signal),
-    findComposeProjects: (request, { signal }) => findings.findComposeProjects(request, signal),
+    listAnonymousVolumes: (request, { signal }) => engineInventory.listAnonymousVolumes(request, signal),
+    findImageVolumes: (request, { signal }) => engineInventory.findImageVolumes(request, signal),
+    findComposeProjects: (request, { signal }) => engineInventory.findComposeProjects(request, signal),
     useVolume: (request, { signal }) => volumes.use(request, signal),
     promoteStandby: ({ ref }) => volumes.promoteStandby(ref),
     noteVolumeCopy: (request, { signal }) => volumes.noteCopy(request, signal),

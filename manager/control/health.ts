@@ -32,7 +32,7 @@ export interface HealthOptions
 }
 
 export async function getHealth(options: HealthOptions, { caller, signal }: ClusterCall): Promise<Health> {
-  const { store, group, clock, measured, findSince: sinceOf, wasExplained } = options;
+  const { store, group, clock, measured, findSince, wasExplained } = options;
   const outage = await options.barrier().then(() => undefined, describeQuorumLoss);
   const refusal = findCallerRejection(store.view, caller, 'managers');
   if (refusal) throw refusal;
@@ -41,7 +41,7 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
   const leaderHealth = outage === undefined && caller.kind !== 'node' ? await fetchLeaderHealth(options) : undefined;
   const { view } = store;
   const input: HealthContext = {
-    ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured, findSince: sinceOf, wasExplained },
+    ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured, findSince, wasExplained },
     explainUnmovable: (volume) => explainUnmovable({ view, now: clock.now() }, volume),
   };
   const health = leaderHealth ?? (await runInSlices(assessHealth(view, input, outage), clock, signal));

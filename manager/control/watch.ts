@@ -195,7 +195,7 @@ function toWatchEvent(event: StoreEvent, { kinds, services, stack }: WatchScope)
       return { action, node: object };
     case 'secret':
     case 'config':
-      return toPayloadEvent(event);
+      return toSecretOrConfigEvent(event);
     case 'network':
       return { action, network: object };
     default:
@@ -207,7 +207,7 @@ function toWatchEvent(event: StoreEvent, { kinds, services, stack }: WatchScope)
  * Converts an event of a secret or config. Its removal is reported when the user requests it, although the data may be
  * kept for a while. Secrets that only hold the values of a stack's variables are hidden.
  */
-function toPayloadEvent(event: Extract<StoreEvent, { kind: PayloadObjectKind }>): QueuedEvent | undefined {
+function toSecretOrConfigEvent(event: Extract<StoreEvent, { kind: PayloadObjectKind }>): QueuedEvent | undefined {
   const { action, kind, object } = event;
   if (isVariableSecret(object)) return undefined;
   const isRestored = action === 'update' && isPayloadRemoved(event.old);

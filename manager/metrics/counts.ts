@@ -85,8 +85,8 @@ export const COUNT_METRICS: ScrapedMetric<CountMetricsInput>[] = [
   }),
 ];
 
-const MINUTE_BUCKETS = [1, 2.5, 5, 10, 20, 30, 60, 120, 300, 600, 1800];
-const HOUR_BUCKETS = [1, 5, 15, 60, 300, 900, 1800, 3600, 3 * 3600, 12 * 3600];
+const SHORT_DURATION_BUCKETS = [1, 2.5, 5, 10, 20, 30, 60, 120, 300, 600, 1800];
+const LONG_DURATION_BUCKETS = [1, 5, 15, 60, 300, 900, 1800, 3600, 3 * 3600, 12 * 3600];
 
 /** The histograms have no labels: one for each service would add more series than all other metrics together. */
 export const DURATION_METRICS = new Map([
@@ -95,24 +95,32 @@ export const DURATION_METRICS = new Map([
     defineHistogram(
       'swarm_task_start_duration_seconds',
       'The time from the creation of a task until it runs, with all waiting: for its turn, a node, its image, its health',
-      [0.25, 0.5, ...MINUTE_BUCKETS],
+      [0.25, 0.5, ...SHORT_DURATION_BUCKETS],
     ),
   ],
   [
     'update',
-    defineHistogram('swarm_service_update_duration_seconds', 'The duration of completed updates', MINUTE_BUCKETS),
+    defineHistogram(
+      'swarm_service_update_duration_seconds',
+      'The duration of completed updates',
+      SHORT_DURATION_BUCKETS,
+    ),
   ],
-  ['run', defineHistogram('swarm_job_run_duration_seconds', 'The duration of runs of jobs', HOUR_BUCKETS)],
+  ['run', defineHistogram('swarm_job_run_duration_seconds', 'The duration of runs of jobs', LONG_DURATION_BUCKETS)],
   [
     'deploy',
-    defineHistogram('swarm_stack_deploy_duration_seconds', 'The duration of deploys that succeeded', MINUTE_BUCKETS),
+    defineHistogram(
+      'swarm_stack_deploy_duration_seconds',
+      'The duration of deploys that succeeded',
+      SHORT_DURATION_BUCKETS,
+    ),
   ],
   [
     'backup',
     defineHistogram(
       'swarm_backup_duration_seconds',
       'The time from the request to a good backup of a volume',
-      HOUR_BUCKETS,
+      LONG_DURATION_BUCKETS,
     ),
   ],
 ] satisfies [OutcomeTopic, unknown][]);

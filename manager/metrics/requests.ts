@@ -33,21 +33,21 @@ interface RequestMetricsInput {
  */
 function* listStableAndCanarySeries(
   { services }: RequestMetricsInput,
-  getSides: (serviceId: string) => TalliesByVersion | undefined,
+  getTallies: (serviceId: string) => TalliesByVersion | undefined,
   getValue: (tally: RequestTally) => number | undefined,
 ) {
   for (const service of services) {
-    const sides = getSides(service.id);
-    if (!sides) continue;
+    const tallies = getTallies(service.id);
+    if (!tallies) continue;
     const labels = getServiceLabels(service);
-    yield [{ ...labels, canary: 'false' }, getValue(sides.stable)] as const;
-    if (service.spec.canary) yield [{ ...labels, canary: 'true' }, getValue(sides.canary)] as const;
+    yield [{ ...labels, canary: 'false' }, getValue(tallies.stable)] as const;
+    if (service.spec.canary) yield [{ ...labels, canary: 'true' }, getValue(tallies.canary)] as const;
   }
 }
 
 const createRequestCounter = (name: string, help: string, getValue: (tally: RequestTally) => number) =>
-  defineCounter(name, LABELS, help, (source: RequestMetricsInput) =>
-    listStableAndCanarySeries(source, (id) => source.requests.findTotal(id), getValue),
+  defineCounter(name, LABELS, help, (input: RequestMetricsInput) =>
+    listStableAndCanarySeries(input, (id) => input.requests.findTotal(id), getValue),
   );
 
 export const REQUEST_METRICS: ScrapedMetric<RequestMetricsInput>[] = [
@@ -65,10 +65,10 @@ export const REQUEST_METRICS: ScrapedMetric<RequestMetricsInput>[] = [
     'swarm_service_request_latency_seconds',
     LABELS,
     "The mean time until a task's answer begins, in the last minute. No series if no task has answered",
-    (source: RequestMetricsInput) => {
+    (input: RequestMetricsInput) => {
       const lastMinute = (id: string): TalliesByVersion =>
-        sumByVersion(source.requests.listPeriods(id).filter(({ at }) => at > source.now - LATENCY_WINDOW));
-      return listStableAndCanarySeries(source, lastMinute, computeMeanLatency);
+        sumByVersion(input.requests.listPeriods(id).filter(({ at }) => at > input.now - LATENCY_WINDOW));
+      return listStableAndCanarySeries(input, lastMinute, computeMeanLatency);
     },
   ),
 ];

@@ -7,7 +7,7 @@ import { listClaimedHosts } from '../../model/route/hosts.js';
 import { listStableVolumeNames } from '../../model/volume/names.js';
 import type { Node, Secret, Service, Task, Volume } from '../../proto/types.js';
 import { listClaimedPortKeys } from './ports.js';
-import { listIdsInBothSpecs } from './references.js';
+import { listIdsInEitherSpec } from './references.js';
 import type { StoreChange, StoreView } from './types.js';
 import type { ReadonlyTable } from './object-table.js';
 
@@ -37,13 +37,16 @@ class DraftTable<T extends { id: string }, Stored extends ReadonlyTable<T>> impl
     if (!this.#added.delete(id)) this.#changed.set(id, undefined);
   }
   /** Applies the draft to the result of a stored index, for keys that a change may have altered. */
-  protected reselect(found: Iterable<T>, matches: (object: T) => boolean): T[] {
+  protected reselect(storedMatches: Iterable<T>, matches: (object: T) => boolean): T[] {
     const drafted = [...this.#changed.values(), ...this.#added.values()].filter((object) => object !== undefined);
-    return [...[...found].filter(({ id }) => !this.#changed.has(id)), ...drafted.filter(matches)];
+    return [...[...storedMatches].filter(({ id }) => !this.#changed.has(id)), ...drafted.filter(matches)];
   }
   /** Applies the draft to the result of a stored index, for keys that no change may alter. */
-  protected select(found: Iterable<T>, matches: (object: T) => boolean): T[] {
-    return [...[...found].flatMap(({ id }) => this.get(id) ?? []), ...[...this.#added.values()].filter(matches)];
+  protected select(storedMatches: Iterable<T>, matches: (object: T) => boolean): T[] {
+    return [
+      ...[...storedMatches].flatMap(({ id }) => this.get(id) ?? []),
+      ...[...this.#added.values()].filter(matches),
+    ];
   }
 }
 
@@ -62,11 +65,11 @@ class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
     return this.reselect(this.stored.byPort(key), (service) => listClaimedPortKeys(service).includes(key));
   }
   byNetwork(networkId: string): Service[] {
-    return this.values().filter((service) => listIdsInBothSpecs(service, ['network']).includes(networkId));
+    return this.values().filter((service) => listIdsInEitherSpec(service, ['network']).includes(networkId));
   }
   /** Returns the services that name this secret or config in their current or previous specification. */
   byPayload(id: string): Service[] {
-    return this.values().filter((service) => listIdsInBothSpecs(service, ['secret', 'config']).includes(id));
+    return this.values().filter((service) => listIdsInEitherSpec(service, ['secret', 'config']).includes(id));
   }
   byRouteHost(host: string): Service[] {
     return this.reselect(this.stored.byRouteHost(host), (service) => listClaimedHosts(service).includes(host));

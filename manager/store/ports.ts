@@ -7,13 +7,14 @@ import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { PortConfig, Service, ServiceSpec } from '../../proto/types.js';
 import { isMeshPort, getPublishedPorts, usesMesh } from '../../model/network/needs.js';
 
-type Publisher = Pick<Service, 'id' | 'spec'> & Partial<Pick<Service, 'endpoint' | 'update_status' | 'previous_spec'>>;
+type PublishingService = Pick<Service, 'id' | 'spec'> &
+  Partial<Pick<Service, 'endpoint' | 'update_status' | 'previous_spec'>>;
 
 /** Returns a key such as "tcp/8080". Ports with the same key may be published at different addresses of the nodes. */
 export const getPortKey = ({ protocol, published_port }: PortConfig): string => `${protocol}/${published_port}`;
 
 /** Returns the ports that the service publishes: those of its specification, and those that were chosen for it. */
-function listPublishedPorts({ spec, endpoint }: Publisher): PortConfig[] {
+function listPublishedPorts({ spec, endpoint }: PublishingService): PortConfig[] {
   const requested = getPublishedPorts(spec);
   const dynamic = requested.filter((port) => port.published_port === 0 && isMeshPort(port));
   const chosen =
@@ -24,7 +25,11 @@ function listPublishedPorts({ spec, endpoint }: Publisher): PortConfig[] {
 }
 
 /** Returns the previous specification, while a failed update would roll back to it automatically. */
-export function findAutoRollbackSpec({ spec, update_status, previous_spec }: Publisher): ServiceSpec | undefined {
+export function findAutoRollbackSpec({
+  spec,
+  update_status,
+  previous_spec,
+}: PublishingService): ServiceSpec | undefined {
   const mayRollBack = update_status?.state === 'updating' && spec.update_config?.failure_action === 'rollback';
   return mayRollBack ? (previous_spec ?? undefined) : undefined;
 }
@@ -32,7 +37,7 @@ export function findAutoRollbackSpec({ spec, update_status, previous_spec }: Pub
 /**
  * Returns the ports that no other service may get. During an update, they include those that a rollback would restore.
  */
-function listClaimedPorts(service: Publisher): PortConfig[] {
+function listClaimedPorts(service: PublishingService): PortConfig[] {
   const previous = findAutoRollbackSpec(service);
   return previous
     ? [...listPublishedPorts(service), ...listPublishedPorts({ ...service, spec: previous })]
@@ -51,7 +56,7 @@ export function isAllocationOfPort(port: PortConfig, dynamic: PortConfig): boole
   );
 }
 
-export const listClaimedPortKeys = (service: Publisher): string[] => [
+export const listClaimedPortKeys = (service: PublishingService): string[] => [
   ...new Set(listClaimedPorts(service).map(getPortKey)),
 ];
 
@@ -66,7 +71,7 @@ function doPortsConflict(a: PortConfig, b: PortConfig): boolean {
  * this key. The cost depends only on the service's own ports.
  */
 export function findPortConflict(
-  service: Publisher,
+  service: PublishingService,
   byPort: (key: string) => Iterable<Service>,
 ): SwarmError | undefined {
   for (const port of listPublishedPorts(service)) {

@@ -54,7 +54,7 @@ export const listSpecNetworkIds = (spec: Pick<ServiceSpec, 'task_template'>): st
   listClusterNetworks(spec.task_template).map(({ target }) => target);
 
 /** Returns the ids of these kinds that the current or the previous specification names. */
-export const listIdsInBothSpecs = (
+export const listIdsInEitherSpec = (
   { spec, previous_spec: previous }: Service,
   kinds: readonly ReferencedKind[],
 ): string[] =>

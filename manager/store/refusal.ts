@@ -22,11 +22,11 @@ import { getSourceServiceId } from '../../model/task/run.js';
 
 /** Returns why the changes may not be applied to what is stored, or undefined. */
 export function findTransactionConflict(changes: readonly LoggedChange[], view: StoreView): SwarmError | undefined {
-  const overlay = new Overlay(view);
+  const pendingState = new PendingState(view);
   for (const change of changes) {
-    const refusal = overlay.findConflict(change);
+    const refusal = pendingState.findConflict(change);
     if (refusal) return refusal;
-    overlay.record(change);
+    pendingState.record(change);
   }
   return undefined;
 }
@@ -36,7 +36,7 @@ type NamedChange = Extract<LoggedChange, { kind: NamedKind }>;
 const isNamed = (change: LoggedChange): change is NamedChange => isNamedKind(change.kind);
 
 /** The state after the transaction's changes so far. */
-class Overlay implements ReferenceLookup, RouteLookup {
+class PendingState implements ReferenceLookup, RouteLookup {
   readonly #view: StoreView;
   /**
    * The ids that the transaction has changed so far, by kind. Joining kind and id into one string would, for 100,000
@@ -125,9 +125,9 @@ class Overlay implements ReferenceLookup, RouteLookup {
     const { kind, object, action } = change;
     if (action === 'remove') {
       const name = getTable(this.#view, kind).get(object.id)?.spec.name ?? object.id; // the log contains only the id
-      const user =
+      const usingService =
         (kind === 'secret' || kind === 'config' || kind === 'network') && findUsingService(this, kind, object.id);
-      if (user) return swarmError('IN_USE', { kind, name, users: `service: ${user.spec.name}` });
+      if (usingService) return swarmError('IN_USE', { kind, name, users: `service: ${usingService.spec.name}` });
       return kind === 'network' ? this.#checkIngressRemoval(object.id) : undefined;
     }
     if (this.#isNameTaken(kind, object.id, object.spec.name)) {

@@ -14,7 +14,7 @@ import { listForeignReservations, createRouteReservedError } from '../../model/r
 import type { Route, Service, ServiceSpec } from '../../proto/types.js';
 import { listClaimedPortKeys, findAutoRollbackSpec } from './ports.js';
 
-type Claimant = Pick<Service, 'id' | 'spec'> &
+type ServiceWithRoutes = Pick<Service, 'id' | 'spec'> &
   Partial<Pick<Service, 'update_status' | 'previous_spec' | 'former_routes'>>;
 
 /** The services of the cluster. */
@@ -30,8 +30,8 @@ export interface RouteLookup {
  * Returns the routes of `service` that the service with `otherSpec` may not get. They include those that a rollback may
  * soon restore. `former_routes`, which the service has just given up, may only be taken by a service of the same stack.
  */
-function listClaimedRoutes(service: Claimant, rival: ServiceSpec): Route[] {
-  const isForeign = service.spec.labels[STACK_LABEL] !== rival.labels[STACK_LABEL];
+function listClaimedRoutes(service: ServiceWithRoutes, otherSpec: ServiceSpec): Route[] {
+  const isForeign = service.spec.labels[STACK_LABEL] !== otherSpec.labels[STACK_LABEL];
   return [service.spec, findAutoRollbackSpec(service), isForeign ? service.former_routes : null].flatMap(
     (source) => source?.routes ?? [],
   );
@@ -44,7 +44,7 @@ const formatPortKey = (key: string): string => key.split('/').reverse().join('/'
  * most writes cost nothing.
  */
 export function findRouteConflict(
-  service: Claimant,
+  service: ServiceWithRoutes,
   stored: Service | undefined,
   lookup: RouteLookup,
 ): SwarmError | undefined {
@@ -86,7 +86,7 @@ export function findReservedRoute(
 }
 
 function findProxyPortConflict(
-  { id, spec }: Claimant,
+  { id, spec }: ServiceWithRoutes,
   stored: Service | undefined,
   lookup: RouteLookup,
 ): SwarmError | undefined {
@@ -97,8 +97,8 @@ function findProxyPortConflict(
   if (spec.routes.length > 0) return toError(spec.routes[0], spec.name);
   if (stored && listClaimedPortKeys({ id, spec: stored.spec }).includes(key)) return undefined;
   for (const other of lookup.values()) {
-    const found = other.id === id ? undefined : toError(listClaimedRoutes(other, spec)[0], other.spec.name);
-    if (found) return found;
+    const conflict = other.id === id ? undefined : toError(listClaimedRoutes(other, spec)[0], other.spec.name);
+    if (conflict) return conflict;
   }
   return undefined;
 }

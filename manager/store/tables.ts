@@ -13,14 +13,14 @@ import type {
 } from '../../proto/types.js';
 import { NamedTable, ObjectTable } from './object-table.js';
 import { listClaimedPortKeys } from './ports.js';
-import { listIdsInBothSpecs } from './references.js';
+import { listIdsInEitherSpec } from './references.js';
 
 export class ServiceTable extends NamedTable<Service> {
   readonly #byCaselessName = this.addIndex(({ spec }) => spec.name.toLowerCase());
   readonly #byStack = this.addIndex(({ spec }) => spec.labels[STACK_LABEL] ?? '');
   readonly #byPort = this.addMultiIndex(listClaimedPortKeys);
-  readonly #byNetwork = this.addMultiIndex((service) => listIdsInBothSpecs(service, ['network']));
-  readonly #byPayload = this.addMultiIndex((service) => listIdsInBothSpecs(service, ['secret', 'config']));
+  readonly #byNetwork = this.addMultiIndex((service) => listIdsInEitherSpec(service, ['network']));
+  readonly #byPayload = this.addMultiIndex((service) => listIdsInEitherSpec(service, ['secret', 'config']));
   readonly #byRouteHost = this.addMultiIndex(listClaimedHosts);
   readonly #byNetworkOwner = this.addIndex(({ spec }) => spec.task_template.network_owner);
 

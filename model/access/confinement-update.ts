@@ -23,18 +23,22 @@ export function computeNextConfinement(
 ): Confinement | null {
   if (!stored) return null;
   const { spec, confinement } = stored;
-  const restored = rollbackRevisions.findLast((revision) => isSameVersion(revision.spec, next))?.confinement;
-  if (restored) return allowAddedRoutes(confinement ?? restored, spec, next);
+  const restoredConfinement = rollbackRevisions.findLast((revision) => isSameVersion(revision.spec, next))?.confinement;
+  if (restoredConfinement) return allowAddedRoutes(confinement ?? restoredConfinement, spec, next);
   if (!confinement || listAdded(listServiceViolations(spec), listServiceViolations(next)).length > 0) return null;
   const addedSources = listAdded(listVolumeSources(spec), listVolumeSources(next));
-  const extend = (sources: readonly string[]): string[] => [...new Set([...sources, ...addedSources])];
+  const withAddedSources = (sources: readonly string[]): string[] => [...new Set([...sources, ...addedSources])];
   /**
    * The volumes that the service may mount although another stack has created them. An empty `stacks` (the user's
    * stacks) marks a confinement from an older version, for which neither volume owners nor route reservations are
    * checked.
    */
-  const inherited_volumes = confinement.stacks.length > 0 ? extend(confinement.inherited_volumes) : [];
-  return allowAddedRoutes({ ...confinement, volumes: extend(confinement.volumes), inherited_volumes }, spec, next);
+  const inherited_volumes = confinement.stacks.length > 0 ? withAddedSources(confinement.inherited_volumes) : [];
+  return allowAddedRoutes(
+    { ...confinement, volumes: withAddedSources(confinement.volumes), inherited_volumes },
+    spec,
+    next,
+  );
 }
 
 /**

@@ -258,10 +258,10 @@ function checkMount(
   { type, source, volume_options: volume, tmpfs_options: tmpfs }: Mount,
   service: string,
 ): ConfinementFinding[] {
-  const unknown = (tmpfs?.options ?? [])
+  const forbiddenOptions = (tmpfs?.options ?? [])
     .map(({ values }) => values.join('='))
     .filter((option) => !ALLOWED_TMPFS_OPTION.test(option));
-  if (unknown.length > 0) return unknown.map((option) => `mounts a tmpfs with the option ${option}`);
+  if (forbiddenOptions.length > 0) return forbiddenOptions.map((option) => `mounts a tmpfs with the option ${option}`);
   if (type === 'tmpfs' && source === '') return [];
   if (type !== 'volume') return [`mounts ${source} of its node`];
   // With options, even the local driver can mount any folder of the host.

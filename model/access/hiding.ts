@@ -144,7 +144,7 @@ export const hideTaskValues = (task: Task): Task => ({
 });
 
 /** Hides the labels of a secret or config, and drops its data. */
-export const hidePayloadValues = <Payload extends Secret | Config>(payload: Payload): Payload => ({
+export const hideSecretOrConfigValues = <Payload extends Secret | Config>(payload: Payload): Payload => ({
   ...payload,
   spec: { ...payload.spec, labels: hideValues(payload.spec.labels), data: Buffer.alloc(0) },
 });

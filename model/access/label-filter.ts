@@ -17,9 +17,9 @@ interface SplitFilters {
 export function splitFilters({ label, ...others }: Filters): SplitFilters {
   const labelFilters = label?.values ?? [];
   const isSafe = (filter: string): boolean => !filter.includes('=') || isVisibleLabel(filter.split('=', 1).join());
-  const [values, valueFilters] = [labelFilters.filter(isSafe), labelFilters.filter((filter) => !isSafe(filter))];
+  const [safeFilters, valueFilters] = [labelFilters.filter(isSafe), labelFilters.filter((filter) => !isSafe(filter))];
   return {
-    safe: values.length > 0 ? { ...others, label: { values } } : others,
+    safe: safeFilters.length > 0 ? { ...others, label: { values: safeFilters } } : others,
     matchesLabels: (labels) => valueFilters.every((filter) => hasLabel(labels, filter)),
   };
 }

@@ -88,11 +88,19 @@ export function failStuckServices(
   verdicts: readonly ConvergenceVerdict[],
 ): ConvergenceVerdict[] {
   const withFailures = verdicts.map((verdict, i): ConvergenceVerdict => {
-    const { phase, loop, pathWaitError: lack } = verdict;
-    if (phase === 'waiting' && lack !== undefined)
-      return { ...verdict, phase: 'failed', message: `${lack}. The task keeps waiting, and starts as soon as it can` };
+    const { phase, loop: crashLoopMessage, pathWaitError: missingPathError } = verdict;
+    if (phase === 'waiting' && missingPathError !== undefined)
+      return {
+        ...verdict,
+        phase: 'failed',
+        message: `${missingPathError}. The task keeps waiting, and starts as soon as it can`,
+      };
     const tasks = [...(observed.tasks.get(serviceIds[i] ?? '')?.values() ?? [])];
-    if (phase !== 'waiting' || loop === undefined || tasks.every(({ id }) => observed.initialTaskStates.has(id)))
+    if (
+      phase !== 'waiting' ||
+      crashLoopMessage === undefined ||
+      tasks.every(({ id }) => observed.initialTaskStates.has(id))
+    )
       return verdict;
     const service = observed.services.get(serviceIds[i] ?? '');
     const name = service?.spec.name ?? '';
@@ -112,7 +120,7 @@ export function failStuckServices(
     return {
       ...verdict,
       phase: 'failed',
-      message: `${loop}. Swarm keeps trying.${runOnceHint}${logsHint} ${change} ${alternative}. ${retryHint}`,
+      message: `${crashLoopMessage}. Swarm keeps trying.${runOnceHint}${logsHint} ${change} ${alternative}. ${retryHint}`,
     };
   });
   const results = propagateBlocking(observed, serviceIds, withFailures);
@@ -126,9 +134,12 @@ function listAwaitedDependencies(observed: ObservedState, { id, spec, update_sta
   const awaited = new Set(statuses.flatMap((status) => (status ? listAwaitedServices(status) : [])));
   const direct = spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
   /** The member of a clustered data store (such as etcd) that must be available again before these tasks may stop. */
-  const member = findMemberWait(tasks);
-  const peers = member && isMemberBroken(member) && member.service !== spec.name ? [member.service] : [];
+  const awaitedMember = findMemberWait(tasks);
+  const brokenPeers =
+    awaitedMember && isMemberBroken(awaitedMember) && awaitedMember.service !== spec.name
+      ? [awaitedMember.service]
+      : [];
   // After a user has stopped the services and starts them again, tasks also wait for the dependencies of the jobs that
   // they depend on.
-  return [...new Set([...direct, ...peers, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
+  return [...new Set([...direct, ...brokenPeers, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
 }

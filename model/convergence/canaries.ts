@@ -26,7 +26,7 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
   const replicas = service.spec.mode.replicated?.replicas ?? 0;
   const wanted = Math.min(service.spec.canary?.tasks || replicas, replicas);
   const canaries = pickBestPerSlot(tasks.filter((task) => task.canary));
-  const stable = pickBestPerSlot(tasks.filter((task) => !task.canary));
+  const stableTasks = pickBestPerSlot(tasks.filter((task) => !task.canary));
   const running = canaries.filter(isTaskUp).length;
   const slots = canaries.map((task): SlotProgress => ({
     name: `${task.slot}/${replicas}`,
@@ -37,15 +37,22 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
   // The command may also have scaled the service. Do not wait for old tasks that fail: the canaries may be the fix.
   const isStarting = (task: Task): boolean => !isTaskUp(task) && task.crashes === 0 && task.status.err === '';
   const filledSlots = new Set(tasks.filter((task) => !task.canary && task.desired_state !== 'remove').map(getSlotKey));
-  const isScaled = isSynced && stable.length <= replicas && filledSlots.size >= replicas && !stable.some(isStarting);
+  const isScaled =
+    isSynced && stableTasks.length <= replicas && filledSlots.size >= replicas && !stableTasks.some(isStarting);
   const isReadyToPromote =
     replicas === 0 || (needsManualPromotion(service) && running >= canaries.length && running > 0);
   if (isScaled && isReadyToPromote)
     return { ...verdict, phase: 'awaits_promotion', message: describePromotionWait(service) };
   const message = service.update_status?.message ?? '';
-  const isTimed = service.update_status?.canary?.phase !== 'starting' && !needsManualPromotion(service);
-  const loop = findCanaryCrashLoop(canaries, tasks);
-  return { ...verdict, phase: 'waiting', message, ...(isTimed && { pause: message }), ...(loop && { loop }) };
+  const awaitsTimedPromotion = service.update_status?.canary?.phase !== 'starting' && !needsManualPromotion(service);
+  const crashLoopMessage = findCanaryCrashLoop(canaries, tasks);
+  return {
+    ...verdict,
+    phase: 'waiting',
+    message,
+    ...(awaitsTimedPromotion && { pause: message }),
+    ...(crashLoopMessage && { loop: crashLoopMessage }),
+  };
 }
 
 /** Returns for each slot the task that is closest to serving, sorted by slot. */

@@ -112,13 +112,13 @@ export class ConvergenceChecker {
     if (failedVerdict) return { verdict: failedVerdict };
     const { rollback = false, deployed, started, endsEarly } = this.#options;
     const service = observed.services.get(id);
-    const before = started?.find((service) => service.id === id);
+    const serviceBeforeStart = started?.find((service) => service.id === id);
     if (service?.stopped) return { verdict: evaluateConvergence(observed, id) };
-    if (service?.spec.schedule && (deployed ?? before)) return { verdict: assessSchedule(service) };
+    if (service?.spec.schedule && (deployed ?? serviceBeforeStart)) return { verdict: assessSchedule(service) };
     const isRolledBackToDeployed =
       service?.update_status?.state === 'rollback_completed' && hasVersion(deployed ?? [], service.spec);
-    const verdict = before
-      ? assessStart(observed, before)
+    const verdict = serviceBeforeStart
+      ? assessStart(observed, serviceBeforeStart)
       : evaluateConvergence(observed, id, rollback || isRolledBackToDeployed, endsEarly);
     if (!service) return { verdict };
     const tasks = [...(observed.tasks.get(id)?.values() ?? [])];
@@ -128,9 +128,10 @@ export class ConvergenceChecker {
       return pathWait.leftMs > 0
         ? { verdict, againMs: pathWait.leftMs }
         : { verdict: { ...verdict, pathWaitError: pathWait.err } };
-    const loop =
+    const crashLoop =
       verdict.phase === 'waiting' ? (verdict.loop ?? this.#crashes.findCrashLoop(service, tasks)) : undefined;
-    if (loop !== undefined) return { verdict: { ...verdict, loop }, hasRelapsed: verdict.loop === undefined };
+    if (crashLoop !== undefined)
+      return { verdict: { ...verdict, loop: crashLoop }, hasRelapsed: verdict.loop === undefined };
     const monitoring = verdict.phase === 'converged' ? this.#crashes.findMonitorPeriod(service, tasks) : undefined;
     if (!monitoring) return { verdict };
     const pause = describeMonitorDelay(Math.ceil(monitoring.totalMs / 1000) * 1e9);
@@ -177,8 +178,8 @@ export function describeServiceWait(observed: ObservedState, service: Service): 
   };
   /** A task that is `prepared_ahead` belongs to a slot whose turn in the update has not come yet. */
   const desired = active.filter((task) => isDesiredToRun(task) && !task.prepared_ahead);
-  const lost = desired.find((task) => isOnDownNode(observed, task));
-  if (lost) return `waiting for a task${formatLocation(lost)}, which is down`;
+  const taskOnDownNode = desired.find((task) => isOnDownNode(observed, task));
+  if (taskOnDownNode) return `waiting for a task${formatLocation(taskOnDownNode)}, which is down`;
   const stopping = active.find(
     (task) => !isDesiredToRun(task) && task.status.state === 'running' && !isOnDownNode(observed, task),
   );

@@ -45,8 +45,9 @@ export function findDrainObstacle(
   if (isDesiredToRun(task) && task.move_failure !== '')
     return { task, text: `its replacement could not run: ${task.move_failure}` };
   /** The member of a clustered data store (such as etcd) that must be available again before this task may stop. */
-  const member = findMemberWait([task]);
-  if (member && isMemberBroken(member)) return { task, text: `it waits for ${describeMemberWait(member)}` };
+  const awaitedMember = findMemberWait([task]);
+  if (awaitedMember && isMemberBroken(awaitedMember))
+    return { task, text: `it waits for ${describeMemberWait(awaitedMember)}` };
   const replacement = findNewestSlotTask(task, tasks);
   if (!replacement || replacement.node_id === task.node_id) return undefined;
   if (

@@ -7,12 +7,12 @@ import type { ConvergenceVerdict } from './observed.js';
  * has restored without running it, and `ofCanaries` if the numbers count canary tasks.
  */
 export function formatProgressSummary(
-  { running, wanted, rollingBack, active, scheduleNote: outlook, isSkipped, ofCanaries, stopped }: ConvergenceVerdict,
+  { running, wanted, rollingBack, active, scheduleNote, isSkipped, ofCanaries, stopped }: ConvergenceVerdict,
   noun = 'tasks',
 ): string {
   if (stopped) return running === 0 ? 'stopped' : `stopping, ${running} left`;
   if (isSkipped) return 'does not run again';
-  if (outlook !== undefined) return 'waits for its schedule';
+  if (scheduleNote !== undefined) return 'waits for its schedule';
   if (ofCanaries) return `${running} out of ${wanted} canaries`;
   if (active) return `${running} out of ${wanted} complete`;
   return `${rollingBack ? 'rolling back update: ' : ''}${running} out of ${wanted} ${noun}`;

@@ -50,11 +50,11 @@ export function assessJob(observed: ObservedState, service: Service): Convergenc
   if (!observed.synced || !service.job_status || verdict.noNode) return verdict;
   if (complete === slots.length) return { ...verdict, phase: 'converged' };
   const incomplete = slots.filter((slot) => !bySlot.get(slot)?.some(isComplete));
-  const loop = findJobCrashLoop(
+  const crashLoopMessage = findJobCrashLoop(
     incomplete.map((slot) => bySlot.get(slot) ?? []),
     maxActive,
   );
-  if (loop !== undefined) return { ...verdict, loop };
+  if (crashLoopMessage !== undefined) return { ...verdict, loop: crashLoopMessage };
   if (activeCount > 0 || !incomplete.every((slot) => hasGivenUp(bySlot.get(slot) ?? []))) return verdict;
   const last = findNewest(bySlot.get(incomplete[0] ?? '') ?? []);
   const reason = last?.status.err || last?.status.state || '';

@@ -23,7 +23,7 @@ export class StabilityTimer {
    * Whether a task counts as running once it has passed its node's early health check, although the engine has not
    * called it healthy yet (`unconfirmed`).
    */
-  readonly #endsEarly: boolean;
+  readonly #acceptsEarlyChecks: boolean;
   /** When each task that is still starting was first seen starting, by id. */
   readonly #startingSince = new Map<string, number>();
   #slowestStartMs = 0;
@@ -34,8 +34,8 @@ export class StabilityTimer {
   readonly #lastSeen = new Map<string, number | string>();
   #changedAt = -Infinity;
 
-  constructor(clock: Clock, serviceIds: readonly string[], endsEarly = false) {
-    this.#endsEarly = endsEarly;
+  constructor(clock: Clock, serviceIds: readonly string[], acceptsEarlyChecks = false) {
+    this.#acceptsEarlyChecks = acceptsEarlyChecks;
     this.#clock = clock;
     this.#serviceIds = serviceIds;
   }
@@ -54,7 +54,8 @@ export class StabilityTimer {
     };
     for (const id of this.#serviceIds) recordValue(id, observed.services.get(id)?.spec_version.index ?? 0);
     for (const { id, status, desired_state } of tasks) {
-      const state = status.state === 'running' && status.unconfirmed && !this.#endsEarly ? 'starting' : status.state;
+      const state =
+        status.state === 'running' && status.unconfirmed && !this.#acceptsEarlyChecks ? 'starting' : status.state;
       if (state !== 'shutdown') recordValue(id, state);
       const since = this.#startingSince.get(id);
       // An agent reports `starting` late or never, if the start is quick.

@@ -15,8 +15,10 @@ export function assessStart(observed: ObservedState, before: Service): Convergen
   if (!service) return evaluateConvergence(observed, before.id);
   const runsUpdate = before.update_status === null || (isUpdating(before) && !isUpdateDeferred(before));
   if (!runsUpdate) return assessSlots(observed, service);
-  const stable = isInCanaryTrial(service) ? assessSlots(observed, service) : undefined;
-  return stable?.phase === 'waiting' ? stable : evaluateConvergence(observed, before.id, isRollingBack(before));
+  const progressWithoutCanaries = isInCanaryTrial(service) ? assessSlots(observed, service) : undefined;
+  return progressWithoutCanaries?.phase === 'waiting'
+    ? progressWithoutCanaries
+    : evaluateConvergence(observed, before.id, isRollingBack(before));
 }
 
 /** Assesses the service as if it had no update, and all its tasks had the current version. Canaries do not count. */

@@ -103,16 +103,17 @@ export function findOlderData(
     if (!isWritable) return [];
     const relatedMounts = mounts.filter((mount) => areTargetsRelated(mount.target, target));
     const relatedWrites = writes.filter((write) => areTargetsRelated(write.target, target));
-    const pair = findSupersededWrite(task, { directory, target }, lookups, {
+    const supersededPair = findSupersededWrite(task, { directory, target }, lookups, {
       here: relatedWrites.filter((write) => isSameDirectory(write, directory)).sort(compareByTime),
       elsewhere: relatedWrites.filter(
         (write) => !write.isExpendable && !relatedMounts.some((mount) => containsDirectory(mount.directory, write)),
       ),
     });
-    if (!pair) return [];
+    if (!supersededPair) return [];
     const isData =
-      holdsData(task, target, [directory, pair.newer]) || (isHostFolder(directory) && pair.newer.is_project_folder);
-    return { service: task.service_name, directory, target, isData, ...pair };
+      holdsData(task, target, [directory, supersededPair.newer]) ||
+      (isHostFolder(directory) && supersededPair.newer.is_project_folder);
+    return { service: task.service_name, directory, target, isData, ...supersededPair };
   });
 }
 

@@ -88,10 +88,10 @@ export function findUnavailableMember(
  */
 export function servesAsMember(task: Task, view: Pick<MemberLookup, 'nodes'>): boolean {
   if (!isDesiredToRun(task) || task.canary || !isRunningAndReady(task) || task.status.withdrawn) return false;
-  return !isOnLostNode(task, view);
+  return !isNodeDown(task, view);
 }
 
-const isOnLostNode = ({ node_id }: Task, { nodes }: Pick<MemberLookup, 'nodes'>): boolean =>
+const isNodeDown = ({ node_id }: Task, { nodes }: Pick<MemberLookup, 'nodes'>): boolean =>
   node_id !== '' && (nodes.get(node_id)?.status.state ?? 'down') === 'down';
 
 function listServiceMembers(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
@@ -120,20 +120,20 @@ function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly 
   const node = view.nodes.get(task.node_id);
   // Right after a reboot, a task's status may still be the status from before the reboot.
   if (node?.reboot && node.reboot.state !== 'preparing') return { state: 'stopping' };
-  if (isOnLostNode(task, view)) return { state: 'down' };
+  if (isNodeDown(task, view)) return { state: 'down' };
   const isStopping = (other: Task): boolean =>
-    !isDesiredToRun(other) && other.status.state === 'running' && !isOnLostNode(other, view);
+    !isDesiredToRun(other) && other.status.state === 'running' && !isNodeDown(other, view);
   if (tasks.some(isStopping)) return { state: 'stopping' };
   if (!node || !servesAsMember(task, view)) return { state: assessNonServingTask(task) };
   if (listVolumesUsedByTask(task, view).some(({ hold }) => hold) || isOwnerStopping(task, view))
     return { state: 'stopping' };
   if (node.status.state !== 'ready' || getNodeReason(node.status) === 'unreachable') return { state: 'not_ready' };
   if (task.status.unheard) return { state: 'starting' };
-  const warmUp = hasHealthOrReadyCheck(task.spec) ? limits.member_checked_ms : limits.member_unchecked_ms;
+  const warmUpMs = hasHealthOrReadyCheck(task.spec) ? limits.member_checked_ms : limits.member_unchecked_ms;
   const age = now - parseTime(task.running_since);
   // A start time far in the future means that the clock was set back.
-  if (!(Math.abs(age) < warmUp)) return { state: 'available' };
-  return { state: task.crashes > 0 ? 'not_ready' : 'starting', availableAt: now + warmUp - age };
+  if (!(Math.abs(age) < warmUpMs)) return { state: 'available' };
+  return { state: task.crashes > 0 ? 'not_ready' : 'starting', availableAt: now + warmUpMs - age };
 }
 
 function assessNonServingTask(task: Task): MemberWait['state'] {

@@ -28,13 +28,13 @@ export interface StoppingBackup {
  */
 export function findStoppingBackup(
   spec: ServiceSpec,
-  hasRecord: (source: string) => boolean = () => false,
+  hasBeenWritten: (source: string) => boolean = () => false,
 ): StoppingBackup | undefined {
   const { task_template: template, stack_backup: stackBackup, mode } = spec;
   const backups = listLocalVolumes(template).flatMap((volume): StoppingBackup[] => {
     const policy = getEffectiveVolumePolicy(spec, volume)?.backup;
     if (!policy || !getBackupMethod(policy).stopsTasks || findUntrackedReason(spec, volume) !== undefined) return [];
-    if (isReproducibleVolume({ spec: template }, spec, volume) && !hasRecord(volume)) return [];
+    if (isReproducibleVolume({ spec: template }, spec, volume) && !hasBeenWritten(volume)) return [];
     const isOfSet = isCoveredByStackBackup(spec, volume);
     const stopsAll = isOfSet || !(mode.global || isNamedBySlot(volume, buildFirstSlotTask(spec)));
     return [{ volume, schedule: (isOfSet && stackBackup?.schedule) || policy.schedule, stopsAll, isOfSet }];

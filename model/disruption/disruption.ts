@@ -68,8 +68,8 @@ export function assessDisruption(
   if (Math.min(affectedTasks, getBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
   // A node stays away for longer than the proxy queues a request. A restore marks the service itself as stopped, and
   // not just its tasks.
-  const isHeld = action !== 'node_stop' && action !== 'restore' && holdsRequests(spec);
-  return { kind: isHeld ? 'held' : 'outage', reason };
+  const areRequestsQueued = action !== 'node_stop' && action !== 'restore' && queuesRequests(spec);
+  return { kind: areRequestsQueued ? 'held' : 'outage', reason };
 }
 
 export const isDowntime = ({ kind }: ServiceDisruption): boolean => kind === 'held' || kind === 'outage';
@@ -83,5 +83,5 @@ function getBatchSize(spec: ServiceSpec, action: DisruptiveAction): number {
 /**
  * Whether the proxy queues requests to one of the service's HTTP routes while no task serves. `hold_off` disables that.
  */
-const holdsRequests = (spec: ServiceSpec): boolean =>
+const queuesRequests = (spec: ServiceSpec): boolean =>
   withAllRoutes(spec).routes.some((route) => leadsToTasks(route) && !route.hold_off);

@@ -74,7 +74,7 @@ export function forecastDowntime(
     stopped_tasks: affectedMembers,
     node: context.node ?? '',
     schedule: context.schedule ?? '',
-    hold: kind === 'held' ? findLongestHold(spec) : 0,
+    hold: kind === 'held' ? findLongestQueueTime(spec) : 0,
     has_published_ports: (spec.endpoint_spec?.ports.length ?? 0) > 0,
     members,
   };
@@ -98,10 +98,13 @@ function withoutRoom(spec: ServiceSpec, action: DowntimeAction, context: Downtim
  * Returns the longest time, in nanoseconds, for which the proxy queues a request while no task serves. Such a downtime
  * has the kind `held`. A route with `hold_off` queues nothing.
  */
-function findLongestHold({ routes }: ServiceSpec): number {
-  const maxHold = millisToNanos(limits.route_hold_ms);
-  const holdingRoutes = routes.filter((route) => leadsToTasks(route) && !route.hold_off);
-  return Math.min(maxHold, Math.max(...holdingRoutes.map(({ idle_timeout }) => idle_timeout || maxHold), 0) || maxHold);
+function findLongestQueueTime({ routes }: ServiceSpec): number {
+  const maxQueueTime = millisToNanos(limits.route_hold_ms);
+  const queueingRoutes = routes.filter((route) => leadsToTasks(route) && !route.hold_off);
+  return Math.min(
+    maxQueueTime,
+    Math.max(...queueingRoutes.map(({ idle_timeout }) => idle_timeout || maxQueueTime), 0) || maxQueueTime,
+  );
 }
 
 /**

@@ -11,7 +11,7 @@ import type { DisruptionReason } from './order.js';
 
 type Phrases<Code extends string> = Record<Code, (downtime: ServiceDowntime) => string>;
 
-const PERIODS: Phrases<DowntimeAction> = {
+const WHEN_BY_ACTION: Phrases<DowntimeAction> = {
   update: () => 'during the update',
   rollback: () => 'during the rollback',
   move: () => 'while it moves to another node',
@@ -74,7 +74,7 @@ const formatPhrase = (phrases: Partial<Phrases<string>>, code: string, downtime:
   Object.hasOwn(phrases, code) ? phrases[code]?.(downtime) : undefined;
 
 /** Describes how long the proxy queues requests while the service is down. */
-function describeHold({ hold, has_published_ports }: ServiceDowntime): string {
+function describeRequestQueueing({ hold, has_published_ports }: ServiceDowntime): string {
   const wait = `Its routes' requests wait for up to ${Math.round(nanosToMillis(hold) / 1000)} s`;
   return has_published_ports ? `${wait}, but connections to its published ports fail` : wait;
 }
@@ -84,9 +84,9 @@ export function describeDowntime(downtime: ServiceDowntime): string {
   const { service, action, kind, reason, remedy, members, stopped_tasks: down } = downtime;
   const cause = formatPhrase(REASONS, reason, downtime);
   return [
-    `Downtime: ${service} is down ${formatPhrase(PERIODS, action, downtime) ?? 'for a time'}${cause ? `: ${cause}` : ''}`,
+    `Downtime: ${service} is down ${formatPhrase(WHEN_BY_ACTION, action, downtime) ?? 'for a time'}${cause ? `: ${cause}` : ''}`,
     ...(members > 0 ? [`That stops the store, with ${down} of ${formatCount(members, 'member')} down`] : []),
-    ...(kind === 'held' ? [describeHold(downtime)] : []),
+    ...(kind === 'held' ? [describeRequestQueueing(downtime)] : []),
     ...[formatPhrase(REMEDIES, remedy, downtime) ?? []].flat(),
   ].join('. ');
 }

@@ -93,8 +93,8 @@ export function computeAddressHealth(nodes: Iterable<Node>): Map<string, Address
   );
 }
 
-export const listPublishedAddresses = (pool: readonly DnsAddress[]): string[] =>
-  pool.filter((entry) => entry.is_published).map((entry) => entry.address);
+export const listPublishedAddresses = (addresses: readonly DnsAddress[]): string[] =>
+  addresses.filter((entry) => entry.is_published).map((entry) => entry.address);
 
 /**
  * Returns the time from which an address that has failed may be published again. The delay grows with each failure.

@@ -85,12 +85,12 @@ export class FeatureDetector {
 export const knownFeatures = new FeatureDetector(FEATURES);
 
 /** Returns the values of a field. An unset field, which would not be sent on the wire, has none. */
-function listFieldValues(message: object, { field, isMap, unsetValue: blank }: RelevantField): unknown[] {
+function listFieldValues(message: object, { field, isMap, unsetValue }: RelevantField): unknown[] {
   const value: unknown = Reflect.get(message, field);
   if (value === undefined || value === null) return [];
   if (Array.isArray(value)) return value;
   if (isMap) return Object.values(value);
-  return isDeepStrictEqual(value, blank) ? [] : [value];
+  return isDeepStrictEqual(value, unsetValue) ? [] : [value];
 }
 
 /**

@@ -41,7 +41,7 @@ export interface BlockedPorts {
   isPartlyOpen: boolean;
 }
 
-const UFW_RULES = 'ufw-user-input';
+const UFW_USER_CHAIN = 'ufw-user-input';
 /** Visitors never arrive on the loopback, the engine's bridges, or the devices of overlay networks. */
 const INTERNAL_DEVICE = /^(lo|docker(0|_gwbridge|[*+])|br-([0-9a-f]{12}|[*+])|sw-([0-9a-f]{4,}|[*+])|wg-swarm)$/;
 const EXCEPTIONS_SHOWN = 3;
@@ -54,7 +54,7 @@ function findActiveFirewalls({
   const usesIptables = iptablesRules.chains.has('INPUT_direct') && /^-N IN_\S+_allow$/m.test(iptables);
   const firewalldRules = parseNftTable(nft) ?? (usesIptables ? iptablesRules : undefined);
   const active: [FirewallName, FirewallRuleset][] = firewalldRules ? [['firewalld', firewalldRules]] : [];
-  return iptables.includes(` -j ${UFW_RULES}\n`) ? [...active, ['ufw', iptablesRules]] : active;
+  return iptables.includes(` -j ${UFW_USER_CHAIN}\n`) ? [...active, ['ufw', iptablesRules]] : active;
 }
 
 /** Whether the listings contain the rules of ufw or firewalld. */
@@ -123,7 +123,7 @@ const findZone = ({ entered }: PacketTrace): string | undefined =>
  */
 function explainRefusal(name: FirewallName, trace: PacketTrace): Pick<BlockedPorts, 'zone' | 'isDenied'> {
   const { passed } = trace;
-  if (name === 'ufw') return { zone: undefined, isDenied: !passed.includes(UFW_RULES) };
+  if (name === 'ufw') return { zone: undefined, isDenied: !passed.includes(UFW_USER_CHAIN) };
   const zone = findZone(trace);
   return { zone, isDenied: zone !== undefined && !passed.some((chain) => isAllowChain(chain, zone)) };
 }

@@ -58,7 +58,7 @@ interface JumpPath {
 }
 
 /** The kernel refuses deeper jumps. */
-const DEPTH_MAX = 16;
+const JUMP_DEPTH_MAX = 16;
 
 /** If a condition cannot be evaluated, an accepting rule is assumed to match, and a refusing rule is assumed not to. */
 export function tracePacket({ chains, input, acceptsByDefault }: FirewallRuleset, packet: VisitorPacket): PacketTrace {
@@ -66,7 +66,7 @@ export function tracePacket({ chains, input, acceptsByDefault }: FirewallRuleset
 
   /** Returns whether the packet can return from the chain. */
   function walk(chain: string, parentPath: JumpPath): boolean {
-    if (parentPath.depth > DEPTH_MAX) return true;
+    if (parentPath.depth > JUMP_DEPTH_MAX) return true;
     if (parentPath.senders === undefined) trace.entered.push(chain);
     let mayReturn = false;
     for (const { conditions, verdict } of chains.get(chain) ?? []) {
@@ -120,7 +120,7 @@ const NEVER: RuleCondition[] = [{ kind: 'never' }];
 const UNKNOWN: RuleCondition[] = [{ kind: 'unknown' }];
 
 /** The matches that both nftables and iptables have. `value` may be a comma-separated list. */
-const MATCHES = {
+const CONDITION_PARSERS = {
   device: (pattern, isNegated) => [{ kind: 'device', pattern, isNegated }],
   port: (value, isNegated) =>
     /^[\d,:-]+$/.test(value) ? [{ kind: 'port', ranges: value.split(','), isNegated }] : UNKNOWN,
@@ -133,20 +133,20 @@ const MATCHES = {
 } satisfies Record<string, (value: string, isNegated: boolean) => RuleCondition[]>;
 
 /** Each pattern has two groups: the negation, and the value. */
-type Syntax = readonly (readonly [RegExp, keyof typeof MATCHES])[];
+type ConditionSyntax = readonly (readonly [RegExp, keyof typeof CONDITION_PARSERS])[];
 
-function parseConditions(text: string, syntax: Syntax): RuleCondition[] {
+function parseConditions(text: string, syntax: ConditionSyntax): RuleCondition[] {
   const conditions: RuleCondition[] = [];
   let rest = text;
   for (const [pattern, match] of syntax)
     rest = rest.replace(pattern, (_, negation: string | undefined, value: string) => {
-      conditions.push(...MATCHES[match](value, Boolean(negation)));
+      conditions.push(...CONDITION_PARSERS[match](value, Boolean(negation)));
       return '';
     });
   return rest.trim() === '' ? conditions : [...conditions, ...UNKNOWN];
 }
 
-const NFT_SYNTAX: Syntax = [
+const NFT_SYNTAX: ConditionSyntax = [
   [/\biifname (!= )?"([^"]+)"/g, 'device'],
   [/\b(?:udp|udplite|sctp|dccp|icmp|icmpv6) (?:[ds]port|type) (!= )?(\S+)/g, 'never'],
   [/\bct status ()(dnat)/g, 'never'],
@@ -182,7 +182,7 @@ function parseNftRule(line: string): FirewallRule[] {
   return [{ conditions: parseConditions(matches, NFT_SYNTAX), verdict }];
 }
 
-const IPTABLES_SYNTAX: Syntax = [
+const IPTABLES_SYNTAX: ConditionSyntax = [
   [/ -m ()(\S+)/g, 'always'],
   [/( !)? -i (\S+)/g, 'device'],
   [/( !)? --dports? (\S+)/g, 'port'],

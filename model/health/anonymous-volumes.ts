@@ -12,7 +12,7 @@ import { CACHE_LABEL, isCacheVolume } from '../volume/anonymous.js';
 import type { HealthContext } from './problem.js';
 
 export function buildAnonymousVolumeNotes({ view, measured }: Pick<HealthContext, 'view' | 'measured'>): string[] {
-  const written = [...view.nodes.values()]
+  const writtenVolumes = [...view.nodes.values()]
     .filter(({ status }) => status.state !== 'down')
     .flatMap((node) =>
       (measured.getHostSample(node.id)?.anonymous?.volumes ?? []).map((volume) => ({ ...volume, node })),
@@ -21,8 +21,8 @@ export function buildAnonymousVolumeNotes({ view, measured }: Pick<HealthContext
       const spec = view.services.byName(service)?.spec;
       return spec !== undefined && !isJob(spec) && !isCacheVolume(spec, target);
     });
-  if (written.length === 0) return [];
-  const mounts = [...groupBy(written, ({ service, target }) => `${service} at ${target}`)]
+  if (writtenVolumes.length === 0) return [];
+  const mounts = [...groupBy(writtenVolumes, ({ service, target }) => `${service} at ${target}`)]
     .map(([place, volumes]) => ({
       place,
       bytes: volumes.reduce((sum, { written_bytes }) => sum + written_bytes, 0),

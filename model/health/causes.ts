@@ -132,11 +132,11 @@ class CauseTracer {
   readonly #context: HealthContext;
   readonly #bySubject: ReadonlyMap<string, readonly HealthProblem[]>;
   /** One problem for each lost node, earliest first. */
-  readonly #losses: readonly HealthProblem[];
+  readonly #nodeLosses: readonly HealthProblem[];
   readonly #lossByNode: ReadonlyMap<string, HealthProblem>;
   /** One problem for each service that has no task because of its node or its data. */
-  readonly #stranded: readonly HealthProblem[];
-  readonly #stopped: readonly Service[];
+  readonly #strandedShortages: readonly HealthProblem[];
+  readonly #stoppedServices: readonly Service[];
   readonly #scopesByLoss = new Map<HealthProblem, ReadonlySet<string>>();
 
   constructor(scan: HealthScan, context: HealthContext) {
@@ -147,14 +147,14 @@ class CauseTracer {
       ({ subject }) => toSubjectKey(subject),
     );
     const lost = groupBy(scan.problems.filter(isNodeLoss), ({ key }) => key);
-    this.#losses = [...lost.values()].flatMap((problems) => problems.slice(0, 1)).sort((a, b) => a.since - b.since);
-    this.#lossByNode = new Map(this.#losses.map((loss) => [loss.subject.id, loss]));
+    this.#nodeLosses = [...lost.values()].flatMap((problems) => problems.slice(0, 1)).sort((a, b) => a.since - b.since);
+    this.#lossByNode = new Map(this.#nodeLosses.map((loss) => [loss.subject.id, loss]));
     const states = [...scan.services.values()];
-    this.#stranded = states.flatMap((state) => {
+    this.#strandedShortages = states.flatMap((state) => {
       const shortage = this.#findTaskShortage(state.service.id);
       return shortage && isServiceStranded(state, context) ? [shortage] : [];
     });
-    this.#stopped = states.map(({ service }) => service).filter(shouldHaveNoTasks);
+    this.#stoppedServices = states.map(({ service }) => service).filter(shouldHaveNoTasks);
   }
 
   trace(problem: HealthProblem): TracedProblem {
@@ -174,7 +174,9 @@ class CauseTracer {
     const own = findExternalCause(state, this.#context);
     // An unschedulable task does not explain why other tasks fail.
     if (own && (rule.topic === 'tasks' || own.kind === 'cannot_start')) return own;
-    const service = this.#stopped.find((other) => this.#failedSoonAfter(problem, other, parseTime(other.updated_at)));
+    const service = this.#stoppedServices.find((other) =>
+      this.#failedSoonAfter(problem, other, parseTime(other.updated_at)),
+    );
     return service && { kind: 'stopped', service };
   }
 
@@ -195,7 +197,7 @@ class CauseTracer {
   }
 
   #findStrandedDependency(problem: HealthProblem): HealthProblem | undefined {
-    return this.#stranded.find(({ subject, since }) => {
+    return this.#strandedShortages.find(({ subject, since }) => {
       const other = this.#scan.services.get(subject.id)?.service;
       return other !== undefined && this.#failedSoonAfter(problem, other, since);
     });
@@ -212,13 +214,13 @@ class CauseTracer {
     const disk =
       problem.rule.code === 'manager_unreachable' ? this.#findNodeProblem(id, ['disk_exhausted']) : undefined;
     if (disk) return disk;
-    const firstSilent = problem.rule.code === 'nodes_silent' ? this.#findFirstSimilar(problem) : undefined;
-    if (firstSilent) return firstSilent;
+    const firstUnresponsive = problem.rule.code === 'nodes_silent' ? this.#findFirstSimilar(problem) : undefined;
+    if (firstUnresponsive) return firstUnresponsive;
     if (isNodeLoss(problem)) {
       const clock = this.#findClockLockout(id);
       if (clock) return clock;
       const own = this.#findNodeLoss(id) ?? problem;
-      const first = this.#losses.find(
+      const first = this.#nodeLosses.find(
         ({ since, subject }) => own.since - since <= SIMULTANEOUS_LOSS_MS && !this.#findClockLockout(subject.id),
       );
       return first === own ? undefined : first;
@@ -370,7 +372,7 @@ class CauseTracer {
   #findPrecedingLoss({ since }: HealthProblem, service: Service): HealthProblem | undefined {
     const changedAt = this.#getLastChangeTime(service);
     const scopes = listScopes(service);
-    return this.#losses.find((loss) => {
+    return this.#nodeLosses.find((loss) => {
       if (since < loss.since - SIMULTANEOUS_LOSS_MS || since > loss.since + AFTER_LOSS_MS) return false;
       return changedAt <= loss.since && scopes.some((scope) => this.#getAffectedScopes(loss).has(scope));
     });
@@ -396,7 +398,8 @@ class CauseTracer {
     return isFailing
       ? undefined
       : services.flatMap(
-          ({ id }) => this.#findLossOfTasks(id) ?? this.#stranded.filter((shortage) => shortage.subject.id === id),
+          ({ id }) =>
+            this.#findLossOfTasks(id) ?? this.#strandedShortages.filter((shortage) => shortage.subject.id === id),
         )[0];
   }
 

@@ -38,12 +38,12 @@ export function diagnoseProblems(
   if (lead.external) return diagnoseExternalCause(lead, lead.external, problems, context);
   const { title, advice, subject, since, mayBeCausedByChange } = lead;
   if (lead.isUnrelatedToChange) return { title, advice, wayBack: null };
-  const change = findDataChange(lead, context);
-  if (change)
+  const dataChange = findDataChange(lead, context);
+  if (dataChange)
     return {
       title,
-      before: `${formatSpan(since - change.at)} before, ${describeDataChange(change)}`,
-      advice: [advice, ...(mayBeCausedByChange ? describeFormerData(change, context) : [])].join('. '),
+      before: `${formatSpan(since - dataChange.at)} before, ${describeDataChange(dataChange)}`,
+      advice: [advice, ...(mayBeCausedByChange ? describeFormerData(dataChange, context) : [])].join('. '),
       wayBack: null,
     };
   // The leader has recently found an external cause for this version's problems. A service in a crash loop stays in
@@ -51,12 +51,12 @@ export function diagnoseProblems(
   if (context.wasExplained?.(getChangeKey(subject, context))) return { title, advice, wayBack: null };
   const service = mayBeCausedByChange ? context.view.services.get(subject.id) : undefined;
   const before = describePrecedingChange(lead, context);
-  const isSuspect = before !== undefined || problems.some(({ rule }) => rule.code === 'deploy_faulty');
+  const isChangeSuspected = before !== undefined || problems.some(({ rule }) => rule.code === 'deploy_faulty');
   return {
     title,
     before,
     advice: service ? appendRollbackIfSuspect(advice, service, since, context) : advice,
-    wayBack: isSuspect ? findRollbackSuggestion(lead, context) : null,
+    wayBack: isChangeSuspected ? findRollbackSuggestion(lead, context) : null,
   };
 }
 

@@ -13,17 +13,17 @@ import type { HealthContext, HealthFinding } from './problem.js';
 import { isOnLostNode, type ServiceHealth } from './slots.js';
 
 export const findOlderDataWait = (state: ServiceHealth): HealthFinding | undefined =>
-  findHeldTask(state, 'older_data', 'would start on older data');
+  findWaitingTask(state, 'older_data', 'would start on older data');
 
 export const findDirectoryConflict = (state: ServiceHealth, context: HealthContext): HealthFinding | undefined =>
   findSecondServer(state, context) ??
-  findHeldTask(state, 'directory_in_use', 'waits for a directory that another server uses');
+  findWaitingTask(state, 'directory_in_use', 'waits for a directory that another server uses');
 
 /**
  * Finds a task that may not start for `reason`. Its error has the cause in the first sentence, followed by the
  * remedies.
  */
-function findHeldTask(
+function findWaitingTask(
   { service, slots }: ServiceHealth,
   reason: TaskReason,
   description: string,

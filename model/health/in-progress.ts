@@ -94,12 +94,12 @@ function describeServiceWork(
    * The member of the service's clustered data store (such as etcd) that must be available before another task may
    * stop.
    */
-  const member = findMemberWait(view.tasks.byService(service.id));
+  const awaitedMember = findMemberWait(view.tasks.byService(service.id));
   if (isUpdating(service)) {
-    const wait = member ? `; it waits for ${explainMemberWait(member, adviseForcedUpdate(service))}` : '';
+    const wait = awaitedMember ? `; it waits for ${explainMemberWait(awaitedMember, adviseForcedUpdate(service))}` : '';
     return `${spec.name} is being ${isRollingBack(service) ? 'rolled back' : 'updated'}: ${ready}${wait}`;
   }
-  if (member) return `a move of ${spec.name} waits for ${describeMemberWait(member)}`;
+  if (awaitedMember) return `a move of ${spec.name} waits for ${describeMemberWait(awaitedMember)}`;
   const starting = slots.find(({ state }) => state === 'starting');
   return starting && up < wanted ? `${spec.name} starts: ${describeDependencyWait(starting.task) || ready}` : undefined;
 }

@@ -16,7 +16,7 @@ import type { HealthContext, HealthFinding } from './problem.js';
 import { wasLostWithNode } from './slots.js';
 
 /** Nodes renew their certificates before only this fraction of the lifetime is left (node/identity/renewal.ts). */
-const RENEWAL_FRACTION = 0.1;
+const RENEWAL_DUE_FRACTION = 0.1;
 const LISTED_NODES_MAX = 8;
 const HOST_REACHABLE_NOTE = '. Its host answers, so services with no other task still send traffic there';
 
@@ -69,7 +69,7 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: readonly string[
  * Reports that most nodes are silent at once. Each silent node gets this problem. They are later grouped under one
  * cause.
  */
-export function findMostSilent(node: Node, context: HealthContext): HealthFinding | undefined {
+export function findSilentMajority(node: Node, context: HealthContext): HealthFinding | undefined {
   if (!isSuspect(node)) return undefined;
   const counts = countSilent(context);
   if (counts.silent < 2 || !isMajoritySilent(counts)) return undefined;
@@ -101,7 +101,7 @@ function countSilent(context: HealthContext): SilentNodes {
 }
 
 export function findUnreachableNode(node: Node, context: HealthContext): HealthFinding | undefined {
-  if (getNodeReason(node.status) !== 'unreachable' || isOutOfService(node) || findMostSilent(node, context))
+  if (getNodeReason(node.status) !== 'unreachable' || isOutOfService(node) || findSilentMajority(node, context))
     return undefined;
   const name = getNodeName(node);
   const title = `node ${name} is unreachable`;
@@ -175,7 +175,7 @@ export function readCertificateDates({ certificate }: Node): CertificateDates | 
   if (cached) return cached;
   const { validFrom, validTo } = new X509Certificate(pem);
   const [start, end] = [Date.parse(validFrom), Date.parse(validTo)];
-  const dates = { start, due: end - RENEWAL_FRACTION * (end - start), end };
+  const dates = { start, due: end - RENEWAL_DUE_FRACTION * (end - start), end };
   datesCache.set(pem, dates);
   return dates;
 }

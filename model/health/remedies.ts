@@ -64,7 +64,7 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
       return [
         `To run tasks there again, use ${formatActivateCommand(cause.node, view)}`,
         cause.volume
-          ? describeMove(cause.volume, name, context)
+          ? adviseOnVolumeMove(cause.volume, name, context)
           : 'Or let another node meet their constraints and reservations',
       ];
     case 'unfit':
@@ -88,7 +88,7 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
   }
 }
 
-function describeMove(volume: Volume, service: string, { view, explainUnmovable }: HealthContext): string {
+function adviseOnVolumeMove(volume: Volume, service: string, { view, explainUnmovable }: HealthContext): string {
   if (isBeingMoved(volume)) return `Or wait for the move of volume ${volume.name}`;
   const refusal = explainUnmovable?.(volume);
   return refusal === undefined
@@ -124,13 +124,13 @@ export function listNodeLossSteps(nodeIds: readonly string[], context: Pick<Heal
     ...volumes.flatMap(({ services }) => services.flatMap((name) => view.services.byName(name)?.id ?? [])),
     ...nodeIds.flatMap((id) => Array.from(view.tasks.byNode(id), ({ service_id }) => service_id)),
   ]);
-  const pinned = [...serviceIds]
+  const pinnedServices = [...serviceIds]
     .flatMap((id) => view.services.get(id) ?? [])
     // The managers move their own services (PostgreSQL standbys and WAL receivers) to another node themselves.
     .filter(({ spec: { labels } }) => !isStandby(labels) && !isWalReceiver(labels))
     .filter((service) => service.spec.mode.replicated && !liveNodes.some((node) => fitsPlacement(node, service)));
   return [
-    ...pinned.flatMap((service) => adviseOnUnpinning(service, liveNodes)),
+    ...pinnedServices.flatMap((service) => adviseOnUnpinning(service, liveNodes)),
     ...volumes.map((volume) => adviseOnVolumeRecovery(volume, context)),
   ];
 }

@@ -35,8 +35,8 @@ export function* buildHealthReport(context: HealthContext, outage?: string): Pau
   const scan = yield* runHealthRules(context);
   const silences = listActiveSilences(context);
   const groups = groupProblemsByCause(yield* traceProblems(scan, context), context);
-  const entries = yield* mapInSteps(groups, (trouble) => toReportEntry(trouble, silences, context));
-  const troubles = entries.filter((trouble) => trouble !== undefined);
+  const entries = yield* mapInSteps(groups, (group) => toReportEntry(group, silences, context));
+  const troubles = entries.filter((group) => group !== undefined);
   const services = [...scan.services.values()].map(({ service }) => service);
   const specs = services.map(({ spec }) => spec);
   const traffic = yield* mapInSteps(services, (service) => summarizeTraffic(service, context));

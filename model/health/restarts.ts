@@ -21,21 +21,24 @@ const RESTART_MAX_MS: Millis = 60_000;
  */
 export function excludePlannedRestarts(
   periods: readonly RequestPeriod[],
-  isBad: (period: RequestPeriod | undefined) => boolean,
+  hasManyErrors: (period: RequestPeriod | undefined) => boolean,
   service: Service,
   context: HealthContext,
 ): readonly RequestPeriod[] {
-  if (getDesiredReplicas(service) !== 1 || !periods.some(isBad)) return periods;
+  if (getDesiredReplicas(service) !== 1 || !periods.some(hasManyErrors)) return periods;
   const restarts = listPlannedRestarts(service, context);
   const isWithinSpan = ({ at }: RequestPeriod, { from, until }: RequestTimeSpan): boolean => at >= from && at <= until;
   const otherPeriods = periods.filter(
     (period) => period.stable.requests > 0 && !restarts.some((restart) => isWithinSpan(period, restart)),
   );
-  const harmless = restarts.filter(
+  const harmlessRestarts = restarts.filter(
     ({ from, until }) =>
-      !isBad(otherPeriods.findLast(({ at }) => at < from)) && !isBad(otherPeriods.find(({ at }) => at > until)),
+      !hasManyErrors(otherPeriods.findLast(({ at }) => at < from)) &&
+      !hasManyErrors(otherPeriods.find(({ at }) => at > until)),
   );
-  return periods.filter((period) => !(isBad(period) && harmless.some((restart) => isWithinSpan(period, restart))));
+  return periods.filter(
+    (period) => !(hasManyErrors(period) && harmlessRestarts.some((restart) => isWithinSpan(period, restart))),
+  );
 }
 
 /** Returns for each planned restart the time span in which the periods with its errors can end. */

@@ -67,8 +67,8 @@ export function appendRollbackIfSuspect(
   const { view } = context;
   const change = findLastTaskChange(view.serviceRevisions.byService(id));
   const isRecent = change && (change.outcome !== 'well' || since - parseTime(change.created_at) <= RECENT_CHANGE_MS);
-  const isSuspect = isRecent || view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1)?.fault;
-  const rollback = isSuspect
+  const isChangeSuspected = isRecent || view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1)?.fault;
+  const rollback = isChangeSuspected
     ? findRollbackSuggestion({ subject: { kind: 'service', id, name: spec.name } }, context)
     : null;
   return appendRollbackAdvice(advice, rollback);

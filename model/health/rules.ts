@@ -28,7 +28,7 @@ import { findMissingImage } from './images.js';
 import { findFullNetwork, computeAddressUsage, type NetworkAddressUsage } from './networks.js';
 import {
   findOverdueCertificate,
-  findMostSilent,
+  findSilentMajority,
   findUnreachableManager,
   findFullMemory,
   findClonedNode,
@@ -75,7 +75,7 @@ import { createDoubtRule, findCriticalSplit, findShadowedVolume } from './volume
 const NODE_RULES = [
   { code: 'clock_wrong', topic: 'clock', severity: 'warning', waits: 4, find: findWrongClock },
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: findNodeDown },
-  { code: 'nodes_silent', topic: 'lost', severity: 'critical', waits: 1, find: findMostSilent },
+  { code: 'nodes_silent', topic: 'lost', severity: 'critical', waits: 1, find: findSilentMajority },
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: findUnreachableManager },
   {
     code: 'runtime_unavailable',
@@ -267,18 +267,18 @@ const toTargetSubject = ({ id, spec }: BackupTarget): HealthSubject => ({ kind: 
 export function* runHealthRules(context: HealthContext): PausableWork<HealthScan> {
   const { view, now } = context;
   // A service must be read in the same step as its tasks.
-  const states = yield* mapInSteps(view.services.values(), ({ id }) => {
+  const serviceHealths = yield* mapInSteps(view.services.values(), ({ id }) => {
     const service = view.services.get(id);
     return service && assessServiceHealth(service, context);
   });
-  const services = states.filter((state) => state !== undefined);
+  const services = serviceHealths.filter((state) => state !== undefined);
   const servicesByStack = groupBy(view.services.values(), ({ spec }) => spec.labels[STACK_LABEL]);
   const stacks = yield* mapInSteps(listDeployedStacks(view.stackRevisions), (name): StackHealthInput => ({
     name,
     history: view.stackRevisions.byStack(name),
     services: servicesByStack.get(name) ?? [],
   }));
-  const volumes = yield* mapInSteps(view.volumes.values(), (volume) => ({
+  const volumeBackups = yield* mapInSteps(view.volumes.values(), (volume) => ({
     subject: { kind: 'volume', id: volume.id, name: volume.id } as const,
     of: `volume ${volume.id}`,
     problems: listVolumeBackupProblems(
@@ -294,7 +294,7 @@ export function* runHealthRules(context: HealthContext): PausableWork<HealthScan
     problems: listStackBackupProblems(record, servicesByStack.get(record.id) ?? [], now),
     changedAt: record.updated_at,
   }));
-  const targets = [...view.backupTargets.values()].map((target) => ({
+  const managerBackups = [...view.backupTargets.values()].map((target) => ({
     subject: toTargetSubject(target),
     of: `the managers to ${target.spec.name}`,
     problems: listManagersBackupProblems(target, now),
@@ -334,7 +334,7 @@ export function* runHealthRules(context: HealthContext): PausableWork<HealthScan
   yield* applyRules(VOLUME_RULES, [...view.volumes.values()], ({ id }) => ({ kind: 'volume', id, name: id }));
   yield* applyRules<BackupHealthInput & { subject: HealthSubject }>(
     BACKUP_RULES,
-    [...stackBackups, ...volumes, ...targets],
+    [...stackBackups, ...volumeBackups, ...managerBackups],
     ({ subject }) => subject,
   );
   yield* applyRules(TARGET_RULES, [...view.backupTargets.values()], toTargetSubject);

@@ -27,7 +27,7 @@ export interface HostRouteOverlap {
 export function* findSubnetOverlaps(view: HealthView): PausableWork<HostRouteOverlap[]> {
   const nodes = [...view.nodes.values()].filter(({ status }) => !status.has_left);
   /** "contacted" subnets are not routes: a host has only had a connection there, through its default route. */
-  const routes = listHostSubnets(nodes).filter(({ kind }) => kind !== 'contacted');
+  const hostRoutes = listHostSubnets(nodes).filter(({ kind }) => kind !== 'contacted');
   const pools = getAddressPools(view.cluster()).pools.flatMap((pool) => parseBlock(pool) ?? []);
   const overlapsByNetwork = yield* mapInSteps(view.networks.values(), (network) => {
     const subnet = parseBlock(network.state?.ipam[0]?.subnet ?? '');
@@ -35,7 +35,7 @@ export function* findSubnetOverlaps(view: HealthView): PausableWork<HostRouteOve
     // A user who chooses an address pool inside a wider route has reserved these addresses for the swarm.
     const isReserved = ({ block }: SharedSubnet): boolean =>
       pools.some((pool) => pool.prefix > block.prefix && isBlockWithin(subnet, pool));
-    const overlapping = routes.filter(({ block }) => blocksOverlap(block, subnet));
+    const overlapping = hostRoutes.filter(({ block }) => blocksOverlap(block, subnet));
     const route =
       overlapping.find((candidate) => conflictsWithOverlay(candidate, subnet)) ??
       overlapping.find((candidate) => !isReserved(candidate));

@@ -163,7 +163,7 @@ export function findDataWait(state: ServiceHealth, context: HealthContext): Heal
   return {
     title: `${name} waits for its data`,
     text:
-      describeUnreported(state, context) ??
+      describePossiblyServing(state, context) ??
       `${isJob(state.service.spec) ? `job ${name} cannot run` : describeTaskCount(state)}: a task waits for its data`,
     detail: slot.task.status.err,
     since: parseTime(slot.task.updated_at),
@@ -198,7 +198,8 @@ function buildShortageFinding(
       : (adviseOnPullFailure(slot.task) ?? adviseCheckingLogs(service));
   return {
     title: `${service.spec.name} ${description}`,
-    text: describeUnreported(state, context) ?? `${describeTaskCount(state)}: ${describeUnhealthySlot(slot, context)}`,
+    text:
+      describePossiblyServing(state, context) ?? `${describeTaskCount(state)}: ${describeUnhealthySlot(slot, context)}`,
     detail: slot.task.status.err,
     since,
     advice,
@@ -234,7 +235,7 @@ export function findPendingTasks(
  * Describes a service whose tasks may still serve although their node is marked down: while that node's host still
  * answers, a service without another task keeps getting its traffic there.
  */
-function describeUnreported(
+function describePossiblyServing(
   { service, slots, up, wanted }: ServiceHealth,
   { view }: HealthContext,
 ): string | undefined {

@@ -54,13 +54,13 @@ export function findShadowedVolume(
   const tasks = [...view.tasks.byNode(node_id)].filter(
     ({ status, run, job_iteration }) => status.state === 'running' && !run && job_iteration === null,
   );
-  const stray = listStrayData(name, tasks, anonymous).find(({ isShadow }) => isShadow);
-  if (!stray) return undefined;
+  const shadowingData = listStrayData(name, tasks, anonymous).find(({ isShadow }) => isShadow);
+  if (!shadowingData) return undefined;
   const title = `volume ${id} does not get its service's data`;
   return {
     title,
-    text: describeStrayData(stray, name),
-    advice: formatStrayDataAdvice(stray, name, getNodeName(node)),
+    text: describeStrayData(shadowingData, name),
+    advice: formatStrayDataAdvice(shadowingData, name, getNodeName(node)),
     since: now,
   };
 }

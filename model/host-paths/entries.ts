@@ -45,14 +45,14 @@ export const computeMinQueryVersion = (node: Node, specVersion: number): number 
 /** Whether the node must be queried about the path before a task of `specVersion` is placed. */
 export function isPathEntryOutdated(node: Node, path: string, specVersion: number): boolean {
   const entry = findHostPathEntry(node, path);
-  return !entry || (!isSettled(entry) && entry.asked_after < computeMinQueryVersion(node, specVersion));
+  return !entry || (!isKnownNonEmpty(entry) && entry.asked_after < computeMinQueryVersion(node, specVersion));
 }
 
 /**
  * Whether the path is known to have content, or to be a socket, device or pipe ("special"), so that the node need not
  * be queried again.
  */
-export const isSettled = (state: HostPathState): boolean => hasContent(state) || state.content === 'special';
+export const isKnownNonEmpty = (state: HostPathState): boolean => hasContent(state) || state.content === 'special';
 
 /**
  * Whether a task that has written to `origin` may find the same data in `other`, which is the same path on another

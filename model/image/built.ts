@@ -63,7 +63,7 @@ export const isNamedByContent = (image: string): boolean =>
   parseBuiltImageStack(image) !== undefined && isContentTag(image.split(':')[1] ?? '');
 
 /** Returns the command that supplies a missing image which is never pulled. */
-export const getSupplyCommand = (image: string): string =>
+export const getImageUploadCommand = (image: string): string =>
   parseBuiltImageStack(image) === undefined ? 'swarm image push' : 'swarm stack deploy --build';
 
 /**

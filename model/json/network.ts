@@ -91,8 +91,7 @@ function toContainersJson(
 ): object {
   const entries = members.filter(isContainer).map((member) => {
     const { id, name, mac, addresses } = member;
-    const findAddress = (matches: (findAddress: string) => boolean) =>
-      withPrefixLength(addresses.find(matches), configs);
+    const findAddress = (matches: (address: string) => boolean) => withPrefixLength(addresses.find(matches), configs);
     const container = {
       Name: name,
       EndpointID: id,

@@ -47,13 +47,24 @@ function toIssuerJson(rootPem: string): IssuerJson {
  * internal, and left out.
  */
 export function toNodeJson(node: Node, cluster: Cluster): object {
-  const { certificate: _, attachments: _a, attached: _b, spec_version: _c, images: _d, description, ...more } = node;
-  const { reboot: _r, host_paths: _h, ...rest } = more;
-  if (!description) return toApiJson(rest) as object;
+  const {
+    certificate: _,
+    attachments: _a,
+    attached: _b,
+    spec_version: _c,
+    images: _d,
+    description,
+    ...withoutInternals
+  } = node;
+  const { reboot: _r, host_paths: _h, ...publicFields } = withoutInternals;
+  if (!description) return toApiJson(publicFields) as object;
   const { tls_info: tls, listeners: _e, boot_id: _f, host_subnets: _s, ...reported } = description;
   const { paths: _p, data_path_mtu: _m, faults: _t, ...publicDescription } = reported;
   const nextRoot = cluster.root_ca.rotation?.certificate.toString();
   const hasRotated = nextRoot !== undefined && tls?.issuer === computeRootDigest(nextRoot);
   const TLSInfo = toTlsInfoJson(cluster.root_ca, hasRotated);
-  return { ...(toApiJson(rest) as object), Description: { ...(toApiJson(publicDescription) as object), TLSInfo } };
+  return {
+    ...(toApiJson(publicFields) as object),
+    Description: { ...(toApiJson(publicDescription) as object), TLSInfo },
+  };
 }

@@ -1,5 +1,5 @@
 /** Parses service specifications from clients of the Docker API. */
-import { fromApiJson, createUnfitError } from '../../proto/api-json-read.js';
+import { fromApiJson, createInvalidValueError } from '../../proto/api-json-read.js';
 import { makeDnsConfig, makeUpdateConfig } from '../../proto/blank.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
@@ -26,7 +26,7 @@ export function parseServiceSpec(json: unknown): ServiceSpecInput {
   const spec = fromApiJson<ServiceSpecInput>('ServiceSpec', json);
   const { Networks: topLevelNetworks, TaskTemplate: template, Mode: mode } = (json ?? {}) as DockerSpec;
   if (template?.Runtime && template.Runtime !== 'container')
-    throw createUnfitError('TaskTemplate.Runtime', template.Runtime, 'container');
+    throw createInvalidValueError('TaskTemplate.Runtime', template.Runtime, 'container');
   const modes = Object.entries(mode ?? {}).flatMap(([name, value]) => (value ? [name] : []));
   if (modes.length > 1)
     throw swarmError('REQUEST_UNFIT', {

@@ -1,5 +1,5 @@
 /** Validates the JSON types in the parts of a request that have no message in the .proto files. */
-import { isObject, createUnfitError } from '../../proto/api-json-read.js';
+import { isObject, createInvalidValueError } from '../../proto/api-json-read.js';
 
 /** The fields that we read, and their types. */
 export type JsonShape =
@@ -22,14 +22,15 @@ export function parseWithShape<T>(shape: JsonShape, json: unknown, path = ''): T
 function parseValue(shape: JsonShape, json: unknown, path: string): unknown {
   const value = json ?? createEmptyValue(shape);
   if (typeof shape === 'string') {
-    if (typeof value !== shape) throw createUnfitError(path, value, shape === 'string' ? 'a text' : 'true or false');
+    if (typeof value !== shape)
+      throw createInvalidValueError(path, value, shape === 'string' ? 'a text' : 'true or false');
     return value;
   }
   if ('list' in shape) {
-    if (!Array.isArray(value)) throw createUnfitError(path, value, 'a list');
+    if (!Array.isArray(value)) throw createInvalidValueError(path, value, 'a list');
     return value.map((item: unknown, i) => parseValue(shape.list, item, `${path}[${i}]`));
   }
-  if (!isObject(value)) throw createUnfitError(path, value, 'an object');
+  if (!isObject(value)) throw createInvalidValueError(path, value, 'an object');
   const entries = Object.entries(value).flatMap(([key, item]: [string, unknown]): [string, unknown][] => {
     const itemShape = 'map' in shape ? shape.map : Object.hasOwn(shape.fields, key) ? shape.fields[key] : undefined;
     if (!itemShape) return [[key, item]];

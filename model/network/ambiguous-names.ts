@@ -54,7 +54,7 @@ function findAmbiguousNames(
   getNetworkName: (target: string) => string,
 ): AmbiguousName[] {
   // The helper services that the swarm creates for databases (WAL receivers and standbys) only use full names.
-  const members = specs
+  const attachedServices = specs
     .filter(({ labels }) => !isWalReceiver(labels) && !isStandby(labels))
     .map(({ name: service, labels, task_template }) => ({
       service,
@@ -64,47 +64,47 @@ function findAmbiguousNames(
         aliases,
       })),
     }));
-  const claims = members.flatMap(({ service, stack, attached }) =>
+  const claims = attachedServices.flatMap(({ service, stack, attached }) =>
     attached.flatMap(({ network, aliases }) =>
       [service, ...aliases].map((name): NameClaim => ({ name: name.toLowerCase(), network, service, stack })),
     ),
   );
-  const contested = [...groupBy(claims, ({ name }) => name).values()].filter(spansStacks).flat();
+  const claimsOfSharedNames = [...groupBy(claims, ({ name }) => name).values()].filter(spansStacks).flat();
   const byNetwork = new Map<string, Map<string, NameClaim[]>>();
-  for (const [network, all] of groupBy(contested, (claim) => claim.network))
+  for (const [network, all] of groupBy(claimsOfSharedNames, (claim) => claim.network))
     byNetwork.set(
       network,
       groupBy(all, ({ name }) => name),
     );
-  const byStack = groupBy(contested, ({ stack, network, name }) => `${stack} ${network} ${name}`);
+  const byStack = groupBy(claimsOfSharedNames, ({ stack, network, name }) => `${stack} ${network} ${name}`);
 
   /**
    * Keyed by the name and the networks that have it. A value of undefined means that the name is not ambiguous there.
    */
-  const found = new Map<string, AmbiguousName | undefined>();
-  for (const { service, stack, attached } of members) {
-    const joined = attached.map(({ network }) => network).sort();
-    for (const name of new Set(joined.flatMap((network) => [...(byNetwork.get(network)?.keys() ?? [])]))) {
+  const ambiguousByKey = new Map<string, AmbiguousName | undefined>();
+  for (const { service, stack, attached } of attachedServices) {
+    const networkNames = attached.map(({ network }) => network).sort();
+    for (const name of new Set(networkNames.flatMap((network) => [...(byNetwork.get(network)?.keys() ?? [])]))) {
       /** The callback is called with the service's own stack first, and then with undefined, which means all stacks. */
-      const result = searchOwnStackFirst(stack, (ownStack) => {
-        const networks = joined.filter((network) =>
-          ownStack === undefined ? byNetwork.get(network)?.has(name) : byStack.has(`${ownStack} ${network} ${name}`),
+      const lookup = searchOwnStackFirst(stack, (onlyStack) => {
+        const networks = networkNames.filter((network) =>
+          onlyStack === undefined ? byNetwork.get(network)?.has(name) : byStack.has(`${onlyStack} ${network} ${name}`),
         );
-        return networks.length > 0 ? { isOwn: ownStack !== undefined, networks } : undefined;
+        return networks.length > 0 ? { isOwn: onlyStack !== undefined, networks } : undefined;
       });
-      if (!result || result.isOwn) continue;
-      const { networks } = result;
+      if (!lookup || lookup.isOwn) continue;
+      const { networks } = lookup;
       const key = [name, ...networks].join(' ');
-      if (!found.has(key)) {
+      if (!ambiguousByKey.has(key)) {
         const all = networks.flatMap((network) => byNetwork.get(network)?.get(name) ?? []);
         const services = sortUnique(all.map((claim) => claim.service));
-        found.set(key, spansStacks(all) ? { name, networks, services, callers: [] } : undefined);
+        ambiguousByKey.set(key, spansStacks(all) ? { name, networks, services, callers: [] } : undefined);
       }
-      const ambiguous = found.get(key);
+      const ambiguous = ambiguousByKey.get(key);
       if (ambiguous && (stack !== '' || !ambiguous.services.includes(service))) ambiguous.callers.push(service);
     }
   }
-  return [...found.values()].flatMap((entry) =>
+  return [...ambiguousByKey.values()].flatMap((entry) =>
     entry?.callers.length ? { ...entry, callers: entry.callers.sort() } : [],
   );
 }

@@ -15,8 +15,8 @@ export const NETWORK_FACT_SENTENCES: NetworkFactFormats = {
   diverted: (text, advice) => `host: ${text}. ${advice}`,
   silent: (addr, port, isEncrypted) =>
     `member ${addr}: does not answer ${isEncrypted === 'true' ? 'encrypted' : 'VXLAN'} packets. Check that it is up, and that firewalls open UDP port ${port} between the nodes`,
-  black_hole: (addr, arrives, needed, fitting) =>
-    `member ${addr}: packets of ${arrives} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with ${formatMtuOption(Number(fitting))}`,
+  black_hole: (addr, arrivingBytes, needed, fittingMtu) =>
+    `member ${addr}: packets of ${arrivingBytes} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with ${formatMtuOption(Number(fittingMtu))}`,
   member: (addr) => `member ${addr}: may send us VXLAN`,
   tunnel: (addr, key) => `member ${addr}: encrypted networks use its key ${key}`,
   virtual_ip: (network, addr, ...backends) => `virtual address ${addr} in ${network}: ${formatList(backends)}`,
@@ -31,9 +31,11 @@ export function describeNetworkFact({ code, values }: NetworkFact): string {
   return NETWORK_FACT_SENTENCES[code as keyof NetworkFactFormats](...values);
 }
 
-/** Returns a note, which does not count as a difference. `fitting` is the largest network MTU that the path carries. */
-export const describeNarrowPath = (addr: string, mtu: number, needed: number, fitting: number): string =>
-  `member ${addr}: the path to it carries packets of ${mtu} bytes, not ${needed}. TCP adapts, but large UDP datagrams may be lost. Networks with ${formatMtuOption(fitting)} avoid that`;
+/**
+ * Returns a note, which does not count as a difference. `fittingMtu` is the largest network MTU that the path carries.
+ */
+export const describeNarrowPath = (addr: string, mtu: number, needed: number, fittingMtu: number): string =>
+  `member ${addr}: the path to it carries packets of ${mtu} bytes, not ${needed}. TCP adapts, but large UDP datagrams may be lost. Networks with ${formatMtuOption(fittingMtu)} avoid that`;
 
 const formatList = (items: readonly string[]): string => (items.length === 0 ? 'nothing' : items.join(', '));
 

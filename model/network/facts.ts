@@ -123,13 +123,13 @@ export function computeNetworkFacts(records: NetworkRecords, selfNodeId: string)
     for (const address of addresses)
       facts.push(createFact.remote(getNetworkName(network_id), address, mac, peerAddress));
   }
-  const mesh = listMeshNetworks(records);
+  const ingressNetworks = listIngressNetworks(records);
   const hasEncryptedNetwork = [...records.networks.values()].some(isEncrypted);
   for (const peer of records.peers.values()) {
     const { addr, ingress_address, ingress_address6, ingress_mac, wireguard_key: key } = peer;
     facts.push(createFact.member(addr));
     if (hasEncryptedNetwork && key !== '') facts.push(createFact.tunnel(addr, key));
-    for (const network of mesh) {
+    for (const network of ingressNetworks) {
       const peerAddress = getPeerVxlanAddress(network, peer);
       for (const address of [ingress_address, ingress_address6])
         if (address !== '' && peerAddress !== undefined)
@@ -145,7 +145,7 @@ export function computeNetworkFacts(records: NetworkRecords, selfNodeId: string)
 }
 
 /** Returns the ingress network and the networks that extend its address range. */
-const listMeshNetworks = ({ networks }: NetworkRecords): NodeNetwork[] =>
+const listIngressNetworks = ({ networks }: NetworkRecords): NodeNetwork[] =>
   [...networks.values()].filter(({ ingress }) => ingress);
 
 /** Returns the backends of each virtual IP: the IPv4 addresses of the service's serving endpoints in that network. */
@@ -166,11 +166,11 @@ export function listVirtualIpBackends(
  * port.
  */
 export function listPublishedPortBackends(records: NetworkRecords): (LoadBalancerEntry & { port: PublishedPort })[] {
-  const mesh = listMeshNetworks(records);
-  if (mesh.length === 0) return [];
+  const ingressNetworks = listIngressNetworks(records);
+  if (ingressNetworks.length === 0) return [];
   const serving = groupServingEndpoints(records);
   return [...records.ports.values()].map((port) => {
-    const endpoints = mesh.flatMap(({ id }) => serving.get(`${port.service_id}/${id}`) ?? []);
+    const endpoints = ingressNetworks.flatMap(({ id }) => serving.get(`${port.service_id}/${id}`) ?? []);
     const ipv4 = listAddressesOfFamily(0, endpoints);
     const ipv6 = listAddressesOfFamily(1, endpoints);
     // A port that is published at only one host address is always IPv4.

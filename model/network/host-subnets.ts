@@ -53,15 +53,15 @@ export interface SharedSubnet extends HostSubnet {
  * their nodes.
  */
 export function listHostSubnets(nodes: Iterable<Node>): SharedSubnet[] {
-  const found = new Map<string, SharedSubnet>();
+  const subnetsByKey = new Map<string, SharedSubnet>();
   for (const node of nodes)
     for (const entry of node.description?.host_subnets ?? []) {
       if (entry.kind === 'overlay') continue;
       const key = `${entry.kind} ${entry.subnet} ${entry.device}`;
-      const known = found.get(key);
+      const known = subnetsByKey.get(key);
       known?.nodes.push(node);
       const block = known ? undefined : parseSubnet(entry.subnet);
-      if (block) found.set(key, { ...entry, block, nodes: [node] });
+      if (block) subnetsByKey.set(key, { ...entry, block, nodes: [node] });
     }
-  return [...found.values()];
+  return [...subnetsByKey.values()];
 }

@@ -39,7 +39,7 @@ export function findHostnameConflicts(
 ): HostnameConflict[] {
   const hostnames = new Set(specs.map(readHostname).filter(Boolean));
   if (hostnames.size === 0) return [];
-  const members = specs.map((spec) => {
+  const serviceEntries = specs.map((spec) => {
     const attached = listClusterNetworks(spec.task_template);
     const hostname = readHostname(spec);
     const perSlotNames = hostname.includes('{{') ? [hostname] : [];
@@ -56,11 +56,11 @@ export function findHostnameConflicts(
       names: names.filter(({ name }) => hostnames.has(name)),
     };
   });
-  const byHostname = groupBy(members, ({ hostname }) => hostname);
+  const byHostname = groupBy(serviceEntries, ({ hostname }) => hostname);
   const conflicts = new Map<string, { services: Set<string>; callers: Set<string> }>();
-  for (const [stack, stackMembers] of groupBy(members, (member) => member.stack)) {
-    const names = stack === '' ? [] : stackMembers.flatMap((member) => member.names);
-    for (const { service, networks, hostname } of stackMembers) {
+  for (const [stack, stackServices] of groupBy(serviceEntries, (member) => member.stack)) {
+    const names = stack === '' ? [] : stackServices.flatMap((member) => member.names);
+    for (const { service, networks, hostname } of stackServices) {
       for (const name of new Set(
         names.filter(({ network }) => networks.includes(network)).map((entry) => entry.name),
       )) {

@@ -11,14 +11,14 @@ const LEGACY_LINES: NetworkFactFormats = {
   network: (name, vni, port, ...subnets) =>
     `network ${name}: VXLAN ${vni} over UDP port ${port}, ${joinSubnets(subnets)}`,
   remote: (network, address, mac, at) => `address ${address} in ${network}: ${mac} at ${at}`,
-  misaddressed: (network, address, has, known) =>
-    `address ${address} in ${network}: its container has ${has}, and other nodes send to ${known}`,
+  misaddressed: (network, address, actualMac, expectedMac) =>
+    `address ${address} in ${network}: its container has ${actualMac}, and other nodes send to ${expectedMac}`,
   altered: (table) => `nftables table ${table}: somebody has deleted or changed its rules`,
   diverted: (text, advice) => `host: ${text}. ${advice}`,
   silent: (addr, port, isEncrypted) =>
     `member ${addr}: does not answer ${isEncrypted === 'true' ? 'encrypted' : 'VXLAN'} packets. Check that it is up, and that firewalls open UDP port ${port} between the nodes`,
-  black_hole: (addr, arrives, needed, fitting) =>
-    `member ${addr}: packets of ${arrives} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with --opt com.docker.network.driver.mtu=${fitting}`,
+  black_hole: (addr, arrivingBytes, needed, fittingMtu) =>
+    `member ${addr}: packets of ${arrivingBytes} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with --opt com.docker.network.driver.mtu=${fittingMtu}`,
   member: (addr) => `member ${addr}: may send us VXLAN`,
   tunnel: (addr, key) => `member ${addr}: encrypted networks use its key ${key}`,
   virtual_ip: (network, addr, ...backends) => `virtual address ${addr} in ${network}: ${joinItems(backends)}`,

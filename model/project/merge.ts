@@ -89,37 +89,37 @@ export function planMerge({
 }: MergeInput): MergePlan {
   // Paths that return to their content from before the last merge. That is allowed even in data folders, or one upload
   // would block a rollback.
-  const undone = new Set(
+  const revertedPaths = new Set(
     replaced.flatMap(([path, entry]) => (hasSameContent(desired.get(path), entry ?? undefined) ? path : [])),
   );
-  const [next, taskOwned] = [new Map(base), new Set(taskPaths)];
+  const [nextBase, taskOwned] = [new Map(base), new Set(taskPaths)];
   const [removals, writes, conflicts]: [MergeStep[], MergeStep[], MergeConflict[]] = [[], [], []];
   /** The folders that the volume has after the steps so far. */
   const folders = new Set([...found].flatMap(([path, { kind }]) => (kind === 'folder' ? [path] : [])));
   for (const path of listChangedPaths(base, desired)) {
-    const [old, entry, actual] = [base.get(path), desired.get(path), found.get(path)];
+    const [baseEntry, entry, actual] = [base.get(path), desired.get(path), found.get(path)];
     const matchesActual = (expected: ManifestEntry | undefined): boolean =>
       actual?.kind !== 'other' && hasSameContent(actual, expected);
     const isUpToDate = matchesActual(entry);
-    const cause = isUpToDate ? undefined : findConflictCause(path, matchesActual(old) && !taskPaths.has(path));
+    const cause = isUpToDate ? undefined : findConflictCause(path, matchesActual(baseEntry) && !taskPaths.has(path));
     if (cause) {
       if (entry?.kind !== 'folder' || actual) conflicts.push({ path, cause });
-      if (!entry && cause !== 'data') next.delete(path); // it now belongs to the task
+      if (!entry && cause !== 'data') nextBase.delete(path); // it now belongs to the task
       continue;
     }
-    if (entry) next.set(path, entry);
-    else next.delete(path);
-    if (isUpToDate && isLeaf(entry) && !hasSameContent(old, entry)) taskOwned.add(path);
+    if (entry) nextBase.set(path, entry);
+    else nextBase.delete(path);
+    if (isUpToDate && isLeaf(entry) && !hasSameContent(baseEntry, entry)) taskOwned.add(path);
     if (actual && !isUpToDate && (!entry || entry.kind === 'folder' || actual.kind === 'folder'))
       removals.unshift({ do: 'remove', path });
     if (entry && !isUpToDate) writes.push({ do: 'put', path, entry });
-    else if (entry && entry.kind !== 'link' && hasSameContent(old, entry) && !taskOwned.has(path))
+    else if (entry && entry.kind !== 'link' && hasSameContent(baseEntry, entry) && !taskOwned.has(path))
       writes.push({ do: 'chmod', path, mode: entry.mode });
     if (entry?.kind === 'folder') folders.add(path);
   }
-  const pruned = withoutOrphans(next);
-  const keptTaskPaths = [...taskOwned].filter((path) => isLeaf(pruned.get(path)));
-  return { steps: [...removals, ...writes], conflicts, base: pruned, taskPaths: new Set(keptTaskPaths) };
+  const prunedBase = withoutOrphans(nextBase);
+  const keptTaskPaths = [...taskOwned].filter((path) => isLeaf(prunedBase.get(path)));
+  return { steps: [...removals, ...writes], conflicts, base: prunedBase, taskPaths: new Set(keptTaskPaths) };
 
   /**
    * Returns why a change cannot be applied: a task has `written` or `deleted` the path or its folder, the folder holds
@@ -128,7 +128,7 @@ export function planMerge({
   function findConflictCause(path: string, isUntouched: boolean): MergeConflict['cause'] | undefined {
     const [entry, actual] = [desired.get(path), found.get(path)];
     if (!isUntouched) return actual ? 'written' : 'deleted';
-    if (!undone.has(path) && dataFolders.some((folder) => isInsideFolder(path, folder))) return 'data';
+    if (!revertedPaths.has(path) && dataFolders.some((folder) => isInsideFolder(path, folder))) return 'data';
     if (!mayDelete && actual && (entry ? entry.kind !== actual.kind : actual.kind !== 'folder')) return 'irreversible';
     if (entry && !folders.has(getParentPath(path))) return found.has(getParentPath(path)) ? 'written' : 'deleted';
     return undefined;

@@ -79,17 +79,17 @@ export function evaluateReleaseResponses(
   const releaseTallies = listNonEmptyTallies(periods.filter(({ from }) => from >= since));
   const latest = releaseTallies.at(-1);
   if (!latest) {
-    const mixed = sumTallies(listNonEmptyTallies(periods.filter(({ until }) => until >= since)));
-    return { kind: shouldWaitForMoreResponses(mixed, before) ? 'doubtful' : 'no_worse' };
+    const mixedTally = sumTallies(listNonEmptyTallies(periods.filter(({ until }) => until >= since)));
+    return { kind: shouldWaitForMoreResponses(mixedTally, before) ? 'doubtful' : 'no_worse' };
   }
   const windows = listSuffixes(releaseTallies).filter(({ length }) => length >= minPeriods);
-  const worse = before && windows.find((window) => isWorse(window, before));
-  if (worse) {
+  const worseWindow = before && windows.find((window) => isWorse(window, before));
+  if (worseWindow) {
     const earlier = before.requests > 0 ? `, against ${before.errors} of ${before.requests} before` : '';
-    return { kind: 'answers_worse', figures: formatErrorCounts(worse) + earlier };
+    return { kind: 'answers_worse', figures: formatErrorCounts(worseWindow) + earlier };
   }
-  const failing = windows.find(isMostlyFailing);
-  if (failing) return { kind: 'still_fails', figures: formatErrorCounts(failing) };
+  const failingWindow = windows.find(isMostlyFailing);
+  if (failingWindow) return { kind: 'still_fails', figures: formatErrorCounts(failingWindow) };
   return { kind: computeErrorRate(latest) >= computeAlarmRate(before) ? 'doubtful' : 'no_worse' };
 }
 
@@ -97,11 +97,11 @@ export function evaluateReleaseResponses(
  * Whether to wait for more responses, given requests that the new release has served only in part (`mixedTally`). Its
  * part may be tiny, as after a rush of visitors or a slow start. So the number of errors counts too, not only the rate.
  */
-export function shouldWaitForMoreResponses(mixed: RequestTally, before: RequestTally | undefined): boolean {
+export function shouldWaitForMoreResponses(mixedTally: RequestTally, before: RequestTally | undefined): boolean {
   const baselineRate = getBaselineRate(before);
   return (
-    computeErrorRate(mixed) >= Math.min(baselineRate + SLIGHT_ERROR_RATE_RISE, CLEAR_ERROR_RATE_RISE) ||
-    mixed.errors >= 2 * baselineRate * mixed.requests + EXTRA_ERRORS_MIN
+    computeErrorRate(mixedTally) >= Math.min(baselineRate + SLIGHT_ERROR_RATE_RISE, CLEAR_ERROR_RATE_RISE) ||
+    mixedTally.errors >= 2 * baselineRate * mixedTally.requests + EXTRA_ERRORS_MIN
   );
 }
 

@@ -42,12 +42,13 @@ export function getTaskSpecOutcome(history: ServiceHistory, template: TaskSpec):
 
 /** Like `findLastTaskChange`, but follows rollbacks back to the revision that first deployed the task template. */
 export function findOriginalDeploy(history: ServiceHistory): ServiceRevision | undefined {
-  const change = findLastTaskChange(history);
-  if (change?.cause !== 'rolled_back') return change;
+  const lastChange = findLastTaskChange(history);
+  if (lastChange?.cause !== 'rolled_back') return lastChange;
   const index = history.findLastIndex(
-    ({ number, spec }) => number < change.number && isSameTaskTemplate(spec.task_template, change.spec.task_template),
+    ({ number, spec }) =>
+      number < lastChange.number && isSameTaskTemplate(spec.task_template, lastChange.spec.task_template),
   );
-  return findOriginalDeploy(history.slice(0, index + 1)) ?? change;
+  return findOriginalDeploy(history.slice(0, index + 1)) ?? lastChange;
 }
 
 /** Whether the current task template has ever been tried. */
@@ -64,12 +65,12 @@ export function wasRolledBackPast(history: ServiceHistory, since: number): boole
   const current = history.at(-1);
   if (!current) return false;
   const indexAtThatTime = history.findLastIndex(({ spec_version }) => spec_version.index <= since);
-  const forward = history.filter(
+  const revisionsWithoutRollbacks = history.filter(
     ({ cause }, index) => index === indexAtThatTime || (index > indexAtThatTime && cause !== 'rolled_back'),
   );
   const latest = findLastTaskChange(history);
   if (latest?.cause !== 'rolled_back' || latest.spec_version.index <= since) return false;
-  return !forward.some(
+  return !revisionsWithoutRollbacks.some(
     ({ number, spec }) => number < latest.number && isSameTaskTemplate(spec.task_template, current.spec.task_template),
   );
 }

@@ -38,12 +38,12 @@ export function listChangedSourceWarnings(
   if (!last) return [];
   // Switching to stored variables needs no warning: they belong to this very stack, and are meant to replace other
   // sources.
-  const isImport =
+  const isSwitchToStoredVariables =
     next.variables.includes(STORED_VARIABLES_SOURCE) &&
     next.variables.every((source) => source === STORED_VARIABLES_SOURCE || last.variables.includes(source));
-  const changed = (isImport ? [describeSourceFiles] : [describeSourceFiles, describeVariableSources]).filter(
-    (describe) => describe(last) !== describe(next),
-  );
+  const changed = (
+    isSwitchToStoredVariables ? [describeSourceFiles] : [describeSourceFiles, describeVariableSources]
+  ).filter((describe) => describe(last) !== describe(next));
   if (changed.length === 0) return [];
   const [before, now] = [last, next].map((sources) => changed.map((describe) => describe(sources)).join(' and '));
   return [

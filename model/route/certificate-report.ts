@@ -53,11 +53,17 @@ function reportSecretCertificate(
 ): CertificateReport {
   const secret = view.secrets.get(id);
   if (!secret) return { ...EMPTY_REPORT, problem: `the secret ${name} does not exist` };
-  const site = readSitePem(secret.spec.data);
-  if ('fault' in site) return { ...EMPTY_REPORT, problem: `the secret ${name} cannot be used: ${site.why}` };
-  const state = computeCertificateState(now, computeUserCertificateOverdueTime(site), site.notAfter);
+  const sitePem = readSitePem(secret.spec.data);
+  if ('fault' in sitePem) return { ...EMPTY_REPORT, problem: `the secret ${name} cannot be used: ${sitePem.why}` };
+  const state = computeCertificateState(now, computeUserCertificateOverdueTime(sitePem), sitePem.notAfter);
   const problem = state === 'valid' ? '' : `nothing renews the secret ${name}: deploy a new certificate`;
-  return { ...EMPTY_REPORT, state, issuer: getSignerName(site.leaf), not_after: formatRfc3339(site.notAfter), problem };
+  return {
+    ...EMPTY_REPORT,
+    state,
+    issuer: getSignerName(sitePem.leaf),
+    not_after: formatRfc3339(sitePem.notAfter),
+    problem,
+  };
 }
 
 function getSignerName(certificate: X509Certificate): string {
@@ -73,18 +79,18 @@ function getSignerName(certificate: X509Certificate): string {
  * certificate is never replaced by one from an ACME staging directory, which browsers do not trust.
  */
 function reportManagedCertificate(route: Route, view: CertificateView, now: Millis): CertificateReport {
-  const record = view.certificates.byHost(route.host);
-  const issued = record?.issued;
+  const storedCertificate = view.certificates.byHost(route.host);
+  const issued = storedCertificate?.issued;
   const directory = getIssuerDirectory(route, view.cluster());
   const issuer = findIssuer(directory, view);
   const hasOtherIssuer = issued?.issuer_id !== issuer?.id;
   const isDue = !issued || hasOtherIssuer || now >= parseTime(issued.renew_at);
-  const lastFailure = (isDue ? issuer?.setback : null) ?? record?.setback;
+  const lastFailure = (isDue ? issuer?.setback : null) ?? storedCertificate?.setback;
   const isKeptDespiteStaging = !!issued && hasOtherIssuer && isStagingDirectory(directory);
   const problems = [
     isKeptDespiteStaging && STAGING_PROBLEM,
-    record?.obstacle,
-    ...describeLostAddresses(record, view),
+    storedCertificate?.obstacle,
+    ...describeLostAddresses(storedCertificate, view),
     lastFailure?.problem,
   ];
   const report = {
@@ -98,7 +104,7 @@ function reportManagedCertificate(route: Route, view: CertificateView, now: Mill
   };
   if (!issued) return report;
   const { not_after } = issued;
-  const isStuck = hasOtherIssuer && (!!lastFailure || record.obstacle !== '');
+  const isStuck = hasOtherIssuer && (!!lastFailure || storedCertificate.obstacle !== '');
   return {
     ...report,
     state: computeCertificateState(now, isStuck ? now : computeOverdueTime(issued), parseTime(not_after)),
@@ -107,8 +113,8 @@ function reportManagedCertificate(route: Route, view: CertificateView, now: Mill
 }
 
 /** Names the host's DNS addresses that belong to nodes that are down. */
-function describeLostAddresses(record: SiteCertificate | undefined, { nodes }: CertificateView): string[] {
-  return (record?.node_addresses ?? []).flatMap(({ address, node_id: id }) => {
+function describeLostAddresses(storedCertificate: SiteCertificate | undefined, { nodes }: CertificateView): string[] {
+  return (storedCertificate?.node_addresses ?? []).flatMap(({ address, node_id: id }) => {
     const node = nodes.get(id);
     return node?.status.state === 'down' ? [`${address} belongs to node ${getNodeName(node)}, which is down`] : [];
   });

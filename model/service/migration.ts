@@ -24,5 +24,6 @@ export const isMigrationService = (specs: readonly ServiceSpec[], spec: ServiceS
  * service is never skipped, since it prepares each node, including nodes that join later. A one-off job is one without
  * a schedule. `featureLevel` says what all managers support: older ones can skip only jobs.
  */
-export const canSkipOnRollback = (specs: readonly ServiceSpec[], spec: ServiceSpec, level: number): boolean =>
-  isOneOffJob(spec) || (level >= MIGRATION_SERVICES_LEVEL && !spec.mode.global && isMigrationService(specs, spec));
+export const canSkipOnRollback = (specs: readonly ServiceSpec[], spec: ServiceSpec, featureLevel: number): boolean =>
+  isOneOffJob(spec) ||
+  (featureLevel >= MIGRATION_SERVICES_LEVEL && !spec.mode.global && isMigrationService(specs, spec));

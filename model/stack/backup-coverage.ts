@@ -33,7 +33,7 @@ export interface StackDataLocation {
  * include all services, since stacks may share a volume.
  */
 export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackDataLocation[] {
-  const records = groupBy(volumes, ({ name }) => name);
+  const volumeRecords = groupBy(volumes, ({ name }) => name);
   const dataMounts = specs.flatMap((spec) =>
     spec.task_template.container_spec.mounts
       .filter((mount) => mayHoldData(mount) || isNeededFromHost(spec, mount))
@@ -47,19 +47,19 @@ export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<V
       .flatMap((spec) => spec.volumes)
       .flatMap(({ source, backup }) => (backup ? [[source, backup.method] as const] : [])),
   ]);
-  const found = dataMounts.flatMap(({ spec, mount }): StackDataLocation[] => {
+  const locations = dataMounts.flatMap(({ spec, mount }): StackDataLocation[] => {
     const { labels, task_template: task, stack_backup } = spec;
     const { source, target } = mount;
     const stack = labels[STACK_LABEL];
     if (stack === undefined || COPY_LABEL in labels || stack_backup?.excluded.includes(source)) return [];
-    if (isReproducibleVolume({ spec: task }, spec, source) && !records.has(source)) return [];
-    const obstacle = findBackupObstacle(spec, mount, records.get(source));
+    if (isReproducibleVolume({ spec: task }, spec, source) && !volumeRecords.has(source)) return [];
+    const obstacle = findBackupObstacle(spec, mount, volumeRecords.get(source));
     const method = obstacle ? undefined : methods.get(source);
     if (method === undefined && isCacheVolume(spec, target)) return [];
     const name = task.container_spec.project_mounts.find(({ volume }) => volume === source)?.path ?? source;
     return [{ stack, name, method, ...(obstacle && { obstacle }) }];
   });
-  const distinct = new Map(found.map((data) => [`${data.stack} ${data.name}`, data]));
+  const distinct = new Map(locations.map((data) => [`${data.stack} ${data.name}`, data]));
   return [...distinct].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, data]) => data);
 }
 

@@ -41,7 +41,7 @@ export function planStackVolumeRemoval(
   stack: string,
   { specs, live, found, records, held }: VolumeOwnershipInput,
 ): StackVolumeRemovalPlan {
-  const owners = new Map([
+  const stackByVolume = new Map([
     ...found.filter((entry) => entry.stack === stack).map(({ name }) => [name, stack] as const),
     // A volume that has become external keeps its label.
     ...specs.flatMap(listMountedVolumes),
@@ -52,23 +52,23 @@ export function planStackVolumeRemoval(
     otherServices.flatMap((spec) => listMountedVolumes(spec).map(([name]) => [name, spec.name])),
   );
   const result: StackVolumeRemovalPlan = { copies: [], kept: [] };
-  for (const name of [...owners.keys()].filter((entry) => owners.get(entry) === stack).sort()) {
+  for (const name of [...stackByVolume.keys()].filter((entry) => stackByVolume.get(entry) === stack).sort()) {
     const locations = found.filter((entry) => entry.name === name);
-    const user = serviceByVolume.get(name);
-    const recorded = records.filter((record) => record.name === name);
-    const labelled = locations.flatMap((entry) => entry.stack ?? []);
-    const creators = labelled.length > 0 ? labelled : recorded.flatMap((record) => record.creator || []);
+    const usingService = serviceByVolume.get(name);
+    const volumeRecords = records.filter((record) => record.name === name);
+    const labelStacks = locations.flatMap((entry) => entry.stack ?? []);
+    const creators = labelStacks.length > 0 ? labelStacks : volumeRecords.flatMap((record) => record.creator || []);
     const creator = creators.find((entry) => entry !== stack);
-    const holder = held.get(name);
+    const removedStack = held.get(name);
     // Compose or a user may have created the volume without the stack's label.
-    const belongsToStack = labelled.includes(stack) || hasStackPrefix(name, stack);
+    const belongsToStack = labelStacks.includes(stack) || hasStackPrefix(name, stack);
     const reasonToKeep = [
-      user && `service ${user} uses it`,
-      holder && `a rollback of the removed stack ${holder} would use it`,
+      usingService && `service ${usingService} uses it`,
+      removedStack && `a rollback of the removed stack ${removedStack} would use it`,
       creator && `stack ${creator} has created it`,
       !belongsToStack && 'no label shows that the stack has created it',
     ].find(Boolean);
-    const knownCopies = recorded.flatMap(listKnownCopies).reverse();
+    const knownCopies = volumeRecords.flatMap(listKnownCopies).reverse();
     const unknownCopies = locations.filter(
       ({ nodeId }) => !knownCopies.some((copy) => copy.nodeId === nodeId && copy.name === name),
     );

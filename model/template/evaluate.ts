@@ -11,7 +11,7 @@ import type { TemplateCommand, TemplateAstNode, Operand, Pipeline } from './pars
  * How many characters the functions and conditions of one expansion may read. A limit on steps is not enough: a single
  * step can read a long text or list the keys of a large map, and a loop can repeat that.
  */
-const READ_MAX = 16 * limits.template_output_max;
+const READ_CHARACTERS_MAX = 16 * limits.template_output_max;
 /** Listing one key of a map takes as long as reading about this many characters. */
 const KEY_COST = 32;
 
@@ -158,7 +158,7 @@ class TemplateEvaluator {
   #countRead(value: TemplateValue, at: number): TemplateValue {
     if (typeof value === 'string') this.#readLength += value.length;
     else if (typeof value === 'object' && value !== null) this.#readLength += KEY_COST * Object.keys(value).length;
-    if (this.#readLength > READ_MAX) throw new TemplateError(at, 'reads more text than the limit');
+    if (this.#readLength > READ_CHARACTERS_MAX) throw new TemplateError(at, 'reads more text than the limit');
     return value;
   }
   #write(text: string, at: number): void {

@@ -126,7 +126,7 @@ export const BUILTINS: Readonly<Record<string, TemplateFunction>> = {
     }, map),
   print: (args, at) => joinWithLimit(args, formatTemplateValue, '', at),
   println: (args, at) => `${joinWithLimit(args, formatTemplateValue, ' ', at)}\n`,
-  printf: printf,
+  printf,
   join: ([separator, ...parts], at) =>
     joinWithLimit(parts, (part) => requireString(part, at), requireString(separator, at), at),
 };

@@ -65,9 +65,9 @@ export function lexTemplate(source: string, actionStarts?: readonly number[]): T
       throw new TemplateError(open, `more than ${limits.template_tokens_max} tokens in its actions`);
     }
     if (!comment) pieces.push({ kind: 'action', at: open, tokens: lexed.tokens });
-    const [mark = '', trim] = matchClose(source, lexed.end) ?? [];
+    const [closeDelimiter = '', trim] = matchClose(source, lexed.end) ?? [];
     trimNext = trim !== undefined;
-    at = lexed.end + mark.length;
+    at = lexed.end + closeDelimiter.length;
   }
 }
 
@@ -81,11 +81,11 @@ const countLeadingSpace = (source: string, from: number): number =>
 
 /** `end` is the start of the closing delimiter, including its white space if it trims. */
 function lexAction(source: string, from: number): { tokens: PositionedToken[]; end: number } {
-  const found: PositionedToken[] = [];
+  const tokens: PositionedToken[] = [];
   let at = from;
   let spaced = true;
   while (at < source.length) {
-    if (matchClose(source, at)) return { tokens: found, end: at };
+    if (matchClose(source, at)) return { tokens, end: at };
     TOKEN.lastIndex = at;
     const match = TOKEN.exec(source);
     if (!match) throw new TemplateError(at, 'unexpected character in an action');
@@ -100,8 +100,8 @@ function lexAction(source: string, from: number): { tokens: PositionedToken[]; e
         if (raw !== undefined) return { kind: 'string', text: raw };
         return { kind: 'field', text: whole.slice(1) };
       })();
-      found.push({ ...token, at, spaced });
-      if (found.length > limits.template_action_tokens_max) {
+      tokens.push({ ...token, at, spaced });
+      if (tokens.length > limits.template_action_tokens_max) {
         throw new TemplateError(at, `more than ${limits.template_action_tokens_max} tokens in one action`);
       }
     }

@@ -45,22 +45,22 @@ export function fillDecidingValues(
       fillPlaceholders(text, (name) => (names.has(name) ? findPlainValue(name) : undefined));
     return { command: command.map(fillText), args: args.map(fillText), env: env.map(fillText) };
   };
-  const needed = new Set(
+  const namesToFill = new Set(
     [...collectVariableNames({ command, args, env })].filter((name) => {
       const value = findPlainValue(name);
       return value !== undefined && !SPECIAL_SYNTAX_PATTERN.test(value);
     }),
   );
-  if (needed.size === 0) return { command, args, env };
-  const actualDecisions = describeDecisions({ image, ...fill(needed) });
+  if (namesToFill.size === 0) return { command, args, env };
+  const actualDecisions = describeDecisions({ image, ...fill(namesToFill) });
   const givesSameDecisions = (names: ReadonlySet<string>): boolean =>
     isDeepStrictEqual(describeDecisions({ image, ...fill(names) }), actualDecisions);
   if (givesSameDecisions(new Set())) return { command, args, env };
-  for (const name of Array.from(needed)) {
-    needed.delete(name);
-    if (!givesSameDecisions(needed)) needed.add(name);
+  for (const name of Array.from(namesToFill)) {
+    namesToFill.delete(name);
+    if (!givesSameDecisions(namesToFill)) namesToFill.add(name);
   }
-  return fill(needed);
+  return fill(namesToFill);
 }
 
 /** Whether one of these decisions depends on this text in the command. */

@@ -85,9 +85,9 @@ export function computePartExtent(
   part: PartExtent & Pick<ArchivePart, 'first'>,
   stored: readonly ArchivePart[],
 ): PartExtent {
-  const end = getLastFingerprint(stored);
-  const isContained = (parseFingerprint(end)?.segment ?? '') >= part.first;
-  const all = [part, ...stored.filter(({ fingerprint }) => isContained && fingerprint === end)];
+  const lastFingerprint = getLastFingerprint(stored);
+  const isLastFingerprintInPart = (parseFingerprint(lastFingerprint)?.segment ?? '') >= part.first;
+  const all = [part, ...stored.filter(({ fingerprint }) => isLastFingerprintInPart && fingerprint === lastFingerprint)];
   return {
     until: all.reduce((last, { until }) => (until > last ? until : last), ''),
     position: all.map(({ position = '' }) => position).reduce(pickFurtherPosition),

@@ -61,15 +61,15 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
   ];
 }
 
-function listArchiveProblems({ failure, stored_until: until, gap_since: gap }: ArchiveStatus): BackupProblem[] {
+function listArchiveProblems({ failure, stored_until: until, gap_since: gapSince }: ArchiveStatus): BackupProblem[] {
   const problems: BackupProblem[] = [];
   const since = until === '' ? '' : ` since ${until.replace(/\.\d+/, '')}`;
   if (failure !== '')
     problems.push({ kind: 'log not stored', text: `its WAL has not been archived${since}: ${failure}` });
-  if (gap !== '')
+  if (gapSince !== '')
     problems.push({
       kind: 'gap',
-      text: `its WAL archive has a gap: what was written after ${gap.replace(/\.\d+/, '')} cannot be restored until a new base backup has ended`,
+      text: `its WAL archive has a gap: what was written after ${gapSince.replace(/\.\d+/, '')} cannot be restored until a new base backup has ended`,
     });
   return problems;
 }
@@ -79,19 +79,19 @@ function listArchiveProblems({ failure, stored_until: until, gap_since: gap }: A
  * has ended, and is empty for the first chain.
  */
 function listChainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
-  const { has_base, began_because: because, gap_since, replaced_at: at } = archive;
+  const { has_base, began_because: previousChainEnd, gap_since, replaced_at: replacedAt } = archive;
   const name = shellQuote(ref);
   const problems: BackupProblem[] = [];
-  if (at !== '')
+  if (replacedAt !== '')
     problems.push({
       kind: 'replaced',
-      text: `since ${truncateToSecond(at)}, it has a different database. PostgreSQL's image creates an empty one when it does not find its data`,
-      advice: `If you have changed its image, mount or PGDATA, undo that first. If the data is still missing, use "swarm volume restore --at ${at} --allow-partial ${name}". If the new one is right, use "swarm volume backup --accept ${name}"`,
+      text: `since ${truncateToSecond(replacedAt)}, it has a different database. PostgreSQL's image creates an empty one when it does not find its data`,
+      advice: `If you have changed its image, mount or PGDATA, undo that first. If the data is still missing, use "swarm volume restore --at ${replacedAt} --allow-partial ${name}". If the new one is right, use "swarm volume backup --accept ${name}"`,
     });
-  if (!has_base && because !== '' && gap_since === '')
+  if (!has_base && previousChainEnd !== '' && gap_since === '')
     problems.push({
       kind: 'no base',
-      text: `${because}, so new commits cannot be restored until the next base backup has ended`,
+      text: `${previousChainEnd}, so new commits cannot be restored until the next base backup has ended`,
       advice: 'Nothing, if the database runs: the base backup starts by itself. "swarm volume backups" shows it',
     });
   return problems;

@@ -108,10 +108,10 @@ export function withoutStandby(volume: Volume, disposition: CloneDisposition, no
   // restart): the next primary must prove that it has this WAL before the clones are deleted.
   if (disposition === 'redundant')
     return { ...volume, standby: { ...baseStatus, history, unproven, left: Object.fromEntries(listClones(volume)) } };
-  const filled = listClonesWithData(volume);
-  const left = Object.fromEntries(listClones(volume).filter(([id]) => !filled.some(([other]) => other === id)));
-  const kept = filled.map(([id, nodeId]) => convertCloneToCopy(id, nodeId, disposition, now));
-  return { ...volume, standby: { ...baseStatus, left }, copies: [...volume.copies, ...kept] };
+  const clonesWithData = listClonesWithData(volume);
+  const left = Object.fromEntries(listClones(volume).filter(([id]) => !clonesWithData.some(([other]) => other === id)));
+  const keptCopies = clonesWithData.map(([id, nodeId]) => convertCloneToCopy(id, nodeId, disposition, now));
+  return { ...volume, standby: { ...baseStatus, left }, copies: [...volume.copies, ...keptCopies] };
 }
 
 /**
@@ -157,29 +157,29 @@ export interface TrueCopyChange {
  * means that older data has replaced newer data, and `found` that no record knew the copy. `missing` says whether the
  * node still has the true copy (`present`).
  */
-export function withTrueCopy(stored: Volume, change: TrueCopyChange): Volume {
+export function withTrueCopy(storedVolume: Volume, change: TrueCopyChange): Volume {
   const { nodeId, mark, oldCopy, clones = markSplit('lost'), setAside = '', now } = change;
-  const volume = withNextGeneration(stored, clones, now);
-  const replaced = findCopyOnNode(volume, nodeId);
-  const copies = volume.copies.filter((copy) => copy !== replaced).map(invalidateUserCopy);
+  const volume = withNextGeneration(storedVolume, clones, now);
+  const copyOnNewNode = findCopyOnNode(volume, nodeId);
+  const copies = volume.copies.filter((copy) => copy !== copyOnNewNode).map(invalidateUserCopy);
   const leavesOldCopy =
     volume.has_data && volume.missing !== 'gone' && volume.node_id !== '' && volume.node_id !== nodeId;
   if (leavesOldCopy)
     copies.push(makeVolumeCopy({ node_id: volume.node_id, mark: volume.mark, since: now, ...oldCopy }));
   if (setAside !== '') {
-    const before = replaced
-      ? invalidateUserCopy(replaced)
+    const setAsideState = copyOnNewNode
+      ? invalidateUserCopy(copyOnNewNode)
       : nodeId === volume.node_id
         ? markStale(now)
         : markSplit('found');
-    copies.push(makeVolumeCopy({ since: now, ...before, node_id: nodeId, name: setAside, mark: '' }));
+    copies.push(makeVolumeCopy({ since: now, ...setAsideState, node_id: nodeId, name: setAside, mark: '' }));
   }
   return {
     ...volume,
     node_id: nodeId,
     // On a node without a copy, there is no data until a task has started.
-    has_data: replaced !== undefined,
-    mark: mark ?? replaced?.mark ?? '',
+    has_data: copyOnNewNode !== undefined,
+    mark: mark ?? copyOnNewNode?.mark ?? '',
     missing: 'present',
     copies,
   };

@@ -131,11 +131,11 @@ const DOUBT_DESCRIBERS: Record<
     const clone = ids.includes(node_id) ? standby?.last_clone : null;
     const promotion = clone ? `The standby on ${formatter.formatNode(clone.node_id)} can then be promoted. ` : '';
     const nodes = ids.map((id) => formatter.formatNode(id)).sort();
-    const [them, they] = nodes.length === 1 ? ['it', 'it is'] : ['them', 'they are'];
+    const [themOrIt, theyAreOrItIs] = nodes.length === 1 ? ['it', 'it is'] : ['them', 'they are'];
     return {
       text: `volume ${name} may have newer data on ${formatShortList(nodes)}, from which there is no answer since the managers were recovered`,
       advice:
-        `Bring ${them} back. If ${they} gone for good, use "swarm node rm --force ${ids
+        `Bring ${themOrIt} back. If ${theyAreOrItIs} gone for good, use "swarm node rm --force ${ids
           .map((id) => formatter.formatNodeArgument(id))
           .sort()
           .join(' ')}". ` + `${promotion}To wait no longer, ${formatter.listRecoveryOptions().join(', or ')}`,
@@ -143,16 +143,16 @@ const DOUBT_DESCRIBERS: Record<
   },
   missing: ({ name, node_id, missing }, formatter) => {
     const node = formatter.formatNode(node_id);
-    const accept = formatter.formatUseCommand(node_id);
+    const acceptCommand = formatter.formatUseCommand(node_id);
     const options = formatter.listRecoveryOptions().join(', or ');
     return missing === 'gone'
       ? {
           text: `volume ${name} had data on node ${node}, but that is gone`,
-          advice: `If you put it back by hand, accept it with ${accept}. Otherwise ${options}`,
+          advice: `If you put it back by hand, accept it with ${acceptCommand}. Otherwise ${options}`,
         }
       : {
           text: `volume ${name} on node ${node} is not the copy that its tasks have used last`,
-          advice: `If it has the right data, as after you have filled it by hand, accept it with ${accept}. Otherwise ${options}`,
+          advice: `If it has the right data, as after you have filled it by hand, accept it with ${acceptCommand}. Otherwise ${options}`,
         };
   },
   bypassed: ({ name, node_id, spread_services: services }, formatter) => ({
@@ -161,30 +161,32 @@ const DOUBT_DESCRIBERS: Record<
   }),
   split: (volume, formatter) => {
     const copies = volume.copies.filter(({ state }) => state === 'split');
-    const returned = copies.find((copy) => isReturnedTrueCopy(volume, copy));
+    const returnedCopy = copies.find((copy) => isReturnedTrueCopy(volume, copy));
     const descriptions = copies.map(
       (copy) =>
-        `${formatter.formatCopy(copy)} (${copy === returned ? 'its host has joined again' : isClone(copy) ? 'it was the standby of the former data' : SPLIT_CAUSE_TEXTS[copy.cause]})`,
+        `${formatter.formatCopy(copy)} (${copy === returnedCopy ? 'its host has joined again' : isClone(copy) ? 'it was the standby of the former data' : SPLIT_CAUSE_TEXTS[copy.cause]})`,
     );
     const clones = copies
       .filter(isClone)
       .map(({ node_id, name }) => `. Or stop the service, and ${formatter.describeReturnToClone(node_id, name)}`);
-    const other = clones.length < copies.length ? ', or name another node there' : '';
+    const otherNodeHint = clones.length < copies.length ? ', or name another node there' : '';
     const isNodeKnown = formatter.hasNode(volume.node_id);
-    const lacking = isNodeKnown ? `the copy in use on ${formatter.formatNode(volume.node_id)} lacks` : 'its tasks lack';
-    const keep =
+    const lacksClause = isNodeKnown
+      ? `the copy in use on ${formatter.formatNode(volume.node_id)} lacks`
+      : 'its tasks lack';
+    const keepCommand =
       isNodeKnown && volume.missing === 'present' ? ` with ${formatter.formatUseCommand(volume.node_id)}` : '';
-    if (keep && !mayLackData(volume))
+    if (keepCommand && !mayLackData(volume))
       return {
         text: `volume ${volume.name} has failed over, and the data of its former primary is kept in ${copies.map((copy) => formatter.formatCopy(copy)).join(' and ')}`,
-        advice: `The copy in use has every confirmed commit, unless a session had turned synchronous_commit off. Accept it${keep}. Nothing is deleted`,
+        advice: `The copy in use has every confirmed commit, unless a session had turned synchronous_commit off. Accept it${keepCommand}. Nothing is deleted`,
       };
     return {
-      text: `volume ${volume.name} is split: ${descriptions.join(' and ')} may have data that ${lacking}`,
-      advice: returned
-        ? `${formatter.formatNode(returned.node_id)} has joined with the data: go on with ${formatter.formatUseCommand(returned.node_id)}`
-        : keep
-          ? `Compare the copies. Then keep the one in use${keep}${other}. Nothing is deleted${clones.at(-1) ?? ''}`
+      text: `volume ${volume.name} is split: ${descriptions.join(' and ')} may have data that ${lacksClause}`,
+      advice: returnedCopy
+        ? `${formatter.formatNode(returnedCopy.node_id)} has joined with the data: go on with ${formatter.formatUseCommand(returnedCopy.node_id)}`
+        : keepCommand
+          ? `Compare the copies. Then keep the one in use${keepCommand}${otherNodeHint}. Nothing is deleted${clones.at(-1) ?? ''}`
           : `Choose the copy to go on with: ${formatter.formatUseCommand()}`,
     };
   },
@@ -253,12 +255,12 @@ class VolumeAdviceFormatter {
     const recovery = this.#describeMemberRecovery(membership);
     if (!membership.isGuessed) return [recovery];
     const needsAloneFlag = isMemberRestoreRefused(membership, this.#view.cluster());
-    const older = listFallbacks(this.#volume, this.#view)
+    const olderDataOptions = listFallbacks(this.#volume, this.#view)
       .filter(({ asOf }) => asOf !== Infinity)
       .map((candidate) => this.#describeFallback(candidate, needsAloneFlag));
-    const independent = older.length > 0 ? older.join(' or ') : this.#startEmptyAdvice;
+    const independentAdvice = olderDataOptions.length > 0 ? olderDataOptions.join(' or ') : this.#startEmptyAdvice;
     return [
-      `if the replicas of ${membership.service.spec.name} are independent, ${independent}`,
+      `if the replicas of ${membership.service.spec.name} are independent, ${independentAdvice}`,
       `if they form one clustered store, ${recovery}`,
     ];
   }

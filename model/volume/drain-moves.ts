@@ -65,14 +65,14 @@ export async function ensureReplicasFollowMoves(
     (task) => isDesiredToRun(task) && !isTerminal(task.status.state) && getDataNodeId(task) !== '',
   );
   for (const { name, services } of volumesWithData) {
-    const users = tasks.filter((task) => listStableVolumeNames(task).includes(name));
-    const replicas = users.filter(({ slot, job_iteration, run }) => slot > 0 && job_iteration === null && !run);
+    const mountingTasks = tasks.filter((task) => listStableVolumeNames(task).includes(name));
+    const replicas = mountingTasks.filter(({ slot, job_iteration, run }) => slot > 0 && job_iteration === null && !run);
     const [strandedService] =
       [...groupBy(replicas, ({ service_name }) => service_name)].find(
         ([service, serviceTasks]) =>
           !services.includes(service) && serviceTasks.every((task) => getDataNodeId(task) === node.id),
       ) ?? [];
-    if (strandedService === undefined || !users.some((task) => writesToVolume(task, name))) continue;
+    if (strandedService === undefined || !mountingTasks.some((task) => writesToVolume(task, name))) continue;
     const why =
       `all replicas of ${strandedService} have their volume ${name} on ${getNodeName(node)}, and would not move with it. ` +
       `Give the volume "x-shared: true", or "x-on-loss: empty" if they can do without its data`;
@@ -186,10 +186,10 @@ function findRefusal(
   const name = getNodeName(node);
   const createRefusal = (why: string, remedy: string): Error =>
     swarmError('DRAIN_WITHOUT_MOVE', { why, node: name }, { suggestion: `. ${remedy}` });
-  const abandoned = unmovable.find(({ volume }) => resolveOnLossPolicy(volume, cluster) === 'empty');
-  if (abandoned)
+  const wouldStartEmpty = unmovable.find(({ volume }) => resolveOnLossPolicy(volume, cluster) === 'empty');
+  if (wouldStartEmpty)
     return createRefusal(
-      abandoned.why,
+      wouldStartEmpty.why,
       `In a drain, its tasks would start empty on another node. To accept that, leave out --move-volumes. To prevent it, give the volume "x-on-loss: wait"`,
     );
   if (moves.length > 0 || unmovable.length === 0) return undefined;

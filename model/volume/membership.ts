@@ -60,8 +60,9 @@ export const isMemberRestoreRefused = (
 /** Returns a clause with the commands that restore the whole store. */
 export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: StoreMembership): string {
   const all = `all members of ${getStoreName(service.spec)}`;
-  const hasSets = services.every(({ spec }) => spec.stack_backup);
-  if (stack !== undefined && hasSets) return `restore ${all} together with "swarm stack restore ${shellQuote(stack)}"`;
+  const hasStackBackups = services.every(({ spec }) => spec.stack_backup);
+  if (stack !== undefined && hasStackBackups)
+    return `restore ${all} together with "swarm stack restore ${shellQuote(stack)}"`;
   const names = services.map(({ spec }) => spec.name).sort();
   return `stop ${all} with "swarm service stop ${names.join(' ')}", and restore each from a backup of the same moment`;
 }

@@ -34,7 +34,7 @@ export const getDataNodeId = ({ node_id, data_node_id }: Task): string => node_i
  * that was only read is empty or outdated, so a writer's copy is preferred.
  */
 export function chooseSharedRecord(
-  users: readonly MountingService[],
+  mountingServices: readonly MountingService[],
   { records, getNode, isPlaceable }: SharedRecordCandidates,
 ): Volume | undefined {
   const isUsedByService = (volume: Volume, { name, tasks }: MountingService): boolean =>
@@ -43,14 +43,14 @@ export function chooseSharedRecord(
   const isAlreadyShared = (volume: Volume): boolean => volume.policy.shared_by_tasks && volume.services.length > 0;
   const isCandidate = (volume: Volume): boolean =>
     isAlreadyShared(volume) ||
-    users.some((user) => user.shares && isUsedByService(volume, user)) ||
+    mountingServices.some((service) => service.shares && isUsedByService(volume, service)) ||
     isPlaceable(volume);
   const preferences: readonly ((volume: Volume) => boolean)[] = [
     isAlreadyShared,
-    (volume) => users.some(({ name, writes, shares }) => writes && shares && isServiceBoundTo(volume, name)),
+    (volume) => mountingServices.some(({ name, writes, shares }) => writes && shares && isServiceBoundTo(volume, name)),
     ({ has_data }) => has_data,
-    (volume) => users.some((user) => user.writes && isUsedByService(volume, user)),
-    (volume) => users.some(({ name, shares }) => shares && isServiceBoundTo(volume, name)),
+    (volume) => mountingServices.some((service) => service.writes && isUsedByService(volume, service)),
+    (volume) => mountingServices.some(({ name, shares }) => shares && isServiceBoundTo(volume, name)),
     hasBoundServices,
     (volume) => getNode(volume)?.status.state === 'ready',
   ];

@@ -60,9 +60,9 @@ export const startsPostgres = (args: readonly string[]): boolean => /^(postgres$
 
 /** A placeholder in the command stands for a "sealed" variable: a secret value that only the task's node fills in. */
 export function findStandbyCommandProblem(args: readonly string[]): string | undefined {
-  const [sealed] = startsPostgres(args) ? [] : listPlaceholderNames(args[0] ?? '');
-  if (sealed !== undefined)
-    return `its command cannot be checked, since ${sealed} is sealed. If it is no password, store it with "swarm stack env set --plain"`;
+  const [sealedVariable] = startsPostgres(args) ? [] : listPlaceholderNames(args[0] ?? '');
+  if (sealedVariable !== undefined)
+    return `its command cannot be checked, since ${sealedVariable} is sealed. If it is no password, store it with "swarm stack env set --plain"`;
   if (!startsPostgres(args))
     return 'the command must be "postgres" with options, or only options, since the standby runs it too';
   // PostgreSQL ignores the case of a setting's name, and treats dashes as underscores.

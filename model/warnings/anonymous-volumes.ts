@@ -34,34 +34,34 @@ export async function listAnonymousVolumeWarnings(
   { cluster, call }: ClusterAccess<'listAnonymousVolumes' | 'findImageVolumes'>,
 ): Promise<string[]> {
   if (!forecast) return [];
-  const replaced = [...new Set(forecast.restarted.map(({ service_name }) => service_name))];
+  const replacedServices = [...new Set(forecast.restarted.map(({ service_name }) => service_name))];
   // A job that uses a database's image only for its client has no data to keep.
   const changed = services.filter(({ spec, before }) => !isJob(spec) && (!before || mayGainVolumes(spec, before)));
   const images = [...new Set(changed.flatMap(({ spec, before }) => [spec, before ?? spec].map(getImage)))];
-  const [listed, found] = await Promise.all([
-    replaced.length > 0
-      ? ignoreSwarmError(cluster.listAnonymousVolumes({ services: replaced, node_ids: [] }, call))
+  const [volumesResponse, imagesResponse] = await Promise.all([
+    replacedServices.length > 0
+      ? ignoreSwarmError(cluster.listAnonymousVolumes({ services: replacedServices, node_ids: [] }, call))
       : undefined,
-    images.length > 0 ? ignoreSwarmError(cluster.findImageVolumes({ images: images }, call)) : undefined,
+    images.length > 0 ? ignoreSwarmError(cluster.findImageVolumes({ images }, call)) : undefined,
   ]);
-  const listDeclared = (spec: ServiceSpec): string[] => {
+  const listDeclaredTargets = (spec: ServiceSpec): string[] => {
     const image = getImage(spec);
-    const targets = found?.images.find((entry) => entry.image === image)?.targets ?? guessImageVolumes(image);
+    const targets = imagesResponse?.images.find((entry) => entry.image === image)?.targets ?? guessImageVolumes(image);
     return targets.filter((target) => mayHoldData(spec, normalizeMountTarget(target)));
   };
   return services.flatMap((change) => {
     const { spec, before } = change;
-    const existing = (listed?.volumes ?? []).filter(({ service }) => service === spec.name);
-    const declared = changed.includes(change) ? listDeclared(spec) : [];
+    const existingVolumes = (volumesResponse?.volumes ?? []).filter(({ service }) => service === spec.name);
+    const declaredTargets = changed.includes(change) ? listDeclaredTargets(spec) : [];
     // A node that answers late lists none of its volumes, which must not make them look new.
-    const knownTargets = before ? listAnonymousTargets(before, listDeclared(before)) : [];
+    const knownTargets = before ? listAnonymousTargets(before, listDeclaredTargets(before)) : [];
     return [
-      ...listShadowWarnings(spec, declared, existing),
-      ...listNewVolumeWarnings(spec, declared, [
+      ...listShadowWarnings(spec, declaredTargets, existingVolumes),
+      ...listNewVolumeWarnings(spec, declaredTargets, [
         ...knownTargets,
-        ...existing.map(({ target }) => normalizeMountTarget(target)),
+        ...existingVolumes.map(({ target }) => normalizeMountTarget(target)),
       ]),
-      ...listLeftBehindWarnings(spec, existing, forecast),
+      ...listLeftBehindWarnings(spec, existingVolumes, forecast),
     ];
   });
 }
@@ -105,13 +105,15 @@ const ignoreSwarmError = <Answer>(request: Promise<Answer>): Promise<Answer | un
  */
 function listShadowWarnings(
   spec: ServiceSpec,
-  declared: readonly string[],
-  existing: readonly AnonymousVolume[],
+  declaredTargets: readonly string[],
+  existingVolumes: readonly AnonymousVolume[],
 ): string[] {
-  const knownTargets = existing.map(({ target }) => normalizeMountTarget(target));
-  const written = existing.filter(({ is_written }) => is_written).map(({ target }) => normalizeMountTarget(target));
+  const knownTargets = existingVolumes.map(({ target }) => normalizeMountTarget(target));
+  const written = existingVolumes
+    .filter(({ is_written }) => is_written)
+    .map(({ target }) => normalizeMountTarget(target));
   const paths = new Set([
-    ...declared.map(normalizeMountTarget).filter((path) => !knownTargets.includes(path)),
+    ...declaredTargets.map(normalizeMountTarget).filter((path) => !knownTargets.includes(path)),
     ...written,
   ]);
   return [...paths].flatMap((path) => {
@@ -131,10 +133,10 @@ function listShadowWarnings(
  */
 function listNewVolumeWarnings(
   spec: ServiceSpec,
-  declared: readonly string[],
+  declaredTargets: readonly string[],
   knownTargets: readonly string[],
 ): string[] {
-  const targets = listAnonymousTargets(spec, declared).filter(
+  const targets = listAnonymousTargets(spec, declaredTargets).filter(
     (target) =>
       !knownTargets.includes(target) && !isCacheVolume(spec, target) && !findShadowedMount(getMounts(spec), target),
   );
@@ -149,10 +151,10 @@ function listNewVolumeWarnings(
 
 function listLeftBehindWarnings(
   spec: ServiceSpec,
-  existing: readonly AnonymousVolume[],
+  existingVolumes: readonly AnonymousVolume[],
   { nodes }: ChangeForecast,
 ): string[] {
-  const written = existing.filter(({ is_written, target }) => is_written && !isCacheVolume(spec, target));
+  const written = existingVolumes.filter(({ is_written, target }) => is_written && !isCacheVolume(spec, target));
   const getVolumeNodeName = ({ node_id }: AnonymousVolume): string => {
     const node = nodes.get(node_id);
     return node ? getNodeName(node) : node_id;

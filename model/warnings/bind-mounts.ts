@@ -106,17 +106,17 @@ function listSplitFolderWarnings(
 
 /** Warns only once: when the service gets the folder, or loses whatever has pinned it to one node. */
 function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: BindMountContext): string[] {
-  const known = before ? listUnpinnedFolders(before, context) : [];
-  const folders = listUnpinnedFolders(spec, context).filter((folder) => !known.includes(folder));
+  const alreadyUnpinned = before ? listUnpinnedFolders(before, context) : [];
+  const folders = listUnpinnedFolders(spec, context).filter((folder) => !alreadyUnpinned.includes(folder));
   if (folders.length === 0) return [];
   const constraint = `node.hostname==${(before && findPinnedNode(before, context)?.description?.hostname) || 'NODE'}`;
-  const how =
+  const pinAdvice =
     spec.labels[STACK_LABEL] === undefined
       ? `"swarm service update --constraint-add ${shellQuote(constraint)} ${shellQuote(spec.name)}"`
       : `"${constraint}" under deploy.placement.constraints`;
   return [
     `${spec.name}: its tasks can run on several nodes, and each uses the ${formatShortList(folders)} of its own host. ` +
-      `For a single copy of the data, use a named volume, or keep the service on one node with ${how}. ` +
+      `For a single copy of the data, use a named volume, or keep the service on one node with ${pinAdvice}. ` +
       `If all nodes have the same files there, give it the label ${SHARED_PATHS_LABEL}=${folders.join(',')}`,
   ];
 }
@@ -148,6 +148,6 @@ function findPinnedNode(spec: ServiceSpec, context: BindMountContext): Node | un
   const withData = context.nodes.filter(
     ({ id, host_paths }) => ids.includes(id) || host_paths.some(({ services }) => services.includes(spec.name)),
   );
-  const [only, more] = withData.length > 0 ? withData : listEligibleNodes(spec, context);
-  return more ? undefined : only;
+  const [onlyNode, secondNode] = withData.length > 0 ? withData : listEligibleNodes(spec, context);
+  return secondNode ? undefined : onlyNode;
 }

@@ -42,10 +42,10 @@ function listTakeoverWarnings(
   { name, node, volumes }: ComposeProject,
   { stack, added }: ComposeWarningContext,
 ): string[] {
-  const taken = added.filter((volumeName) => volumes.some((volume) => volume.name === volumeName));
-  if (taken.length === 0) return [];
+  const takenOverVolumes = added.filter((volumeName) => volumes.some((volume) => volume.name === volumeName));
+  if (takenOverVolumes.length === 0) return [];
   return [
-    `stack ${stack} takes over ${formatVolumeList(taken)} of the Compose project ${name} on ${node}, with the data. "docker compose down -v" would delete that data`,
+    `stack ${stack} takes over ${formatVolumeList(takenOverVolumes)} of the Compose project ${name} on ${node}, with the data. "docker compose down -v" would delete that data`,
   ];
 }
 
@@ -64,12 +64,12 @@ function listOtherProjectWarnings(context: ComposeWarningContext): string[] {
     .sort((a, b) => b.volumes.length - a.volumes.length);
   const similar = candidates.filter(({ project: { name } }) => name.includes(stack) || stack.includes(name));
   return (similar.length > 0 ? similar : candidates).slice(0, CANDIDATES_MAX).map(({ project, volumes }) => {
-    const empty = formatVolumeList(volumes.map(({ key }) => `${stack}_${key}`));
-    const naming = volumes.map(({ key, name }) => `${key} "name: ${name}"`).join(', ');
+    const emptyVolumesText = formatVolumeList(volumes.map(({ key }) => `${stack}_${key}`));
+    const nameSettings = volumes.map(({ key, name }) => `${key} "name: ${name}"`).join(', ');
     return (
-      `stack ${stack} starts with ${empty} empty, but the Compose project ${project.name} on ${project.node} has ` +
+      `stack ${stack} starts with ${emptyVolumesText} empty, but the Compose project ${project.name} on ${project.node} has ` +
       `${formatShortList(volumes.map(({ name }) => name))}. If the stack continues that project, deploy it under the name ` +
-      `${project.name}, or give the volume ${naming} in the stack file`
+      `${project.name}, or give the volume ${nameSettings} in the stack file`
     );
   });
 }
@@ -84,13 +84,17 @@ function matchesNewVolume(
   context: ComposeWarningContext,
 ): boolean {
   const stackVolume = `${context.stack}_${key}`;
-  const users = context.services.filter(({ spec }) => listLocalVolumes(spec.task_template).includes(stackVolume));
-  if (!context.missing.includes(stackVolume) || users.length === 0) return false;
+  const mountingServices = context.services.filter(({ spec }) =>
+    listLocalVolumes(spec.task_template).includes(stackVolume),
+  );
+  if (!context.missing.includes(stackVolume) || mountingServices.length === 0) return false;
   const listTargets = (mounts: readonly ComposeMount[], source: string): string[] =>
     mounts.filter((mount) => mount.source === source).map(({ target }) => normalizeMountTarget(target));
-  const ours = users.flatMap(({ spec }) => listTargets(spec.task_template.container_spec.mounts, stackVolume));
-  const theirs = containers.flatMap(({ mounts }) => listTargets(mounts, name));
-  return theirs.length === 0 || theirs.some((target) => ours.includes(target));
+  const stackTargets = mountingServices.flatMap(({ spec }) =>
+    listTargets(spec.task_template.container_spec.mounts, stackVolume),
+  );
+  const composeTargets = containers.flatMap(({ mounts }) => listTargets(mounts, name));
+  return composeTargets.length === 0 || composeTargets.some((target) => stackTargets.includes(target));
 }
 
 /**
@@ -109,10 +113,10 @@ function listLeftBehindWarnings(
     if (type === 'bind') {
       if (!isEmpty || !mayHaveData(source)) return [];
       /** `project_mounts` are the local folders that a deploy uploads into volumes. */
-      const isOfProject = spec.task_template.container_spec.project_mounts.some(
+      const isUploadedFolder = spec.task_template.container_spec.project_mounts.some(
         ({ volume }) => volume === ownMount.source,
       );
-      const remedy = isOfProject
+      const remedy = isUploadedFolder
         ? `"swarm stack deploy --convert-folders" in the project's folder there`
         : `"tar -C ${shellQuote(source)} -c . | swarm volume cp - ${node}:${ownMount.source}" there before you deploy`;
       return [`${prefix} ${source} on ${node}. To take it along, stop Compose and run ${remedy}`];

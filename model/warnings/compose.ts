@@ -31,19 +31,19 @@ export async function listComposeWarnings(
   if (!forecast || stack === undefined) return [];
   const claims = services.flatMap(({ spec }) => listClaims(spec));
   const previousClaims = new Set(services.flatMap(({ before }) => (before ? listClaims(before) : [])).map(formatClaim));
-  const added = claims.filter((claim) => !previousClaims.has(formatClaim(claim)));
+  const addedClaims = claims.filter((claim) => !previousClaims.has(formatClaim(claim)));
   const hasNewService = services.some(({ before }) => !before);
   if (claims.length === 0 && !hasNewService) return [];
-  const volumes = [...new Set(added.filter(({ kind }) => kind === 'volume').map(({ name }) => name))];
+  const volumes = [...new Set(addedClaims.filter(({ kind }) => kind === 'volume').map(({ name }) => name))];
   try {
     /** If nothing is new, the managers wait only briefly for the nodes' answers. */
-    const is_quick = added.length === 0 && !hasNewService;
+    const is_quick = addedClaims.length === 0 && !hasNewService;
     const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
     const missing = volumes.filter((name) => !existing_volumes.includes(name) && !filled.includes(name));
     const context: ComposeWarningContext = { stack, services, projects, added: volumes, missing };
     // Another project may share a folder on purpose, so it is only reported when the stack first claims the resource.
     const running = projects.flatMap((project) =>
-      listRunningProjectWarnings(project, project.name === stack ? claims : added, context),
+      listRunningProjectWarnings(project, project.name === stack ? claims : addedClaims, context),
     );
     return [...running, ...listComposeDataWarnings(context)];
   } catch (error) {
@@ -89,19 +89,23 @@ function listRunningProjectWarnings(
 ): string[] {
   const { name, node, folder, containers } = project;
   const running = containers.filter(({ is_running }) => is_running);
-  const theirs = running.flatMap(({ mounts, ports }) => [...mounts.flatMap(toMountClaims), ...ports.map(toPortClaim)]);
-  const shared = [
-    ...new Set(claims.filter((claim) => theirs.some((other) => claimsConflict(claim, other))).map(formatClaim)),
+  const composeClaims = running.flatMap(({ mounts, ports }) => [
+    ...mounts.flatMap(toMountClaims),
+    ...ports.map(toPortClaim),
+  ]);
+  const conflictingClaims = [
+    ...new Set(claims.filter((claim) => composeClaims.some((other) => claimsConflict(claim, other))).map(formatClaim)),
   ];
   const keys = name === stack ? services.map(({ spec }) => stripStackPrefix(stack, spec.name)) : [];
   const duplicates = keys.filter((key) => running.some(({ service }) => service === key));
-  if (shared.length + duplicates.length === 0) return [];
+  if (conflictingClaims.length + duplicates.length === 0) return [];
   const what =
-    shared.length > 0
-      ? `which also uses ${formatShortList(shared)}`
+    conflictingClaims.length > 0
+      ? `which also uses ${formatShortList(conflictingClaims)}`
       : `so ${formatShortList(duplicates)} would run twice`;
-  const down = folder === '' ? `"docker compose -p ${shellQuote(name)} down"` : `"docker compose down" in ${folder}`;
+  const downCommand =
+    folder === '' ? `"docker compose -p ${shellQuote(name)} down"` : `"docker compose down" in ${folder}`;
   return [
-    `Docker Compose still runs the project ${name} on ${node}, ${what}. First run ${down} on that host, without -v, which would delete its volumes`,
+    `Docker Compose still runs the project ${name} on ${node}, ${what}. First run ${downCommand} on that host, without -v, which would delete its volumes`,
   ];
 }

@@ -68,7 +68,7 @@ export async function listDataLeftWarnings(
 ): Promise<string[]> {
   const { cluster, call } = access;
   const { tasks } = await cluster.listTasks({ filters: { node: { values: [node.id] } } }, call);
-  const withData = (await collectItems(tasks))
+  const tasksWithData = (await collectItems(tasks))
     .filter(({ service_labels }) => !isStandby(service_labels))
     .filter(
       (task) =>
@@ -77,17 +77,21 @@ export async function listDataLeftWarnings(
     );
   const isDrain = spec.availability === 'drain';
   // A paused node keeps its tasks.
-  if (withData.length === 0 || spec.availability === 'pause' || (isDrain && node.spec.availability === 'drain'))
+  if (tasksWithData.length === 0 || spec.availability === 'pause' || (isDrain && node.spec.availability === 'drain'))
     return [];
-  const named = { name: getNodeName(node), node };
-  const known = await fetchVolumeRecords(access);
+  const namedNode = { name: getNodeName(node), node };
+  const volumeRecords = await fetchVolumeRecords(access);
   // A drain switches a database over to its standby, if that is in sync.
-  const switching = isDrain ? listBoundVolumesOnNode(node, known.volumes).filter(isStandbyInSync) : [];
-  const records = { ...known, moving: [...moving, ...switching.map(({ name }) => name)] };
-  const leaving = isDrain ? withData : listUnfitTasks(node, { ...node, spec }, withData, await fetchServices(access));
+  const volumesWithStandby = isDrain ? listBoundVolumesOnNode(node, volumeRecords.volumes).filter(isStandbyInSync) : [];
+  const records = { ...volumeRecords, moving: [...moving, ...volumesWithStandby.map(({ name }) => name)] };
+  const leaving = isDrain
+    ? tasksWithData
+    : listUnfitTasks(node, { ...node, spec }, tasksWithData, await fetchServices(access));
   const impact = computeTaskImpact(node, leaving, records);
   return [
-    ...(isDrain ? await listDrainWarnings(access, named, spec, impact, records) : listUnfitWarnings(named, impact)),
+    ...(isDrain
+      ? await listDrainWarnings(access, namedNode, spec, impact, records)
+      : listUnfitWarnings(namedNode, impact)),
     ...(await listFolderWarnings(access, { from: node, isExcluded: !isDrain }, leaving, records)),
   ];
 }
@@ -137,12 +141,18 @@ async function listFolderWarnings(
     const serviceTasks = writers.filter(({ service_id }) => service_id === id);
     const others = serviceTasks.length > 0 ? listAllowedNodes(spec, { nodes }) : [];
     const context = { cluster: records.cluster, from, others, isExcluded };
-    const waits = serviceTasks.map((task) => ({ task, paths: listAwaitedPaths(task, spec, context) }));
-    const moving = waits.flatMap(({ task, paths }) => (paths.length > 0 || followsVolume(task) ? [] : task));
-    const [only, more] = others;
+    const awaitedPathsByTask = serviceTasks.map((task) => ({ task, paths: listAwaitedPaths(task, spec, context) }));
+    const moving = awaitedPathsByTask.flatMap(({ task, paths }) =>
+      paths.length > 0 || followsVolume(task) ? [] : task,
+    );
+    const [onlyNode, secondNode] = others;
     return [
-      ...waits.flatMap(({ task, paths }) => (paths.length > 0 ? formatAwaitedFolderWarning(task, paths, context) : [])),
-      ...(only ? listLeftFolderWarnings({ tasks: moving, from, spec, to: more ? undefined : getNodeName(only) }) : []),
+      ...awaitedPathsByTask.flatMap(({ task, paths }) =>
+        paths.length > 0 ? formatAwaitedFolderWarning(task, paths, context) : [],
+      ),
+      ...(onlyNode
+        ? listLeftFolderWarnings({ tasks: moving, from, spec, to: secondNode ? undefined : getNodeName(onlyNode) })
+        : []),
     ];
   });
 }
@@ -234,7 +244,7 @@ interface TaskImpact {
 }
 
 function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeState): TaskImpact {
-  const found = { waiting: [] as string[], empty: [] as string[], isMovable: false };
+  const impact = { waiting: [] as string[], empty: [] as string[], isMovable: false };
   // Skip WAL receivers (helper services that archive a database's log): the next receiver gets the WAL that it needs
   // from its database.
   for (const task of tasks.filter(
@@ -250,10 +260,10 @@ function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeSt
     const bound = boundVolumes.filter(({ name }) => staying.includes(name));
     if (staying.length === 0) continue;
     const waits = bound.some((volume) => resolveOnLossPolicy(volume, records.cluster) !== 'empty');
-    found[waits ? 'waiting' : 'empty'].push(`${task.service_name}.${task.slot} (${staying.join(', ')})`);
-    found.isMovable ||= !waits && bound.length > 0;
+    impact[waits ? 'waiting' : 'empty'].push(`${task.service_name}.${task.slot} (${staying.join(', ')})`);
+    impact.isMovable ||= !waits && bound.length > 0;
   }
-  return { ...found, waiting: found.waiting.sort().join('; '), empty: found.empty.sort().join('; ') };
+  return { ...impact, waiting: impact.waiting.sort().join('; '), empty: impact.empty.sort().join('; ') };
 }
 
 /**

@@ -12,13 +12,13 @@ export async function listDependencyWarnings(
   { services, removed = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listServices'>,
 ): Promise<string[]> {
-  const outside = depends_on
+  const dependenciesOutsideChange = depends_on
     .filter(({ service, required }) => required && !services.some(({ spec }) => spec.name === service))
     .map(({ service }) => service);
-  if (outside.length === 0) return [];
-  const listed = await cluster.listServices({ filters: { name: { values: outside } } }, call);
-  const stored = new Set((await collectItems(listed.services)).map(({ service }) => service.spec.name));
-  return outside
-    .filter((service) => !stored.has(service) || removed.includes(service))
+  if (dependenciesOutsideChange.length === 0) return [];
+  const listed = await cluster.listServices({ filters: { name: { values: dependenciesOutsideChange } } }, call);
+  const existingNames = new Set((await collectItems(listed.services)).map(({ service }) => service.spec.name));
+  return dependenciesOutsideChange
+    .filter((service) => !existingNames.has(service) || removed.includes(service))
     .map((service) => `${name}: it will wait for service ${service}, which does not exist`);
 }

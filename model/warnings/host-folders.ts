@@ -34,8 +34,8 @@ export interface TaskDeparture {
 export function listPathsLeftBehind(task: Task, { from, spec }: Pick<TaskDeparture, 'from' | 'spec'>): string[] {
   const labels = spec?.labels ?? task.service_labels;
   const isLeftBehind = (path: string): boolean => {
-    const found = getHostPathState(from, path);
-    return !found.shared && found.content !== 'special' && !isDeclaredShared({ labels }, path);
+    const pathState = getHostPathState(from, path);
+    return !pathState.shared && pathState.content !== 'special' && !isDeclaredShared({ labels }, path);
   };
   return listWritableFolders(task.spec)
     .filter((source) => !spec || listWritableFolders(spec.task_template).includes(source))
@@ -82,10 +82,11 @@ export function listAwaitedPaths(
     others
       .map((node) => getHostPathState(node, path))
       .some(
-        (found) => mayReachSameData(getHostPathState(from, path), found) || (isExcluded && !isMissingOrEmpty(found)),
+        (pathState) =>
+          mayReachSameData(getHostPathState(from, path), pathState) || (isExcluded && !isMissingOrEmpty(pathState)),
       );
-  const followed = listHostBinds(task).filter((bind) => bind.writes && mustFollowData(spec, bind, task));
-  return followed.map(({ path }) => path).filter((path) => !isAvailableElsewhere(path));
+  const bindsWithData = listHostBinds(task).filter((bind) => bind.writes && mustFollowData(spec, bind, task));
+  return bindsWithData.map(({ path }) => path).filter((path) => !isAvailableElsewhere(path));
 }
 
 /** Returns the warning for a task that stops, and waits for these paths. */
@@ -100,14 +101,18 @@ export function formatAwaitedFolderWarning(
 
 /** Returns the warning for a node that is removed, if it has the data of existing services. */
 export function listForgottenFolderWarnings(node: Node, specs: readonly ServiceSpec[]): string[] {
-  const bound = specs.filter(({ mode }) => !mode.global && !mode.global_job);
-  const lost = node.host_paths.flatMap(({ path, shared, services }) => {
-    const users = bound.filter((spec) => services.includes(spec.name) && !isDeclaredShared(spec, path));
-    return shared || users.length === 0 ? [] : [`${path} (${formatShortList(users.map(({ name }) => name))})`];
+  const nonGlobalSpecs = specs.filter(({ mode }) => !mode.global && !mode.global_job);
+  const forgottenFolders = node.host_paths.flatMap(({ path, shared, services }) => {
+    const writingServices = nonGlobalSpecs.filter(
+      (spec) => services.includes(spec.name) && !isDeclaredShared(spec, path),
+    );
+    return shared || writingServices.length === 0
+      ? []
+      : [`${path} (${formatShortList(writingServices.map(({ name }) => name))})`];
   });
-  if (lost.length === 0) return [];
+  if (forgottenFolders.length === 0) return [];
   return [
-    `without ${getNodeName(node)}, the swarm forgets that these folders have their data there: ${lost.join(', ')}. ` +
+    `without ${getNodeName(node)}, the swarm forgets that these folders have their data there: ${forgottenFolders.join(', ')}. ` +
       'Tasks then start on any node that has the path or may create it, even if it is empty',
   ];
 }

@@ -18,14 +18,14 @@ export function listLeaveWarnings(
   { volumes, folders, otherVolumes, hasBuiltImages }: HostData,
   { isLast }: { isLast: boolean },
 ): string[] {
-  const [only, more] = volumes;
-  const useCommand = `swarm volume use ${only !== undefined && more === undefined ? shellQuote(only) : 'VOLUME'} NODE`;
+  const [firstVolume, secondVolume] = volumes;
+  const useCommand = `swarm volume use ${firstVolume !== undefined && secondVolume === undefined ? shellQuote(firstVolume) : 'VOLUME'} NODE`;
   const consequence = isLast
     ? 'Services of a new swarm find them under the same names'
     : 'Tasks that need this data wait for it, unless their on-loss setting says otherwise. ' +
       `If this host joins again, the swarm finds the data: go on with "${useCommand}" on a manager`;
   return [
-    ...(only === undefined
+    ...(firstVolume === undefined
       ? []
       : [`these volumes with data of services stay on this host: ${volumes.join(', ')}. ${consequence}`]),
     ...(folders.length === 0 || isLast

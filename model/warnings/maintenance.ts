@@ -12,14 +12,14 @@ export async function listInheritedMaintenanceWarnings(
   { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
 ): Promise<string[]> {
-  const gained = services.flatMap(({ spec, before }) =>
+  const newHosts = services.flatMap(({ spec, before }) =>
     [...new Set(spec.routes.map(({ host }) => host))]
       .filter((host) => !before?.routes.some((route) => route.host === host))
       .map((host) => ({ spec, host })),
   );
-  if (gained.length === 0) return [];
+  if (newHosts.length === 0) return [];
   const { routes, maintenance } = await cluster.listRoutes({}, call);
-  return gained.flatMap(({ spec, host }) => {
+  return newHosts.flatMap(({ spec, host }) => {
     const page = maintenance.find((entry) => entry.host === host);
     const isOwn = routes.some(({ route, stack }) => route.host === host && stack === spec.labels[STACK_LABEL]);
     if (!page || isOwn) return [];

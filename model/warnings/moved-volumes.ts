@@ -20,19 +20,21 @@ export async function listMovedVolumeWarnings(
   const { previews, restarted, nodes } = proposal.forecast ?? (await fetchVolumeForecast(proposal, access));
   const moved = new Set(previews.flatMap(({ moved_task_ids }) => moved_task_ids));
   return restarted.flatMap((task) => {
-    const next = proposal.services.find(({ spec }) => spec.name === task.service_name);
+    const change = proposal.services.find(({ spec }) => spec.name === task.service_name);
     const dataNodeId = getDataNodeId(task);
-    if (!moved.has(task.id) || !next || dataNodeId === '') return [];
-    const stillMounted = new Set(listLocalVolumes(next.spec.task_template));
+    if (!moved.has(task.id) || !change || dataNodeId === '') return [];
+    const stillMounted = new Set(listLocalVolumes(change.spec.task_template));
     const node = nodes.get(dataNodeId);
-    const awaited = (context ? listRequiredVolumes(next.spec, context) : []).filter(({ onLoss }) => onLoss !== 'empty');
+    const awaitedVolumes = (context ? listRequiredVolumes(change.spec, context) : []).filter(
+      ({ onLoss }) => onLoss !== 'empty',
+    );
     const volumes = listLocalVolumes(task.spec)
-      .filter((volume) => stillMounted.has(volume) && !awaited.some(({ source }) => source === volume))
+      .filter((volume) => stillMounted.has(volume) && !awaitedVolumes.some(({ source }) => source === volume))
       .map((volume) => expandVolumeName(volume, task, node));
     if (volumes.length === 0) return [];
     const from = node ? getNodeName(node) : dataNodeId;
-    const left = volumes.length === 1 ? `volume ${volumes[0]} stays` : `volumes ${volumes.join(', ')} stay`;
-    return [`${task.service_name}.${task.slot} moves away from ${from}, but its local ${left} there`];
+    const stayingText = volumes.length === 1 ? `volume ${volumes[0]} stays` : `volumes ${volumes.join(', ')} stay`;
+    return [`${task.service_name}.${task.slot} moves away from ${from}, but its local ${stayingText} there`];
   });
 }
 
@@ -47,8 +49,8 @@ export function listStrandedWarnings(spec: ServiceSpec, context: VolumeWarningCo
     const dataNode = context.nodes.find(({ id }) => id === record?.node_id);
     if (!record?.has_data || !dataNode || onLoss === 'empty' || isAllowed(dataNode.id)) return [];
     if (record.copies.some(({ node_id, state }) => state === 'copied' && isAllowed(node_id))) return [];
-    const [only, more] = allowed;
-    const move = `swarm volume move ${name} ${only && !more ? getNodeName(only) : 'NODE'}`;
+    const [onlyNode, secondNode] = allowed;
+    const move = `swarm volume move ${name} ${onlyNode && !secondNode ? getNodeName(onlyNode) : 'NODE'}`;
     return [
       `${spec.name}: its constraints exclude ${getNodeName(dataNode)}, which has its volume ${name}. The task does not move without its data: run "${move}"`,
     ];

@@ -21,14 +21,14 @@ export function listNodeRemovalWarnings(
 ): string[] {
   const name = getNodeName(node);
   const remaining = nodes.filter(({ id }) => id !== node.id);
-  const view = createDoubtView(volumes, remaining, services, cluster);
+  const adviceContext = createDoubtView(volumes, remaining, services, cluster);
   const volumesOnNode = volumes.filter((volume) => volume.node_id === node.id && hasLocalData(volume));
-  const needed = volumesOnNode.filter(
+  const awaitedVolumes = volumesOnNode.filter(
     (volume) => volume.in_use && hasBoundServices(volume) && resolveOnLossPolicy(volume, cluster) !== 'empty',
   );
-  const others = [
+  const forgottenVolumes = [
     ...volumesOnNode
-      .filter((volume) => !needed.includes(volume))
+      .filter((volume) => !awaitedVolumes.includes(volume))
       .map((volume) => `${volume.name} (${describeDataLoss(volume)})`),
     ...volumes.flatMap((volume) =>
       volume.copies
@@ -36,14 +36,16 @@ export function listNodeRemovalWarnings(
         .map((copy) => `${copy.name || volume.name} (${describeSplitCopy(copy)})`),
     ),
   ];
-  if (needed.length + others.length === 0) return [];
+  if (awaitedVolumes.length + forgottenVolumes.length === 0) return [];
   return [
-    ...needed.map((volume) => {
+    ...awaitedVolumes.map((volume) => {
       const consequence =
         volume.services.length > 0 ? 'its tasks wait' : 'its service waits when it has one replica again';
-      return `the volume ${volume.name} has its data on ${name}. Without that node, ${consequence}. To end the wait, ${listRecoveryOptions(volume, view).join(', or ')}`;
+      return `the volume ${volume.name} has its data on ${name}. Without that node, ${consequence}. To end the wait, ${listRecoveryOptions(volume, adviceContext).join(', or ')}`;
     }),
-    ...(others.length > 0 ? [`without ${name}, the swarm forgets these volumes there: ${others.join(', ')}`] : []),
+    ...(forgottenVolumes.length > 0
+      ? [`without ${name}, the swarm forgets these volumes there: ${forgottenVolumes.join(', ')}`]
+      : []),
     `removing ${name} deletes no data. If its host joins again, the swarm finds the data, and ` +
       `"swarm volume use VOLUME ${shellQuote(name)}" continues with it`,
   ];

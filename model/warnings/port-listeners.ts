@@ -41,11 +41,11 @@ export async function listPortTakeoverWarnings(
  * those that it publishes already.
  */
 function listNewlyPublishedPorts(spec: ServiceSpec, before: ServiceSpec | null): string[] {
-  const oldPorts = new Set(before ? listMeshPorts(before) : []);
-  return listMeshPorts(spec).filter((port) => !oldPorts.has(port));
+  const oldPorts = new Set(before ? listIngressPorts(before) : []);
+  return listIngressPorts(spec).filter((port) => !oldPorts.has(port));
 }
 
-const listMeshPorts = ({ endpoint_spec }: ServiceSpec): string[] =>
+const listIngressPorts = ({ endpoint_spec }: ServiceSpec): string[] =>
   (endpoint_spec?.ports ?? [])
     .filter((port) => port.publish_mode === 'ingress' && port.published_port > 0)
     .map(({ protocol, published_port }) => `${protocol}/${published_port}`);

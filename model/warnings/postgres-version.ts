@@ -14,23 +14,23 @@ const UPGRADE_GUIDE_HINT = 'docs/guides/postgres-upgrade.md has the steps';
 
 export function listPostgresVersionWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
   const [old, next] = [before.task_template.container_spec, spec.task_template.container_spec];
-  const [from, to] = [parsePostgresMajor(old.image), parsePostgresMajor(next.image)];
-  if (from === undefined || to === undefined || isSameImage(old.image, next.image)) return [];
-  const data = listDataMountSources(old).find((source) => next.mounts.some((mount) => mount.source === source));
-  if (data === undefined) return [];
-  const libc = formatLibcWarning(inferPostgresLibc(old.image), inferPostgresLibc(next.image));
-  const collationWarnings = libc === '' ? [] : [`${spec.name}: ${libc}`];
-  if (from === 'floating' || to === 'floating')
+  const [oldMajor, newMajor] = [parsePostgresMajor(old.image), parsePostgresMajor(next.image)];
+  if (oldMajor === undefined || newMajor === undefined || isSameImage(old.image, next.image)) return [];
+  const dataSource = listDataMountSources(old).find((source) => next.mounts.some((mount) => mount.source === source));
+  if (dataSource === undefined) return [];
+  const libcWarning = formatLibcWarning(inferPostgresLibc(old.image), inferPostgresLibc(next.image));
+  const collationWarnings = libcWarning === '' ? [] : [`${spec.name}: ${libcWarning}`];
+  if (oldMajor === 'floating' || newMajor === 'floating')
     return [
-      `${spec.name}: ${withoutDigest((to === 'floating' ? next : old).image)} names no major version of PostgreSQL, so the new image may not read the data in ${data}. ` +
+      `${spec.name}: ${withoutDigest((newMajor === 'floating' ? next : old).image)} names no major version of PostgreSQL, so the new image may not read the data in ${dataSource}. ` +
         'Use a tag with the major version that runs now, which the file PG_VERSION in its data names',
       ...collationWarnings,
     ];
-  if (from === to) return collationWarnings;
-  const path = getPostgresVolumePath(to);
-  const mount = path === getPostgresVolumePath(from) ? '' : `, mounted at ${path}`;
+  if (oldMajor === newMajor) return collationWarnings;
+  const path = getPostgresVolumePath(newMajor);
+  const mount = path === getPostgresVolumePath(oldMajor) ? '' : `, mounted at ${path}`;
   return [
-    `${spec.name}: PostgreSQL ${to} cannot read data that version ${from} has written to ${data}, so it would fail to start, or start empty. ` +
+    `${spec.name}: PostgreSQL ${newMajor} cannot read data that version ${oldMajor} has written to ${dataSource}, so it would fail to start, or start empty. ` +
       `Dump the data first, and load it into a new volume${mount}: ${UPGRADE_GUIDE_HINT}`,
   ];
 }

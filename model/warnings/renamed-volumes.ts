@@ -68,29 +68,32 @@ function listReplacedMountWarnings(
 ): string[] {
   const { source, target } = mount;
   // A service that still mounts the old volume still has the data, for example in order to convert it.
-  const dropped = listLocalMounts(before).filter(
+  const droppedMounts = listLocalMounts(before).filter(
     (candidate) => !listLocalVolumes(spec.task_template).includes(candidate.source),
   );
   const old =
-    dropped.find((candidate) => candidate.target === target) ??
-    dropped.find((candidate) => isWithin(candidate.target, target) || isWithin(target, candidate.target));
+    droppedMounts.find((candidate) => candidate.target === target) ??
+    droppedMounts.find((candidate) => isWithin(candidate.target, target) || isWithin(target, candidate.target));
   if (!old || listLocalVolumes(before.task_template).includes(source)) return [];
-  const left = listSlotNumbers(before).flatMap((slot) => {
+  const leftData = listSlotNumbers(before).flatMap((slot) => {
     const name = resolveSlotVolumeName(before, old.source, slot);
-    const named = context.volumes.filter((volume) => volume.name === name);
-    const bound = named.filter((volume) => isServiceBoundTo(volume, spec.name));
+    const recordsWithName = context.volumes.filter((volume) => volume.name === name);
+    const boundRecords = recordsWithName.filter((volume) => isServiceBoundTo(volume, spec.name));
     // If a service has always had several tasks, each task uses the per-node volume of its node.
-    const used = bound.length > 0 ? bound : named.filter((volume) => volume.in_use && !hasBoundServices(volume));
-    return listLeftBehindData(used, resolveSlotVolumeName(spec, source, slot), context);
+    const usedRecords =
+      boundRecords.length > 0
+        ? boundRecords
+        : recordsWithName.filter((volume) => volume.in_use && !hasBoundServices(volume));
+    return listLeftBehindData(usedRecords, resolveSlotVolumeName(spec, source, slot), context);
   });
-  if (left.length === 0) return [];
+  if (leftData.length === 0) return [];
   const keepAdvice =
     spec.labels[STACK_LABEL] === undefined
       ? `mount ${old.source} again with "swarm service update ${formatRemountFlags(mount, old)} ${shellQuote(spec.name)}"`
       : formatKeepNameAdvice(spec, mount, old.source);
   return [
     `${spec.name}: its new volume ${source} at ${target} starts empty, unless you have filled it. ` +
-      `The data stays in ${formatLocations(left)}. To keep using it, ${keepAdvice}. ${formatCopyAdvice(left)}`,
+      `The data stays in ${formatLocations(leftData)}. To keep using it, ${keepAdvice}. ${formatCopyAdvice(leftData)}`,
   ];
 }
 
@@ -110,15 +113,15 @@ function listRenamedStackWarnings(spec: ServiceSpec, mount: Mount, context: Volu
     stack.includes(getStackName(volume)) || getStackName(volume).includes(stack);
   const isSameKind = (volume: Volume): boolean =>
     volume.purposes.length > 0 ? volume.purposes.includes(computeMountPurpose(spec, mount)) : isSimilar(volume);
-  const former = context.volumes
+  const formerVolumes = context.volumes
     .filter((volume) => !volume.in_use && volume.name.endsWith(suffix) && isSameKind(volume))
     .filter((volume) => isServiceBoundTo(volume, `${getStackName(volume)}_${stripStackPrefix(stack, spec.name)}`))
     .sort((a, b) => Number(isSimilar(b)) - Number(isSimilar(a)) || b.updated_at.localeCompare(a.updated_at));
-  const [left] = listLeftBehindData(former, source, context);
-  if (!left) return [];
+  const [leftData] = listLeftBehindData(formerVolumes, source, context);
+  if (!leftData) return [];
   return [
     `${spec.name}: its new volume ${source} starts empty, unless you have filled it. The data of the former ` +
-      `stack ${getStackName(left)} is in ${formatLocations([left])}. If this stack continues that one, ${formatKeepNameAdvice(spec, mount, left.name)}`,
+      `stack ${getStackName(leftData)} is in ${formatLocations([leftData])}. If this stack continues that one, ${formatKeepNameAdvice(spec, mount, leftData.name)}`,
   ];
 }
 
@@ -136,7 +139,7 @@ function listRenamedServiceWarnings(
   if (stack === undefined || source.includes('{{')) return [];
   const isDroppedService = (service: string): boolean =>
     service.startsWith(`${stack}_`) && !proposed.some(({ name }) => name === service);
-  const former = context.volumes
+  const formerVolumes = context.volumes
     .filter(({ purposes }) => purposes.includes(computeMountPurpose(spec, mount)))
     // The record of a per-node volume lists no service.
     .filter(({ name, services }) =>
@@ -144,11 +147,11 @@ function listRenamedServiceWarnings(
     )
     .filter(({ name }) => !proposed.some(({ task_template }) => listLocalVolumes(task_template).includes(name)))
     .sort((a, b) => b.updated_at.localeCompare(a.updated_at));
-  const [left] = listLeftBehindData(former, source, context);
-  if (!left) return [];
+  const [leftData] = listLeftBehindData(formerVolumes, source, context);
+  if (!leftData) return [];
   return [
     `${spec.name}: its new volume ${source} at ${target} starts empty, unless you have filled it. A service that this ` +
-      `deploy lacks has such data in ${formatLocations([left])}. If this service continues that one, ${formatKeepNameAdvice(spec, mount, left.name)}`,
+      `deploy lacks has such data in ${formatLocations([leftData])}. If this service continues that one, ${formatKeepNameAdvice(spec, mount, leftData.name)}`,
   ];
 }
 
@@ -181,8 +184,8 @@ function listSlotNumbers({ mode, task_template: task }: ServiceSpec): number[] {
 const resolveSlotVolumeName = (spec: ServiceSpec, source: string, slot: number): string | undefined =>
   resolveStableVolumeName(source, { ...buildFirstSlotTask(spec), slot });
 
-const formatLocations = (left: readonly LeftBehindData[]): string =>
-  formatShortList([...new Set(left.map(({ name, node }) => `${name} on ${node}`))]);
+const formatLocations = (leftData: readonly LeftBehindData[]): string =>
+  formatShortList([...new Set(leftData.map(({ name, node }) => `${name} on ${node}`))]);
 
 /** A local folder that a deploy uploads into a volume has no entry under `volumes` that could take the name. */
 function formatKeepNameAdvice({ task_template: task }: ServiceSpec, { source }: Mount, name: string): string {

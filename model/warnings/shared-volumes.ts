@@ -74,45 +74,47 @@ async function fetchVolumeUsers(
 }
 
 function describeSharing(name: string, users: readonly PlaceableService[], context: VolumeWarningContext): string[] {
-  const sharers = users.filter(({ shares }) => shares);
+  const sharingServices = users.filter(({ shares }) => shares);
   const records = context.volumes.filter((volume) => volume.name === name);
   const getNode = ({ node_id }: Volume): Node | undefined => context.nodes.find(({ id }) => id === node_id);
   const isPlaceable = (volume: Volume): boolean => {
     const node = getNode(volume);
-    return !node || sharers.some(({ nodes }) => nodes.includes(node));
+    return !node || sharingServices.some(({ nodes }) => nodes.includes(node));
   };
-  const chosen = chooseSharedRecord(users, { records, getNode, isPlaceable });
-  if (chosen?.has_driver) return [];
-  const dataNode = chosen?.has_data ? getNode(chosen) : undefined;
-  if (!chosen || !dataNode) return listDisjointConstraintWarnings(name, sharers);
+  const chosenRecord = chooseSharedRecord(users, { records, getNode, isPlaceable });
+  if (chosenRecord?.has_driver) return [];
+  const dataNode = chosenRecord?.has_data ? getNode(chosenRecord) : undefined;
+  if (!chosenRecord || !dataNode) return listDisjointConstraintWarnings(name, sharingServices);
 
   const unusedCopyNodes = records
-    .filter((volume) => volume !== chosen && hasLocalData(volume))
+    .filter((volume) => volume !== chosenRecord && hasLocalData(volume))
     .flatMap((volume) => getNode(volume) ?? []);
-  const moving = sharers
+  const movingTasks = sharingServices
     .flatMap(({ tasks }) => tasks)
     .filter(({ node_id, status }) => node_id !== '' && node_id !== dataNode.id && !isTerminal(status.state));
   const details = [
-    moving.length > 0 &&
-      `These tasks are replaced there: ${formatShortList(moving.map(formatTaskName).sort(compareNaturally))}`,
+    movingTasks.length > 0 &&
+      `These tasks are replaced there: ${formatShortList(movingTasks.map(formatTaskName).sort(compareNaturally))}`,
     unusedCopyNodes.length > 0 &&
       `The files on ${formatShortList(unusedCopyNodes.map(getNodeName).sort(compareNaturally))} are kept, but no longer served. To go on with one of those copies, use "swarm volume use ${shellQuote(name)} NODE", now or later`,
   ].filter((sentence) => sentence !== false);
   // Services that already use this copy get the general warning about constraints that exclude a task's data.
-  const excluded = sharers.filter((user) => !user.nodes.includes(dataNode) && !isServiceBoundTo(chosen, user.name));
+  const excludedServices = sharingServices.filter(
+    (user) => !user.nodes.includes(dataNode) && !isServiceBoundTo(chosenRecord, user.name),
+  );
   return [
     ...(details.length > 0
       ? [[`volume ${name}: all tasks will use the copy on ${getNodeName(dataNode)}`, ...details].join('. ')]
       : []),
-    ...excluded.map(
+    ...excludedServices.map(
       (user) =>
         `${user.name}: its constraints exclude ${getNodeName(dataNode)}, which has the shared volume ${name}. So its tasks wait`,
     ),
   ];
 }
 
-function listDisjointConstraintWarnings(name: string, sharers: readonly PlaceableService[]): string[] {
-  const placeable = sharers.filter(({ nodes }) => nodes.length > 0);
+function listDisjointConstraintWarnings(name: string, sharingServices: readonly PlaceableService[]): string[] {
+  const placeable = sharingServices.filter(({ nodes }) => nodes.length > 0);
   const [first] = placeable;
   if (!first || first.nodes.some((node) => placeable.every(({ nodes }) => nodes.includes(node)))) return [];
   const names = formatShortList(placeable.map((user) => user.name));

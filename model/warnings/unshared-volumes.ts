@@ -31,10 +31,13 @@ export async function listUnsharedVolumeWarnings(
   const all = proposal.services.flatMap(({ spec, before }) => listUnsharedVolumes(spec, before));
   if (all.length === 0) return [];
   const context = await fetchVolumeContext(access);
-  const local = all.filter(({ name }) => !context?.volumes.some((volume) => volume.name === name && volume.has_driver));
-  const needsOthers = context && local.some(({ spec, name }) => isJob(spec) || !specWritesVolume(spec, name));
-  const specs = needsOthers ? await fetchSpecsAfterChanges(proposal, access) : [];
-  return local.flatMap((unshared) =>
+  const localVolumes = all.filter(
+    ({ name }) => !context?.volumes.some((volume) => volume.name === name && volume.has_driver),
+  );
+  const needsOtherSpecs =
+    context && localVolumes.some(({ spec, name }) => isJob(spec) || !specWritesVolume(spec, name));
+  const specs = needsOtherSpecs ? await fetchSpecsAfterChanges(proposal, access) : [];
+  return localVolumes.flatMap((unshared) =>
     toWarnings(
       unshared,
       describeLostBinding(unshared) ??

@@ -28,8 +28,8 @@ export async function listVolumeWarnings(proposal: ProposedChanges, access: Warn
   const services = proposal.services.filter(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
   if (services.length === 0) return [];
   const context = await fetchVolumeContext(access);
-  const moved = await listMovedVolumeWarnings(proposal, access, context);
-  if (!context) return moved;
+  const movedWarnings = await listMovedVolumeWarnings(proposal, access, context);
+  if (!context) return movedWarnings;
   const specs = services.map(({ spec }) => spec);
   const perService = services.flatMap(({ spec, before }) => [
     ...listRenamedVolumeWarnings(spec, before, context),
@@ -40,7 +40,7 @@ export async function listVolumeWarnings(proposal: ProposedChanges, access: Warn
   ]);
   const renames = services.flatMap(({ spec, before }) => (before ? [] : listNewServiceRenames(spec, specs, context)));
   return [
-    ...moved,
+    ...movedWarnings,
     ...(await dropExistingVolumes(renames, access)),
     ...new Set(perService),
     ...listDefaultOnLossWarnings(specs, context),
@@ -54,10 +54,10 @@ async function dropExistingVolumes(
 ): Promise<string[]> {
   if (renames.length === 0) return [];
   const volumes = renames.map(({ source }) => source);
-  const found = await cluster.findComposeProjects({ volumes, is_quick: false }, call).catch((error: unknown) => {
+  const response = await cluster.findComposeProjects({ volumes, is_quick: false }, call).catch((error: unknown) => {
     if (!(error instanceof SwarmError)) throw error; // a SwarmError means an older manager, or no permission
   });
-  return renames.filter(({ source }) => !found?.existing_volumes.includes(source)).map(({ text }) => text);
+  return renames.filter(({ source }) => !response?.existing_volumes.includes(source)).map(({ text }) => text);
 }
 
 /**
@@ -124,20 +124,20 @@ function listSeparateDataWarnings(
   const previous = before ? listLocalVolumes(before.task_template) : [];
   return listRequiredVolumes(spec, context).flatMap(({ source, name, record }) => {
     if (record || previous.includes(source) || isSharedBy(spec, source) || allowedNodes.length === 0) return [];
-    const used = context.volumes.filter((volume) => volume.name === name && volume.in_use && !volume.has_driver);
-    const stored = used.flatMap(({ services, node_id }) => {
+    const usedRecords = context.volumes.filter((volume) => volume.name === name && volume.in_use && !volume.has_driver);
+    const existingUsers = usedRecords.flatMap(({ services, node_id }) => {
       const dataNode = context.nodes.find(({ id }) => id === node_id);
       return services.length > 0 && dataNode
         ? [{ user: `${services.at(-1)} on ${getNodeName(dataNode)}`, ids: [node_id] }]
         : [];
     });
-    const proposed = earlier
+    const proposedUsers = earlier
       .filter(
         (other) =>
           !isJob(other) && listRequiredVolumes(other, context).some((need) => need.name === name && !need.record),
       )
       .map((other) => ({ user: other.name, ids: listAllowedNodes(other, context).map(({ id }) => id) }));
-    const others = [...stored, ...proposed];
+    const others = [...existingUsers, ...proposedUsers];
     if (others.length === 0 || !others.every(({ ids }) => isDisjoint(ids))) return [];
     return [
       `${spec.name}: its volume ${name} is a separate copy from that of ${formatShortList(others.map(({ user }) => user))}, since their constraints keep them on different nodes`,

@@ -13,10 +13,10 @@ export async function listEndedArchiveWarnings(
   access: WarningRuleAccess,
 ): Promise<string[]> {
   const { services, removed = [] } = proposal;
-  const stored = removed.length > 0 ? await fetchSpecsAfterChanges({ services: [] }, access) : [];
-  const lost = [
+  const currentSpecs = removed.length > 0 ? await fetchSpecsAfterChanges({ services: [] }, access) : [];
+  const endedArchives = [
     ...services,
-    ...stored.filter(({ name }) => removed.includes(name)).map((before) => ({ before })),
+    ...currentSpecs.filter(({ name }) => removed.includes(name)).map((before) => ({ before })),
   ].flatMap(({ before, spec }: { before: ServiceSpec | null; spec?: ServiceSpec }) =>
     before
       ? listArchivedVolumes(before)
@@ -24,20 +24,22 @@ export async function listEndedArchiveWarnings(
           .map((source) => ({ service: before.name, source }))
       : [],
   );
-  if (lost.length === 0) return [];
-  const after = await fetchSpecsAfterChanges(proposal, access);
-  return lost
-    .filter(({ source }) => !after.some((spec) => listArchivedVolumes(spec).includes(source)))
+  if (endedArchives.length === 0) return [];
+  const specsAfterChange = await fetchSpecsAfterChanges(proposal, access);
+  return endedArchives
+    .filter(({ source }) => !specsAfterChange.some((spec) => listArchivedVolumes(spec).includes(source)))
     .map(
       ({ service, source }) =>
-        `${service}: this ends the WAL archive of volume ${source}${describeConsequence(source, after)}`,
+        `${service}: this ends the WAL archive of volume ${source}${describeConsequence(source, specsAfterChange)}`,
     );
 }
 
-function describeConsequence(source: string, after: readonly ServiceSpec[]): string {
-  const users = after.filter(({ task_template }) => listNamedVolumeSources(task_template).includes(source));
-  if (users.length === 0) return ', since no service mounts it any more';
-  const [backup] = users.flatMap((spec) => getEffectiveVolumePolicy(spec, source)?.backup ?? []);
+function describeConsequence(source: string, specsAfterChange: readonly ServiceSpec[]): string {
+  const mountingSpecs = specsAfterChange.filter(({ task_template }) =>
+    listNamedVolumeSources(task_template).includes(source),
+  );
+  if (mountingSpecs.length === 0) return ', since no service mounts it any more';
+  const [backup] = mountingSpecs.flatMap((spec) => getEffectiveVolumePolicy(spec, source)?.backup ?? []);
   const loss = backup
     ? `With the method ${backup.method}, a restore loses all writes since the last backup`
     : 'It gets no more backups';

@@ -106,13 +106,13 @@ export function diffSettings<Value>(
 
 /** A key can occur twice, such as that of a repeated variable. It then has both values. */
 function indexByKey(settings: readonly StackFileSetting[]): Map<string, StackFileSetting> {
-  const found = new Map<string, StackFileSetting>();
+  const settingsByKey = new Map<string, StackFileSetting>();
   for (const setting of settings) {
     const key = formatSettingKey(setting.path);
-    const first = found.get(key);
-    found.set(key, first ? { path: setting.path, text: `${first.text}, ${setting.text}` } : setting);
+    const first = settingsByKey.get(key);
+    settingsByKey.set(key, first ? { path: setting.path, text: `${first.text}, ${setting.text}` } : setting);
   }
-  return found;
+  return settingsByKey;
 }
 
 function fallBackToRawFields(formatted: SettingDifference[], old: object, next: object): SettingDifference[] {

@@ -35,8 +35,8 @@ export async function resolveDataPath(
   // While a host boots, it may reach the managers before the intended interface is up, so `local` is only a temporary
   // stand-in for the chosen address. An address that was never on this host belongs to something external, such as a
   // NAT gateway, and is not waited for.
-  const isExpected = chosen !== '' && (dataPathAddr !== '' || advertiseInterface !== '');
-  return { announced: chosen === '' ? local : chosen, local, ...(isExpected && { isStandIn: true }) };
+  const isChosenExpectedHere = chosen !== '' && (dataPathAddr !== '' || advertiseInterface !== '');
+  return { announced: chosen === '' ? local : chosen, local, ...(isChosenExpectedHere && { isStandIn: true }) };
 }
 
 async function findSourceAddress(managers: readonly string[]): Promise<string> {

@@ -80,14 +80,10 @@ export class ControlSocket {
  * Returns an error if an authenticated user's role forbids a LocalNode call. The manager authorizes Control calls
  * itself, since the Docker API and the web UI bypass this server.
  */
-function findRoleError(holder: GrantHolder, method: string): SwarmError | undefined {
+function findRoleError(user: GrantHolder, method: string): SwarmError | undefined {
   const [service, name = ''] = method.split('.');
   if (service === 'Control') return undefined;
-  return findRoleRefusal(
-    holder,
-    (NODE_CALL_ROLES as Partial<Record<string, Role>>)[name] ?? 'admin',
-    `the call ${name}`,
-  );
+  return findRoleRefusal(user, (NODE_CALL_ROLES as Partial<Record<string, Role>>)[name] ?? 'admin', `the call ${name}`);
 }
 
 /** Returns handlers for a service that this node cannot serve. Every call fails with a fresh `createError()`. */

@@ -50,19 +50,30 @@ export function createDockerApiPart(
       if (!hasManager) api?.onReadsChanged();
     },
   });
-  const cluster = (): ClusterApi => membership.requireManager().api;
+  const getLocalManagerApi = (): ClusterApi => membership.requireManager().api;
   /** Reads go to another node's manager if this node may use one, unless its own manager is a voting raft member. */
-  const reads = (): ClusterReads => {
+  const getApiForReads = (): ClusterReads => {
     const { remote, manager } = membership.member ?? {};
     // A manager that is no voter rejects calls: it is still joining the raft group, or leaving it.
-    return remote?.api && !(hasManager && manager?.standing.voter) ? remote.api : cluster();
+    return remote?.api && !(hasManager && manager?.standing.voter) ? remote.api : getLocalManagerApi();
   };
 
   return {
     start: async () => {
       const guard = options.engine.unit?.guard;
       const serveControl = control.serve.bind(control);
-      api = new DockerApi({ cluster, reads, host, serveControl, engine, guard, socket, version, clock, log });
+      api = new DockerApi({
+        cluster: getLocalManagerApi,
+        reads: getApiForReads,
+        host,
+        serveControl,
+        engine,
+        guard,
+        socket,
+        version,
+        clock,
+        log,
+      });
       const onOutcome = (err: string): void => faults.reportError(createListenerFault('--api'), err);
       if (at)
         api.listenNetwork(

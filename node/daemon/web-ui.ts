@@ -19,25 +19,25 @@ export function createWebUiPart(
   const { page: settings, interfaces } = options;
   if (!settings) return {};
   let manager: Manager | undefined;
-  let page: SharedWebUi | undefined;
+  let webUi: SharedWebUi | undefined;
   membership.watch({
     onManager: (current) => {
       manager = current;
-      page?.setManager(manager);
+      webUi?.setManager(manager);
     },
   });
   return {
     start: async () => {
       const { SharedWebUi } = await import('../page/shared-web-ui.js');
-      page = await SharedWebUi.create({
+      webUi = await SharedWebUi.create({
         ...options,
         settings,
         names: () => listClientFacingNames(settings.names, membership.member?.state.advertiseAddr, interfaces()),
         onOutcome: (err) => faults.reportError(createListenerFault('--ui'), err),
         createNoManagerError: () => membership.createNoManagerError(),
       });
-      page.setManager(manager);
+      webUi.setManager(manager);
     },
-    stop: () => page?.close(),
+    stop: () => webUi?.close(),
   };
 }

@@ -27,7 +27,7 @@ import { requestIdentity, type CsrSender } from './request.js';
  */
 const EARLIEST_FRACTION = 0.5;
 const LATEST_FRACTION = 0.8;
-const PRECISION = 1_000_000;
+const RANDOM_STEPS = 1_000_000;
 /**
  * How often the date is checked. A single timer for the whole wait would ignore changes of the clock, and would stop
  * while the host sleeps. A host without a clock battery boots with the time at which it was turned off.
@@ -37,12 +37,12 @@ const CHECK_INTERVAL_MS = 300_000;
  * Checks are more frequent after a start or a clock jump, since a wrong clock is usually corrected within minutes.
  * Until the next renewal, other nodes may reject a certificate that this node has signed for itself with that clock.
  */
-const INITIAL_CHECKS = { every: 10_000, within: 3_600_000 };
+const FREQUENT_CHECKS_MS = { every: 10_000, within: 3_600_000 };
 /** If the offset between wall clock and monotonic clock changes by more than this, the wall clock was set. */
 const CLOCK_JUMP_MS = 60_000;
 /** How long a certificate may be not yet valid before it is replaced. Also caps the backoff between such attempts. */
 const NOT_YET_VALID_GRACE_MS = 30_000;
-const RETRY = { first: 5_000, most: 300_000 };
+const RETRY_BACKOFF_MS = { first: 5_000, most: 300_000 };
 /** A running manager responds within this time, even if it must first wait for the end of an election. */
 const MANAGER_TIMEOUT_MS = 5_000;
 
@@ -51,7 +51,8 @@ export function pickRenewalTime(
   { notBefore, notAfter }: { notBefore: Millis; notAfter: Millis },
   random: Random,
 ): Millis {
-  const fraction = EARLIEST_FRACTION + ((LATEST_FRACTION - EARLIEST_FRACTION) * random.int(PRECISION)) / PRECISION;
+  const fraction =
+    EARLIEST_FRACTION + ((LATEST_FRACTION - EARLIEST_FRACTION) * random.int(RANDOM_STEPS)) / RANDOM_STEPS;
   return notBefore + (notAfter - notBefore) * fraction;
 }
 
@@ -79,11 +80,11 @@ export class CertificateRenewer {
   /** How far the wall clock was ahead of the monotonic clock at the last check. */
   #clockOffset: Millis = 0;
   /** Since when the certificate has been seen as not valid yet. Monotonic. */
-  #earlySince: Millis | undefined;
+  #notYetValidSince: Millis | undefined;
 
   constructor(options: CertificateRenewerOptions) {
     this.#options = options;
-    this.#backoff = new Backoff({ ...RETRY, random: options.random });
+    this.#backoff = new Backoff({ ...RETRY_BACKOFF_MS, random: options.random });
     this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
   start(): void {
@@ -118,14 +119,15 @@ export class CertificateRenewer {
     // Either a manager signed the certificate while its clock was ahead, or this clock is behind, as happens on some
     // hosts during boot.
     const isNotYetValid = now < this.#validFrom;
-    this.#earlySince = isNotYetValid ? (this.#earlySince ?? monotonic) : undefined;
+    this.#notYetValidSince = isNotYetValid ? (this.#notYetValidSince ?? monotonic) : undefined;
     const isUnusable =
-      this.#earlySince !== undefined && (hasClockJumped || monotonic - this.#earlySince >= NOT_YET_VALID_GRACE_MS);
+      this.#notYetValidSince !== undefined &&
+      (hasClockJumped || monotonic - this.#notYetValidSince >= NOT_YET_VALID_GRACE_MS);
     const isDue = now >= this.#renewAt || isUnusable;
-    const isCurrent = !isDue || (await this.#tryRenew(stopping));
-    if (!isCurrent) return Math.min(this.#backoff.next(), isNotYetValid ? NOT_YET_VALID_GRACE_MS : Infinity);
+    const isUpToDate = !isDue || (await this.#tryRenew(stopping));
+    if (!isUpToDate) return Math.min(this.#backoff.next(), isNotYetValid ? NOT_YET_VALID_GRACE_MS : Infinity);
     this.#backoff.reset();
-    return monotonic - this.#clockSetAt < INITIAL_CHECKS.within ? INITIAL_CHECKS.every : CHECK_INTERVAL_MS;
+    return monotonic - this.#clockSetAt < FREQUENT_CHECKS_MS.within ? FREQUENT_CHECKS_MS.every : CHECK_INTERVAL_MS;
   }
 
   async #tryRenew(stopping: AbortSignal): Promise<boolean> {

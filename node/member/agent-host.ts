@@ -112,12 +112,12 @@ export class AgentHost implements LifecyclePart, AgentOwner {
 
   /** What the administrator should know: why no manager is connected, else what the managers report. "" if nothing. */
   get notice(): string {
-    const { disconnectReason: absence, isCutOff } = this.agent;
-    if (absence === '') return this.#notice;
+    const { disconnectReason, isCutOff } = this.agent;
+    if (disconnectReason === '') return this.#notice;
     const hint = isCutOff
       ? '. Check that the managers run. If their addresses have changed, run "swarm join-token worker" on one of them, and run the printed command here'
       : '';
-    return `this node is not connected to a manager: ${absence}${hint}`;
+    return `this node is not connected to a manager: ${disconnectReason}${hint}`;
   }
 
   describe(): ReturnType<AgentOwner['describe']> {

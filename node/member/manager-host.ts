@@ -192,12 +192,12 @@ export class ManagerHost implements LifecyclePart {
   async #assertMajority(): Promise<void> {
     const { identity, file, clock, random } = this.#options;
     const { signal } = this.#cancelled;
-    const via = (): string[] => this.#listOtherManagers();
+    const getOtherManagers = (): string[] => this.#listOtherManagers();
     const dialer = createTlsDialer(identity, clock);
     const joinClient = new RaftJoinClient({
       dialer,
       addr: file.state.advertiseAddr,
-      getManagerAddrs: via,
+      getManagerAddrs: getOtherManagers,
       clock,
       random,
       signal,

@@ -86,11 +86,11 @@ async function bootstrapCluster(
   });
   /** The addresses and local subnets of this first host, which the cluster's networks must not overlap. */
   const founder = { hosts: listHostAddresses(node), routed: await listHostSubnets(dependencies) };
-  const seed: StoreChange[] = [
+  const initialObjects: StoreChange[] = [
     ...planNewCluster(cluster, random, { ipv6: request.ipv6 || isIPv6(advertised.host), founder }),
     { action: 'create', kind: 'node', object: node },
   ];
-  const member = await SwarmMember.start(dependencies, state, identity, { seed, keys });
+  const member = await SwarmMember.start(dependencies, state, identity, { seed: initialObjects, keys });
   await member.commitMembership();
   return { member, cluster };
 }

@@ -128,10 +128,10 @@ function isOneOfSeveralManagers({ manager, state }: SwarmMember): boolean {
 /** Throws LAST_MANAGER or LEAVE_AS_MANAGER on a manager. */
 function assertMayLeave({ manager, state, identity }: SwarmMember): void {
   if (state.role !== 'manager') return;
-  const standing = manager?.standing;
-  if (standing?.managers === 1) throw swarmError('LAST_MANAGER', {});
-  const outlook = standing === undefined ? 'The others count on it.' : describeQuorumAfterLeave(standing);
-  throw swarmError('LEAVE_AS_MANAGER', { outlook, id: identity.current.nodeId });
+  const raftStatus = manager?.standing;
+  if (raftStatus?.managers === 1) throw swarmError('LAST_MANAGER', {});
+  const quorumWarning = raftStatus === undefined ? 'The others count on it.' : describeQuorumAfterLeave(raftStatus);
+  throw swarmError('LEAVE_AS_MANAGER', { outlook: quorumWarning, id: identity.current.nodeId });
 }
 
 /** What could not be removed. */

@@ -121,9 +121,11 @@ export async function restoreCluster(
 
   const formerId = await findFormerNodeId(engine, store.view, log);
   const nodeId = formerId ?? generateId(random);
-  const others = listOtherManagers(store.view, nodeId);
+  const otherManagers = listOtherManagers(store.view, nodeId);
   /** The addresses of all managers in the backup: the id "" excludes none. */
-  const managers = listOtherManagers(store.view, '').flatMap(({ manager_status: status }) => status?.addr || []);
+  const formerManagerAddrs = listOtherManagers(store.view, '').flatMap(
+    ({ manager_status: status }) => status?.addr || [],
+  );
 
   const set_aside = await setDamagedStateAside();
   await prepareStateDirectory(stateDir);
@@ -138,8 +140,8 @@ export async function restoreCluster(
     node_id: nodeId,
     advertise_addr: advertiseAddr,
     same_node: formerId !== undefined,
-    former_managers: others.map(formatManagerName),
-    known_addrs: managers,
+    former_managers: otherManagers.map(formatManagerName),
+    known_addrs: formerManagerAddrs,
     set_aside,
   };
 }

@@ -60,14 +60,14 @@ export async function restoreSwarm(
   const { member, blocked, dependencies } = membership;
   const isDamaged = hasCode(member?.error ?? blocked, member ? 'LOG_DAMAGED' : 'NODE_DAMAGED');
   if (!isDamaged) membership.assertInactive();
-  let folder = '';
+  let setAsideFolder = '';
   const setDamagedStateAside = async (): Promise<string> => {
     if (!isDamaged) return '';
     await member?.stop();
     membership.clearMember();
-    folder = await setStateAside(dependencies.stateDir, dependencies.clock);
+    setAsideFolder = await setStateAside(dependencies.stateDir, dependencies.clock);
     membership.unblock();
-    return folder;
+    return setAsideFolder;
   };
   try {
     const restored = await restoreCluster(dependencies, options, file, dependencies.interfaces(), setDamagedStateAside);
@@ -75,7 +75,7 @@ export async function restoreSwarm(
     await assertManagerRunning(membership);
     return { ...restored, warnings: await listVolumeWarnings(membership) };
   } catch (error) {
-    throw toRestoreError(error, folder);
+    throw toRestoreError(error, setAsideFolder);
   }
 }
 

@@ -81,18 +81,18 @@ export class MetricsExporter {
   }
 
   /** Call this when a manager starts here, and with undefined when it stops. */
-  setManagerProbe(probe: ManagerMetricsSource | undefined): void {
+  setManagerProbe(source: ManagerMetricsSource | undefined): void {
     this.#managerMetrics?.close();
-    this.#managerMetrics = probe && new ManagerMetrics(probe, this.#clock);
+    this.#managerMetrics = source && new ManagerMetrics(source, this.#clock);
   }
 
   async render(): Promise<string> {
     const daemon = this.#getDaemon();
-    const measured = daemon.member?.measured;
+    const usageSample = daemon.member?.measured;
     return renderMetrics([
       ...createMetricPrinters(DAEMON_METRICS, daemon),
       this.#loopDelays.print,
-      ...(measured ? createUsagePrinters(measured) : []),
+      ...(usageSample ? createUsagePrinters(usageSample) : []),
       ...(this.#managerMetrics?.listPrinters() ?? []),
     ]);
   }

@@ -47,12 +47,12 @@ export function createSwarmCaRefresher(
 ): CertificateRefresher {
   let current: { issuer: string | undefined; names: readonly string[]; at: Millis } | undefined;
   return async (names, use) => {
-    const certificates = getIssuer();
-    const [issuer, now, last] = [certificates?.issuer, dependencies.clock.now(), current];
+    const authority = getIssuer();
+    const [issuer, now, last] = [authority?.issuer, dependencies.clock.now(), current];
     const isRecent = last !== undefined && isWithinLast(RENEW_EVERY, last.at, now);
     const isStillSuitable = issuer === last?.issuer && names.every((name) => last?.names.includes(name));
     if (isRecent && (issuer === undefined || isStillSuitable)) return;
-    use(await (certificates && issuer ? certificates.issue(names) : createPlaceholderCertificate(names, dependencies)));
+    use(await (authority && issuer ? authority.issue(names) : createPlaceholderCertificate(names, dependencies)));
     current = { issuer, names, at: now };
   };
 }

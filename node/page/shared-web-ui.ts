@@ -37,7 +37,7 @@ export interface SharedWebUiOptions extends Pick<SwarmdOptions, 'socketPath' | '
 export class SharedWebUi {
   readonly #options: SharedWebUiOptions;
   readonly #files: StaticFiles;
-  readonly #front: WebUiListener;
+  readonly #listener: WebUiListener;
   /** Undefined if a proxy in front terminates TLS. */
   readonly #refreshCertificate: CertificateRefresher | undefined;
   #serving: { manager: Manager; page: WebUiServer } | undefined;
@@ -58,9 +58,12 @@ export class SharedWebUi {
     this.#options = options;
     this.#files = files;
     const names = (): readonly string[] => this.#names;
-    const entrance = tls.by === 'proxy' ? createProxyExposure(tls.subnets, names) : ({ kind: 'tls', names } as const);
-    this.#front = new WebUiListener({ entrance, getServer: () => this.#requireServer(), log });
-    this.#front.server.on('error', ({ message }) => log.debug({ reason: message }, "the web UI's port has an error"));
+    const tlsTermination =
+      tls.by === 'proxy' ? createProxyExposure(tls.subnets, names) : ({ kind: 'tls', names } as const);
+    this.#listener = new WebUiListener({ entrance: tlsTermination, getServer: () => this.#requireServer(), log });
+    this.#listener.server.on('error', ({ message }) =>
+      log.debug({ reason: message }, "the web UI's port has an error"),
+    );
     if (tls.by === 'files') this.#refreshCertificate = createFileRefresher(tls);
     if (tls.by === 'swarm')
       this.#refreshCertificate = createSwarmCaRefresher(() => this.#serving?.manager.pageCertificates, options);
@@ -77,7 +80,7 @@ export class SharedWebUi {
     this.#isClosed = true;
     this.setManager(undefined);
     await this.#refreshing.settled();
-    await this.#front.close();
+    await this.#listener.close();
   }
 
   #createServer({ api: cluster, signIns }: Manager): WebUiServer {
@@ -108,8 +111,8 @@ export class SharedWebUi {
     const { host, port } = settings.at;
     const candidates = [hostname(), 'localhost', '127.0.0.1', ...(isWildcardHost(host) ? [] : [host]), ...names()];
     this.#names = [...new Set(candidates.map((name) => name.toLowerCase()))].slice(0, limits.api_hosts_max);
-    await this.#refreshCertificate?.(this.#names, (pair) => this.#front.setCertificate(pair));
-    const { server } = this.#front;
+    await this.#refreshCertificate?.(this.#names, (pair) => this.#listener.setCertificate(pair));
+    const { server } = this.#listener;
     if (!server.listening) {
       await once(server.listen(port, host), 'listening');
       log.info({ addr: formatAddr(settings.at) }, 'the web UI is served');
@@ -119,7 +122,9 @@ export class SharedWebUi {
   }
 
   #reportFailure(reason: string): void {
-    const message = this.#front.server.listening ? 'the web UI keeps its old certificate' : 'the web UI is not served';
+    const message = this.#listener.server.listening
+      ? 'the web UI keeps its old certificate'
+      : 'the web UI is not served';
     if (reason !== this.#lastError) this.#options.log.warn({ reason }, message);
     this.#lastError = reason;
     this.#options.onOutcome?.(`${message}: ${reason}`);

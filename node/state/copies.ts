@@ -33,13 +33,13 @@ const FILE_KINDS = {
   'certificates/swarm-node.pem': PEM_KIND,
 };
 /** Path in the state directory. */
-export type CopiedFile = keyof typeof FILE_KINDS;
+export type FileWithSpareCopy = keyof typeof FILE_KINDS;
 
 /** Named differently from the file itself, so that a backup that excludes the file by name still includes the copy. */
-const getCopyPath = (stateDir: string, file: CopiedFile): string =>
+const getCopyPath = (stateDir: string, file: FileWithSpareCopy): string =>
   join(stateDir, SPARE_FOLDER, `${basename(file)}.copy`);
 
-export async function writeWithCopy(stateDir: string, file: CopiedFile, text: string): Promise<void> {
+export async function writeWithCopy(stateDir: string, file: FileWithSpareCopy, text: string): Promise<void> {
   await writeFileDurably(getCopyPath(stateDir, file), text);
   await writeFileDurably(join(stateDir, file), text, FILE_KINDS[file].mode);
 }
@@ -48,7 +48,7 @@ export async function writeWithCopy(stateDir: string, file: CopiedFile, text: st
  * Removes the file and its copy. The copy's removal is synced first: if only the copy reappeared after a power failure,
  * the next start would restore the file, and advise to check the disk.
  */
-export async function removeWithCopy(stateDir: string, file: CopiedFile): Promise<void> {
+export async function removeWithCopy(stateDir: string, file: FileWithSpareCopy): Promise<void> {
   const copyPath = getCopyPath(stateDir, file);
   if (existsSync(copyPath)) {
     await rm(copyPath);
@@ -62,7 +62,7 @@ export async function removeWithCopy(stateDir: string, file: CopiedFile): Promis
  * disk accepts no writes, and FILE_UNREADABLE without read permission.
  */
 export async function restoreFromCopies(stateDir: string, log: Log): Promise<void> {
-  for (const [file, { mode, isComplete }] of Object.entries(FILE_KINDS) as [CopiedFile, FileKind][]) {
+  for (const [file, { mode, isComplete }] of Object.entries(FILE_KINDS) as [FileWithSpareCopy, FileKind][]) {
     const path = join(stateDir, file);
     const copy = getCopyPath(stateDir, file);
     const [text, copyText] = await Promise.all([readIfReadable(path), readIfReadable(copy)]);
@@ -85,7 +85,7 @@ export async function restoreFromCopies(stateDir: string, log: Log): Promise<voi
  * be older than its copy, which is then the only good one.
  */
 export async function refreshCopies(stateDir: string, log: Log): Promise<void> {
-  for (const file of Object.keys(FILE_KINDS) as CopiedFile[]) {
+  for (const file of Object.keys(FILE_KINDS) as FileWithSpareCopy[]) {
     const path = join(stateDir, file);
     const [text, copyText] = await Promise.all([readIfReadable(path), readIfReadable(getCopyPath(stateDir, file))]);
     if (text === undefined || text === copyText) continue;

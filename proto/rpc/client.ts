@@ -21,7 +21,7 @@ import { FEATURE_LEVEL } from '../../lib/version.js';
 import { toTrustAnchors } from './anchors.js';
 import { AUTHOR_KEY, encodeAuthorHeader } from './author.js';
 import { readNodeCertificate, ROLE_UNITS } from './certificate.js';
-import { LEVEL_KEY } from './feature-level.js';
+import { FEATURE_LEVEL_HEADER } from './feature-level.js';
 import { buildTlsOptions, type Identity, type LiveIdentity } from './identity.js';
 import { closeWhenHostIsGone, PEER_SILENCE_MAX, wrapSocket, type TcpConnection } from './tcp-connection.js';
 import { withSocketHook } from './tcp-hook.js';
@@ -157,7 +157,7 @@ export function unary<C extends Client, M extends UnaryMethod<C>>(
     if (signal?.aborted) return reject(createCancelledError());
     const callOptions = { deadline: systemClock.now() + timeoutMs, timeoutMs };
     const metadata = new Metadata();
-    metadata.set(LEVEL_KEY, String(FEATURE_LEVEL));
+    metadata.set(FEATURE_LEVEL_HEADER, String(FEATURE_LEVEL));
     if (author) metadata.set(AUTHOR_KEY, encodeAuthorHeader(author));
     const call = (client[method] as Untyped).call(client, request, metadata, callOptions, (error, response) => {
       signal?.removeEventListener('abort', abort);

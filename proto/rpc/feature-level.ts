@@ -1,11 +1,11 @@
 /** The header in which a caller reports its feature level: a number that says which options its version knows. */
 import { SwarmError, type ErrorCode } from '../../lib/errors.js';
 
-export const LEVEL_KEY = 'swarm-feature-level';
+export const FEATURE_LEVEL_HEADER = 'swarm-feature-level';
 
 /** Returns 0 for a caller that reports no level. */
 export function readFeatureLevel(metadata: { get(key: string): unknown[] }): number {
-  const [level] = metadata.get(LEVEL_KEY);
+  const [level] = metadata.get(FEATURE_LEVEL_HEADER);
   return typeof level === 'string' && /^\d{1,9}$/.test(level) ? Number(level) : 0;
 }
 

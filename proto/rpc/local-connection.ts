@@ -5,7 +5,7 @@ import { SystemClock, type Millis } from '../../lib/clock.js';
 import type { ErrorCode } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { AUTHOR_KEY, encodeAuthorHeader } from './author.js';
-import { LEVEL_KEY } from './feature-level.js';
+import { FEATURE_LEVEL_HEADER } from './feature-level.js';
 
 const systemClock = new SystemClock();
 
@@ -45,7 +45,7 @@ export class DaemonConnection {
   #wasClosedGracefully = false;
 
   constructor(dialer: DaemonDialer, author: string) {
-    this.headers = { [LEVEL_KEY]: String(FEATURE_LEVEL), [AUTHOR_KEY]: encodeAuthorHeader(author) };
+    this.headers = { [FEATURE_LEVEL_HEADER]: String(FEATURE_LEVEL), [AUTHOR_KEY]: encodeAuthorHeader(author) };
     this.dialer = dialer;
   }
 

@@ -178,10 +178,14 @@ export class RpcServer {
   }
 
   #acceptTls(connection: AcceptedConnection, identity: LiveIdentity): void {
-    const acceptAnonymous = (refused: SwarmError | undefined, early?: NodeCertificateInfo): void =>
+    const acceptAnonymous = (refused: SwarmError | undefined, notYetValid?: NodeCertificateInfo): void =>
       connection.tunnel
         ? void connection.tunnel.destroy()
-        : this.#accept(connection, { kind: 'anonymous', refused, early }, this.#clock.now() + ANONYMOUS_LIFETIME_MS);
+        : this.#accept(
+            connection,
+            { kind: 'anonymous', refused, early: notYetValid },
+            this.#clock.now() + ANONYMOUS_LIFETIME_MS,
+          );
     if (!connection.certificate) return acceptAnonymous(undefined);
     const verified = this.#tryVerify(connection.certificate, connection.between, identity);
     if (verified instanceof SwarmError) {
@@ -190,10 +194,10 @@ export class RpcServer {
       return acceptAnonymous(verified, isNotYetValid ? ignoringDates : undefined);
     }
     const { nodeId, clusterId, role, notAfter } = verified;
-    const { certificate, between, tunnel } = connection;
+    const { certificate, between: intermediates, tunnel } = connection;
     const isTrusted = (): boolean =>
       identity.current.rootPem.includes(verified.root) ||
-      !(this.#tryVerify(certificate, between, identity) instanceof SwarmError);
+      !(this.#tryVerify(certificate, intermediates, identity) instanceof SwarmError);
     if (role === 'manager') this.#managerHosts.set(nodeId, parseAddr(connection.peer, 'peer').host);
     else this.#managerHosts.delete(nodeId);
     if (tunnel) return this.#acceptTunnel(tunnel, nodeId, notAfter, isTrusted);
@@ -217,12 +221,12 @@ export class RpcServer {
   /** Returns the certificate's content, or the error if it is invalid. */
   #tryVerify(
     certificate: X509Certificate,
-    between: AcceptedConnection['between'],
+    intermediates: AcceptedConnection['between'],
     identity: LiveIdentity,
     verify = verifyNodeCertificate,
   ): ReturnType<typeof verifyNodeCertificate> | SwarmError {
     try {
-      return verify(certificate, identity.current, this.#clock.now(), between);
+      return verify(certificate, identity.current, this.#clock.now(), intermediates);
     } catch (error) {
       if (error instanceof SwarmError) return error;
       throw error;

@@ -172,7 +172,13 @@ test('pages: guides and reference share one limit of words, without the pages of
 
 test('unused: finds rows of the tables that only tests or the table itself use', () => {
   const findings = checkUnused([
-    file('lib/errors/raft.ts', 'export const errorTable = {', "  LOST: defineError('lost'),", "  FOUND: defineError('found'),", '};'),
+    file(
+      'lib/errors/raft.ts',
+      'export const errorTable = {',
+      "  LOST: defineError('lost'),",
+      "  FOUND: defineError('found'),",
+      '};',
+    ),
     file('lib/limits/raft.ts', '  a_max: 1,', '  b_max: 2,'),
     file('lib/limits/rpc.ts', '  b_max: 3,'),
     file('lib/limits.ts', 'assert(limits.a_max < limits.b_max);'),

@@ -23,14 +23,14 @@ export const clusterMutations: readonly ClusterMutation[] = [
     title: 'forgets the addresses of tasks at an election',
     file: ADDRESS_TABLE,
     find: 'load(task, listTaskAssignments(task))',
-    replace: 'load(task, NOTHING)',
+    replace: 'load(task, NO_ASSIGNMENTS)',
     seed: 2,
   },
   {
     title: 'forgets the addresses of nodes at an election',
     file: ADDRESS_TABLE,
     find: 'load(node, listNodeAssignments(node))',
-    replace: 'load(node, NOTHING)',
+    replace: 'load(node, NO_ASSIGNMENTS)',
     seed: 29,
   },
   {
@@ -189,7 +189,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'does not wait for a node with data after a recovery',
     file: 'manager/data/volumes/survey.ts',
-    find: "isStrict || (status.state !== 'down' && !round.isLate)",
+    find: "mustWaitForData || (status.state !== 'down' && !round.isLate)",
     replace: "status.state !== 'down' && !round.isLate",
     also: {
       file: ANSWER,

@@ -11,8 +11,8 @@ const mistakes: readonly ClusterMutation[] = [
   {
     title: 'keeps the standby in sync after `volume cp --replace`',
     file: 'manager/data/volumes/requests.ts',
-    find: "withNextGeneration(cleared, volume.missing === 'present' ? markStale(now) : markSplit('lost'), now)",
-    replace: 'cleared',
+    find: "withNextGeneration(withoutOperation, volume.missing === 'present' ? markStale(now) : markSplit('lost'), now)",
+    replace: 'withoutOperation',
     also: IGNORES_HISTORY,
     rules: ['confirmed writes stay'],
     seed: 48,
@@ -42,7 +42,7 @@ const mistakes: readonly ClusterMutation[] = [
   {
     title: 'restores a backup although a standby with every commit is back',
     file: 'manager/data/backups/loss.ts',
-    find: "best?.kind !== 'standby'",
+    find: "bestFallback?.kind !== 'standby'",
     replace: 'true',
     also: {
       file: 'manager/data/standby/pair-input.ts',

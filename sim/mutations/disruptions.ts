@@ -15,7 +15,7 @@ const mistakes: readonly ClusterMutation[] = [
   {
     title: 'stops the only task of a drained node first, against the forecast',
     file: 'manager/services/orchestrator/relocate.ts',
-    find: 'takeover <= plan.now',
+    find: 'takeoverTime <= plan.now',
     replace: 'true',
     rules: UNANNOUNCED,
     seed: 4,

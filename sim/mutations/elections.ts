@@ -12,7 +12,7 @@ export const elections: readonly Mutation[] = [
     title: 'stores its term, but not by itself a vote given in it',
     section: '5.2',
     file: 'raft/core.ts',
-    find: '|| this.#state.vote !== this.#saved.vote',
+    find: '|| this.#state.vote !== this.#savedVote.vote',
     replace: '',
   },
   {

@@ -9,7 +9,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
   {
     title: 'takes a stalled daemon for a dead host',
     file: SILENCE,
-    find: 'Math.max(HUNG_DAEMON_TIMEOUT.periods * configuredPeriod, HUNG_DAEMON_TIMEOUT.min, scaledTimeout, LARGE_CLUSTER_HUNG_TIMEOUT.periods * period)',
+    find: 'Math.max(HUNG_DAEMON_TIMEOUT.periods * configuredPeriod, HUNG_DAEMON_TIMEOUT.min, scaledTimeout, LARGE_CLUSTER_HUNG_TIMEOUT.periods * heartbeatPeriod)',
     replace: 'grace',
     rules: ['no live node is down'],
     seed: 7,
@@ -26,8 +26,8 @@ export const slownessMutations: readonly ClusterMutation[] = [
   {
     title: 'evicts hosts that answer while most nodes are silent',
     file: LIMITER,
-    find: 'isMost ? Infinity : INTERVAL_MAX',
-    replace: 'INTERVAL_MAX',
+    find: 'isMajority ? Infinity : EVICTION_INTERVAL_MAX',
+    replace: 'EVICTION_INTERVAL_MAX',
     rules: ['no eviction while most are silent'],
     seed: 13,
   },
@@ -59,7 +59,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
   {
     title: 'leaves the traffic with a primary that was replaced',
     file: RECORDS,
-    find: 'isNeeded && hasTrueCopies(task, view) && !isServedElsewhere(task, view)',
+    find: 'isNeeded && hasAuthoritativeVolumes(task, view) && !isServedElsewhere(task, view)',
     replace: 'true',
     rules: ['a name leads to one primary'],
     world: 'data',

@@ -50,7 +50,7 @@ export function checkProject(project: Project, context: CheckContext): void {
     checkMode(service, checker);
     checkResources(service, checker);
     checkMounts(project, service, checker);
-    checkGrants(project, service, checker);
+    checkSecretAndConfigMounts(project, service, checker);
     checkDependencies(project, service, checker);
     checkPreDeploy(project, name, checker);
     if (service.healthcheck?.disable && service.healthcheck.test?.length) {
@@ -212,7 +212,7 @@ function checkMounts(
 }
 
 /** Checks that the secrets and configs that a service mounts are defined, and have distinct targets. */
-function checkGrants(
+function checkSecretAndConfigMounts(
   project: Project,
   service: ServiceConfig,
   { path, locate, locateItem, addProblem, isDefined }: ServiceChecker,

@@ -78,9 +78,9 @@ export function checkRoutes(project: Project, stack: string, context: RouteCheck
     for (const use of usesOfSecret) {
       // An external secret has no data here, so the managers validate it. A sealed variable is a secret value that the
       // cluster stores and gives only to tasks, so a route cannot use it.
-      const [sealed] = project.source.stored.listReferenced(data?.toString() ?? '');
-      const reason = sealed
-        ? `only tasks get the sealed variable ${sealed.name}. Use an external secret`
+      const [sealedVariable] = project.source.stored.listReferenced(data?.toString() ?? '');
+      const reason = sealedVariable
+        ? `only tasks get the sealed variable ${sealedVariable.name}. Use an external secret`
         : data?.length
           ? use.findProblem(data)
           : undefined;

@@ -350,7 +350,7 @@ function expandPortRanges(node: StackNode): StackNode {
 }
 
 /** Returns the path where a secret or config is mounted. The default is the name of the secret or config. */
-const getGrantTarget = (item: StackNode): string | undefined => {
+const getSecretOrConfigTarget = (item: StackNode): string | undefined => {
   const target = getFieldText(item, 'target') ?? getFieldText(item, 'source') ?? getText(item);
   return target?.replace(/^(\/run\/secrets)?\//, '');
 };
@@ -394,12 +394,12 @@ const MERGE_RULES: ReadonlyMap<string, MergeRule> = new Map([
     'build.args': mergeAsMapping(EQUALS),
     'build.extra_hosts': mergeAsMapping(/[=:]/, toNullValue, replace, keepBoth),
     'build.labels': mergeAsMapping(EQUALS),
-    'build.secrets': mergeByIdentity(getGrantTarget),
+    'build.secrets': mergeByIdentity(getSecretOrConfigTarget),
     'build.ssh': mergeAsMapping(EQUALS),
     cap_add: mergeByIdentity(getText),
     cap_drop: mergeByIdentity(getText),
     command: replace,
-    configs: mergeByIdentity(getGrantTarget),
+    configs: mergeByIdentity(getSecretOrConfigTarget),
     depends_on: mergeAsMapping(/(?!)/, toStartedDependency, merge),
     'deploy.labels': mergeAsMapping(EQUALS),
     'deploy.x-pre-deploy': replace,
@@ -426,7 +426,7 @@ const MERGE_RULES: ReadonlyMap<string, MergeRule> = new Map([
     'networks.*.aliases': mergeByIdentity(getText),
     ports: mergePorts,
     profiles: mergeByIdentity(getText),
-    secrets: mergeByIdentity(getGrantTarget),
+    secrets: mergeByIdentity(getSecretOrConfigTarget),
     security_opt: mergeByIdentity(getText),
     sysctls: mergeAsMapping(EQUALS),
     tmpfs: mergeByIdentity(createIdentityGetter('target', (text) => normalizeTarget(text.split(':')[0] ?? ''))),

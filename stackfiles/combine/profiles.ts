@@ -13,10 +13,10 @@ export function withProfiles(tree: MapNode, active: ReadonlySet<string>): MapNod
   if (inactive.size === 0) return tree;
   const findUnneeded = (kind: 'secrets' | 'configs'): ReadonlySet<string> => {
     const needed = new Set(
-      services.flatMap(([key, { value }]) => (inactive.has(key) ? [] : listGrantedNames(value, kind))),
+      services.flatMap(([key, { value }]) => (inactive.has(key) ? [] : listSecretOrConfigNames(value, kind))),
     );
     const usedByInactive = services.flatMap(([key, { value }]) =>
-      inactive.has(key) ? listGrantedNames(value, kind) : [],
+      inactive.has(key) ? listSecretOrConfigNames(value, kind) : [],
     );
     return new Set(usedByInactive.filter((name) => !needed.has(name)));
   };
@@ -59,7 +59,7 @@ function getItems(service: StackNode, key: string): readonly StackNode[] {
 }
 
 /** Returns the names of the secrets or configs that a service uses, in either form. */
-function listGrantedNames(service: StackNode, kind: 'secrets' | 'configs'): string[] {
+function listSecretOrConfigNames(service: StackNode, kind: 'secrets' | 'configs'): string[] {
   const mounted = getItems(service, kind).flatMap((item) => {
     const source = item.kind === 'map' ? item.entries.get('source')?.value : item;
     return source?.kind === 'scalar' ? [String(source.value)] : [];

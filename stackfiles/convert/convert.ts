@@ -89,7 +89,7 @@ function convertService(
 ): ServiceSpecInput {
   const deploy = service.deploy ?? {};
   /** The service whose network namespace this service joins, if any. */
-  const owner = getNetworkOwnerKey(service);
+  const networkOwnerKey = getNetworkOwnerKey(service);
   const bypassesMesh = findHostOrNoneNetwork(service, project) !== undefined;
   const ports = service.ports?.filter(({ mode }) => !bypassesMesh || mode === 'host');
   return {
@@ -98,7 +98,7 @@ function convertService(
     task_template: {
       ...convertTask(service, deploy, project, stack),
       networks: convertAttachments(service, names, project, stack),
-      ...(owner !== undefined && { network_owner: `${stack}_${owner}` }),
+      ...(networkOwnerKey !== undefined && { network_owner: `${stack}_${networkOwnerKey}` }),
     },
     mode: convertMode(deploy.mode, deploy.replicas ?? service.scale),
     update_config: convertUpdate(deploy.update_config, isAutoUpdated(deploy)),

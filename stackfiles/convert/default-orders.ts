@@ -42,7 +42,7 @@ export async function withDefaultOrders(
   /** The services whose network namespace another service joins. They get no default order. */
   const networkOwners = new Set(services.map(({ task_template }) => task_template.network_owner));
   const stack = { services, configs, filesets };
-  const completed: ServiceSpecInput[] = [];
+  const servicesWithOrders: ServiceSpecInput[] = [];
   for (const [index, spec] of services.entries()) {
     // The search for callers reads files, so it only runs if its result matters.
     const dependsOnCallers =
@@ -51,9 +51,9 @@ export async function withDefaultOrders(
     const orders = networkOwners.has(spec.name)
       ? {}
       : computeDefaultOrders(spec, wanted.chosenOrders?.[spec.name] ?? [], orderContext);
-    completed.push({ ...wanted.services[index], ...orders });
+    servicesWithOrders.push({ ...wanted.services[index], ...orders });
   }
-  return completed;
+  return servicesWithOrders;
 }
 
 async function isCalledInStack(service: ServiceSpec, stack: StackContents): Promise<boolean> {

@@ -16,7 +16,7 @@ import { listNetworkKeys } from './networks.js';
 import { fillPlainValues } from './variables.js';
 import { listLongRunningUsers, explainUntrackedVolume } from './volume-policies.js';
 
-const MAJOR_MIN = 13;
+const POSTGRES_MAJOR_MIN = 13;
 
 /** Returns the key of each database's service, by the key of its volume. */
 export function findPostgresVolumes(project: Project): Map<string, string> {
@@ -24,9 +24,9 @@ export function findPostgresVolumes(project: Project): Map<string, string> {
     const service = fillPlainValues(original, project);
     const mount = findDataMount(service);
     if (!mount?.source || !holdsOnlyDatabase(mount, project)) return [];
-    const isTracked = explainUntrackedVolume(project.volumes[mount.source] ?? {}) === undefined;
+    const canTrackVolumeNode = explainUntrackedVolume(project.volumes[mount.source] ?? {}) === undefined;
     const isServer = runsOneServer(service) && listLongRunningUsers(mount.source, project).includes(key);
-    return isTracked && isServer && isReachable(service, project) ? [[mount.source, key]] : [];
+    return canTrackVolumeNode && isServer && isReachableForBackup(service, project) ? [[mount.source, key]] : [];
   });
   return new Map(entries);
 }
@@ -37,10 +37,10 @@ export function findPostgresVolumes(project: Project): Map<string, string> {
  */
 function findDataMount({ image = '', environment = {}, volumes = [] }: ServiceConfig): MountConfig | undefined {
   const major = parsePostgresMajor(image);
-  if (major === undefined || (major !== 'floating' && major < MAJOR_MIN)) return undefined;
+  if (major === undefined || (major !== 'floating' && major < POSTGRES_MAJOR_MIN)) return undefined;
   if (environment['POSTGRES_INITDB_WALDIR']) return undefined;
   const dataDir = environment['PGDATA'];
-  const defaultPaths = (major === 'floating' ? [MAJOR_MIN, Infinity] : [major]).map(getPostgresVolumePath);
+  const defaultPaths = (major === 'floating' ? [POSTGRES_MAJOR_MIN, Infinity] : [major]).map(getPostgresVolumePath);
   const getTarget = ({ target = '' }: MountConfig): string => normalizeTarget(target);
   const writable = volumes.filter(({ read_only }) => !read_only);
   const mount = writable.find((candidate) =>
@@ -69,7 +69,7 @@ export function hasSingleReplica({ deploy = {}, scale }: ServiceConfig): boolean
 }
 
 /** The method `postgres` runs commands in the task, and its WAL receiver connects from another node. */
-const isReachable = (service: ServiceConfig, project: Project): boolean =>
+const isReachableForBackup = (service: ServiceConfig, project: Project): boolean =>
   !isExecOff(service.deploy?.labels ?? {}) && hasOverlayNetwork(service, project);
 
 export function hasOverlayNetwork(service: ServiceConfig, { networks }: Project): boolean {

@@ -22,7 +22,7 @@ export function findPreDeployOwner(services: Project['services'], name: string):
 }
 
 /** The labels that the job inherits. Other labels of the service could tell a proxy to send requests to the job. */
-const SHARED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_LABEL];
+const INHERITED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_LABEL];
 
 /**
  * Returns the service and its job. The job runs whenever its specification changes. So it inherits no setting that
@@ -33,10 +33,10 @@ export function withPreDeploy(service: ServiceSpecInput, command: string[]): Ser
   const depends_on = (service.depends_on ?? []).filter(
     (dependency) => dependency.service !== getPreDeployJobName(name),
   );
-  const shared = Object.entries(labels).filter(([key]) => SHARED_LABELS.includes(key));
+  const inheritedLabels = Object.entries(labels).filter(([key]) => INHERITED_LABELS.includes(key));
   const job = {
     name: getPreDeployJobName(name),
-    labels: { ...Object.fromEntries(shared), [PRE_DEPLOY_LABEL]: name },
+    labels: { ...Object.fromEntries(inheritedLabels), [PRE_DEPLOY_LABEL]: name },
     mode: { replicated_job: {} },
     depends_on,
     stack_backup: service.stack_backup ?? null,

@@ -63,7 +63,7 @@ export function withStoredVariables(
   spec: ServiceSpecInput,
   key: string,
   { source }: Project,
-  payloads: readonly StackObject[],
+  secretsAndConfigs: readonly StackObject[],
 ): ServiceSpecInput {
   if (source.stored.isEmpty) return spec;
   const container = makeServiceSpec(spec).task_template.container_spec;
@@ -74,7 +74,7 @@ export function withStoredVariables(
     secret: container.secrets.map(({ secret_name }) => secret_name),
     config: container.configs.map(({ config_name }) => config_name),
   };
-  const namesInFiles = payloads
+  const namesInFiles = secretsAndConfigs
     .filter(({ kind, name }) => mountedNames[kind].includes(name))
     .flatMap(listPayloadVariables);
   // A variable keeps its reference even if its value is inlined, so that a rollback can restore it.

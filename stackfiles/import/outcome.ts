@@ -61,7 +61,7 @@ export async function predictOutcome(
 ): Promise<DeployOutcome> {
   const { project, builds, problems } = examineStack({ ...input, stored });
   const toFailedOutcome = (problems: readonly StackFileProblem[]) => ({
-    problems: problems,
+    problems,
     services: new Map(),
     objects: new Map(),
   });
@@ -72,13 +72,13 @@ export async function predictOutcome(
   };
   try {
     const specs = convertProject(project, stack);
-    const ordered = await withDefaultOrders(
+    const servicesWithUpdateOrders = await withDefaultOrders(
       { ...specs, services: specs.services.map((spec) => dropProjectMounts(makeServiceSpec(spec), project)) },
       cluster,
       [],
     );
     const services = specs.services.map((original, index) => {
-      const { update_config = null, rollback_config = null } = ordered[index] ?? {};
+      const { update_config = null, rollback_config = null } = servicesWithUpdateOrders[index] ?? {};
       const spec = makeServiceSpec({ ...original, update_config, rollback_config, environment_recipe: null });
       const { container_spec: container } = spec.task_template;
       const { env } = tryTemplate(container, () => expandContainerSpec(container, DUMMY_TASK));
@@ -89,7 +89,7 @@ export async function predictOutcome(
     const objects = new Map<string, unknown>([
       ...specs.networks.map((network) => [`network ${network.key}`, network] as const),
       ...[...specs.secrets, ...specs.configs].map(
-        (item) => [`${item.kind} ${item.key}`, fillPayload(item, findValue)] as const,
+        (item) => [`${item.kind} ${item.key}`, fillSecretOrConfig(item, findValue)] as const,
       ),
       ...builds.map((build) => [`build of ${stack}_${build.service}`, build] as const),
     ]);
@@ -110,7 +110,7 @@ function dropProjectMounts(spec: ServiceSpec, { source: { projectPaths } }: Proj
   return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, mounts } } };
 }
 
-function fillPayload(payload: StackObject, findValue: (name: string) => string | undefined): object {
+function fillSecretOrConfig(payload: StackObject, findValue: (name: string) => string | undefined): object {
   const original = payload.data.toString();
   const functions = { env: (name: string) => name, secret: (name: string) => name, config: (name: string) => name };
   const text = payload.templating
@@ -137,9 +137,9 @@ function tryTemplate<Value>(original: Value, expand: () => Value): Value {
 function compareSettings(old: ServiceSpec, next: ServiceSpec): SettingDifference[] {
   const differences = diffServiceSpecs(old, next);
   const methods = differences.filter(({ key }) => key.endsWith('.x-backup.method'));
-  const inherited = next.stack_backup ? 'stop' : null;
+  const defaultMethod = next.stack_backup ? 'stop' : null;
   return [
-    ...methods.map((item) => ({ ...item, new: item.new ?? inherited })),
+    ...methods.map((item) => ({ ...item, new: item.new ?? defaultMethod })),
     ...differences.filter(({ key }) => !methods.some((item) => key.startsWith(item.key.replace(/method$/, '')))),
   ];
 }

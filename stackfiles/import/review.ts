@@ -49,15 +49,15 @@ export interface ImportReview {
 /** The variables that change the predicted deploy, each with the differences that it causes. */
 type Culprits = Map<string, OutcomeDifference[]>;
 
-export async function reviewImport(checkout: LoadInput, envImport: EnvImport): Promise<ImportReview> {
+export async function reviewImport(localFiles: LoadInput, envImport: EnvImport): Promise<ImportReview> {
   const { file, values, after } = envImport;
-  const outcomeInput = { ...envImport, input: supplyEnvFile(checkout, envImport) };
+  const outcomeInput = { ...envImport, input: supplyEnvFile(localFiles, envImport) };
   const names = [...values.keys()];
   /** Predicts a deploy that still reads the env file, with only these variables stored. */
   const predictPartial = (stored: readonly string[]): Promise<DeployOutcome> =>
     predictOutcome(outcomeInput, {
       ...after,
-      variables: unseal(after, names, values).variables.filter(
+      variables: withPlainVariables(after, names, values).variables.filter(
         ({ name }) => !values.has(name) || stored.includes(name),
       ),
       imported_files: after.imported_files.filter((item) => item !== file),
@@ -66,7 +66,7 @@ export async function reviewImport(checkout: LoadInput, envImport: EnvImport): P
   const predictSealed = (sealed: readonly string[]): Promise<DeployOutcome> =>
     predictOutcome(
       outcomeInput,
-      unseal(
+      withPlainVariables(
         after,
         names.filter((name) => !sealed.includes(name)),
         values,
@@ -88,7 +88,7 @@ export async function reviewImport(checkout: LoadInput, envImport: EnvImport): P
       const differences = culprits.get(name);
       if (differences)
         warnings.push(
-          `${name} changes ${formatPlaces(differences)}${explainValueDifference(name, checkout, envImport)}`,
+          `${name} changes ${formatPlaces(differences)}${explainValueDifference(name, localFiles, envImport)}`,
         );
     }
     const allStored = await predictPartial(names);
@@ -111,7 +111,7 @@ export async function reviewImport(checkout: LoadInput, envImport: EnvImport): P
     );
     if (wasSealed || looksLikePassword(name) || (await isUsedAsPassword(name, outcomeInput, after)))
       warnings.push(
-        `${name} is sealed, which changes ${formatShortList(differences.map(describeDifference), PLACES_MAX)}. ` +
+        `${name} is sealed, which changes ${formatShortList(differences.map(describeDifference), LISTED_DIFFERENCES_MAX)}. ` +
           `To avoid that, import with --plain ${splitVariableName(name).key}, or move any password in it to a variable of its own`,
       );
     else plain.push(name);
@@ -146,7 +146,7 @@ function supplyEnvFile(input: LoadInput, { file, text }: EnvImport): LoadInput {
   };
 }
 
-function unseal(list: VariableList, names: readonly string[], values: EnvImport['values']): VariableList {
+function withPlainVariables(list: VariableList, names: readonly string[], values: EnvImport['values']): VariableList {
   const variables = list.variables.map((item) =>
     names.includes(item.name) ? { ...item, is_plain: true, value: values.get(item.name) ?? '' } : item,
   );
@@ -185,7 +185,7 @@ async function isUsedAsPassword(name: string, outcomeInput: OutcomeInput, after:
   const others = [...outcomeInput.values.keys()].filter((item) => item !== name);
   const { services, objects } = await predictOutcome(
     { ...outcomeInput, values: new Map([[name, marker]]) },
-    unseal(after, others, outcomeInput.values),
+    withPlainVariables(after, others, outcomeInput.values),
   );
   const countMarkers = (value: unknown): number => JSON.stringify(value).split(marker).length - 1;
   return (
@@ -194,10 +194,10 @@ async function isUsedAsPassword(name: string, outcomeInput: OutcomeInput, after:
   );
 }
 
-const PLACES_MAX = 3;
+const LISTED_DIFFERENCES_MAX = 3;
 
 const formatPlaces = (differences: readonly OutcomeDifference[]): string =>
-  formatShortList([...new Set(differences.map(({ place }) => place))], PLACES_MAX);
+  formatShortList([...new Set(differences.map(({ place }) => place))], LISTED_DIFFERENCES_MAX);
 
 const describeDifference = ({ place, values }: OutcomeDifference): string =>
   values ? `${place} (${values.old ?? UNSET} -> ${values.new ?? UNSET})` : place;

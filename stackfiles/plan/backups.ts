@@ -15,21 +15,21 @@ export function describeBackupCoverage(
   volumes: readonly Volume[],
 ): { notes: string[]; warnings: string[] } {
   if (restores !== undefined) return { notes: [], warnings: [] };
-  const planned = new Map(
+  const plannedSpecByName = new Map(
     operations.flatMap((item) => (item.kind === 'service' ? [[item.name, item.spec] as const] : [])),
   );
-  const wanted = [...planned.values()].flatMap((spec) => spec ?? []);
-  const unplanned = existing.map(({ spec }) => spec).filter(({ name }) => !planned.has(name));
+  const wanted = [...plannedSpecByName.values()].flatMap((spec) => spec ?? []);
+  const unplanned = existing.map(({ spec }) => spec).filter(({ name }) => !plannedSpecByName.has(name));
   const data = listStackData([...unplanned, ...wanted], volumes).filter((item) => item.stack === stack);
-  const uncovered = describeMissingBackups(data, Infinity);
+  const missingBackupLines = describeMissingBackups(data, Infinity);
   const policy = wanted[0]?.stack_backup;
-  if (!policy) return { notes: uncovered, warnings: [] };
-  const covered = [...groupBy(data, ({ method }) => method)].flatMap(([method, items]) =>
+  if (!policy) return { notes: missingBackupLines, warnings: [] };
+  const coveredByMethod = [...groupBy(data, ({ method }) => method)].flatMap(([method, items]) =>
     method === undefined ? [] : `${items.map(({ name }) => name).join(', ')} by the method ${method}`,
   );
-  const coverage = [...covered, 'services, secrets, configs, project files and built images'].join('; ');
+  const coverage = [...coveredByMethod, 'services, secrets, configs, project files and built images'].join('; ');
   return {
     notes: [`backups to ${policy.target} (${policy.schedule || 'on request'}) cover ${coverage}`],
-    warnings: uncovered,
+    warnings: missingBackupLines,
   };
 }

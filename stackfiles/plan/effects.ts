@@ -71,7 +71,7 @@ export function listOperationEffects(
     return isJob(spec)
       ? [...effects, { kind: 'note', text: 'the job is not run again' }]
       : [{ kind: 'note', text: 'the migration is not run again' }];
-  if (spec && action !== 'create' && !isJob(spec)) effects.push(...listPodEffects(spec, impacts));
+  if (spec && action !== 'create' && !isJob(spec)) effects.push(...listSharedNetworkEffects(spec, impacts));
   const changesOnlyPolicies =
     action === 'update' && changes.every(({ field }) => /^(Volumes|Routes|StackBackup)/.test(field));
   if (changesOnlyPolicies && effects.length === 0) effects.push({ kind: 'note', text: 'restarts no task' });
@@ -82,7 +82,7 @@ export function listOperationEffects(
  * A service that shares another service's network namespace restarts with that service, even if it has not changed
  * itself.
  */
-function listPodEffects(
+function listSharedNetworkEffects(
   { task_template }: ServiceSpec,
   impacts: ReadonlyMap<string, ServiceImpact>,
 ): PlannedTaskEffect[] {

@@ -20,14 +20,14 @@ export interface LostValue {
 
 const isBlank = (text: string | null): boolean => text === null || text === '""';
 const hasPassword = ({ key, old }: SettingDifference): boolean => old !== null && maskValue(key, old) !== old;
-const hasStoredValue = ({ old, new: next }: SettingDifference): boolean =>
+const dropsStoredValue = ({ old, new: next }: SettingDifference): boolean =>
   listPlaceholderNames(old ?? '').length > listPlaceholderNames(next ?? '').length;
 
 /**
  * `unset`: the variable has no value. `default`: its default is used. `file`: stored values replace an env file, and
  * lack the key.
  */
-const CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
+const GAP_CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
   unset: (name) => `${name} is not set`,
   default: (name) => `${name} is not set`,
   file: (path) => `the stored variables of ${path} lack it`,
@@ -44,7 +44,7 @@ export function findLostValues(
   const losses = gaps.flatMap((gap): LostValue[] => {
     const [section, key, ...setting] = gap.keys;
     const createLoss = (what: string, isDoubtful = false): LostValue => ({
-      text: `${what}, since ${CAUSES[gap.kind](gap.source)}`,
+      text: `${what}, since ${GAP_CAUSES[gap.kind](gap.source)}`,
       isDoubtful,
     });
     const isNewGap = !absent.includes(gap.source);
@@ -71,7 +71,7 @@ export function findLostValues(
       .filter((item) =>
         gap.kind === 'unset' || gap.kind === 'default'
           ? (setting[0] === 'environment' && isBlank(item.new)) || (isNewGap && isValueLost(item, gap))
-          : isNewGap && item.new === null && !hasStoredValue(item) && !explicitKeys.has(item.key),
+          : isNewGap && item.new === null && !dropsStoredValue(item) && !explicitKeys.has(item.key),
       )
       .map((item) => createLoss(`${item.key} of ${stack}_${key}`, gap.kind === 'optional file' && !hasPassword(item)));
   });

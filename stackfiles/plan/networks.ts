@@ -48,7 +48,9 @@ export class NetworkPlanner {
       ...this.#wanted.filter(hasExplicitSubnet),
       ...this.#wanted.filter((wanted) => !hasExplicitSubnet(wanted)),
     ];
-    return ordered.flatMap((wanted) => (wanted.external ? this.#resolveExternal(wanted) : [this.#planManaged(wanted)]));
+    return ordered.flatMap((wanted) =>
+      wanted.external ? this.#resolveExternal(wanted) : [this.#planStackNetwork(wanted)],
+    );
   }
 
   #resolveExternal({ name }: StackNetwork): [] {
@@ -66,7 +68,7 @@ export class NetworkPlanner {
     return [];
   }
 
-  #planManaged({ name, spec: input }: StackNetwork): NetworkOperation {
+  #planStackNetwork({ name, spec: input }: StackNetwork): NetworkOperation {
     const { spec } = makeNetwork({ spec: input });
     const current = this.stored.find((network) => network.spec.name === name);
     if (!current) {

@@ -11,7 +11,7 @@ import { makeConfig, makeSecret, isSameMessage } from '../../proto/objects.js';
 import type { Config, Secret } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
 import { diffFields } from '../../model/words/field-changes.js';
-import { createEmptyChanges, type ObjectKind, type ObjectOperation, type PayloadTypes } from './operations.js';
+import { createEmptyChanges, type ObjectKind, type ObjectOperation, type SecretOrConfigTypes } from './operations.js';
 import { diffSettings } from '../../model/words/differences.js';
 import { at, mapping, type SettingFormatter } from '../../model/words/formatters.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
@@ -78,11 +78,16 @@ export class ObjectPlanner<K extends ObjectKind> {
   readonly #kind: K;
   readonly #stack: string;
   readonly #wanted: readonly StackObject[];
-  readonly #stored: readonly PayloadTypes[K]['stored'][];
+  readonly #stored: readonly SecretOrConfigTypes[K]['stored'][];
   /** The versions that the files' names refer to after the plan. A version that is not created yet has no id. */
   readonly #resolved = new Map<string, { name: string; id: string }>();
 
-  constructor(kind: K, stack: string, wanted: readonly StackObject[], stored: readonly PayloadTypes[K]['stored'][]) {
+  constructor(
+    kind: K,
+    stack: string,
+    wanted: readonly StackObject[],
+    stored: readonly SecretOrConfigTypes[K]['stored'][],
+  ) {
     this.#kind = kind;
     this.#stack = stack;
     this.#wanted = wanted;
@@ -93,7 +98,9 @@ export class ObjectPlanner<K extends ObjectKind> {
    * Returns the operations that provide the desired versions. `hasData`: whether a stored version contains the desired
    * data.
    */
-  planOperations(hasData: (object: PayloadTypes[K]['stored'], wanted: StackObject) => boolean): ObjectOperation<K>[] {
+  planOperations(
+    hasData: (object: SecretOrConfigTypes[K]['stored'], wanted: StackObject) => boolean,
+  ): ObjectOperation<K>[] {
     return this.#wanted.flatMap((wanted) => {
       if (wanted.external) return this.#resolveExternal(wanted);
       const versions = listVersions(wanted, this.#stack, this.#stored);
@@ -117,8 +124,8 @@ export class ObjectPlanner<K extends ObjectKind> {
    * use the highest.
    */
   #planReuse(
-    current: PayloadTypes[K]['stored'],
-    newest: PayloadTypes[K]['stored'] | undefined,
+    current: SecretOrConfigTypes[K]['stored'],
+    newest: SecretOrConfigTypes[K]['stored'] | undefined,
     wanted: StackObject,
   ): ObjectOperation<K> {
     const { name } = current.spec;
@@ -139,7 +146,7 @@ export class ObjectPlanner<K extends ObjectKind> {
     };
   }
 
-  #planCreation(versions: readonly PayloadTypes[K]['stored'][], wanted: StackObject): ObjectOperation<K> {
+  #planCreation(versions: readonly SecretOrConfigTypes[K]['stored'][], wanted: StackObject): ObjectOperation<K> {
     const taken = new Set(this.#stored.map(({ spec }) => spec.name));
     let version = versions[0] ? getObjectVersion(versions[0]) + 1 : 1;
     while (taken.has(formatVersionName(wanted.name, version))) version++;
@@ -150,7 +157,7 @@ export class ObjectPlanner<K extends ObjectKind> {
     return { kind: this.#kind, action: 'create', name, ...createEmptyChanges(), why, current: null, spec };
   }
 
-  #buildSpec(name: string, version: number, wanted: StackObject): PayloadTypes[K]['spec'] {
+  #buildSpec(name: string, version: number, wanted: StackObject): SecretOrConfigTypes[K]['spec'] {
     const systemLabels = { [STACK_LABEL]: this.#stack, [BASE_LABEL]: wanted.name, [VERSION_LABEL]: String(version) };
     const spec = {
       name,

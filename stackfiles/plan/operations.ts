@@ -76,9 +76,9 @@ export type NetworkOperation = ChangeDescription & {
     | { action: 'unchanged'; current: Network; spec: NetworkSpec }
   );
 
-export type ObjectKind = keyof PayloadTypes;
+export type ObjectKind = keyof SecretOrConfigTypes;
 /** The types of the stored object and of its specification, for secrets and for configs. */
-export interface PayloadTypes {
+export interface SecretOrConfigTypes {
   secret: { stored: Secret; spec: SecretSpec };
   config: { stored: Config; spec: ConfigSpec };
 }
@@ -91,9 +91,13 @@ export type ObjectOperation<K extends ObjectKind> = ChangeDescription & {
   /** An explanation for the user. Empty if none is needed. */
   why: string;
 } & (
-    | { action: 'create'; current: null; spec: PayloadTypes[K]['spec'] }
-    | { action: 'update' | 'unchanged'; current: PayloadTypes[K]['stored']; spec: PayloadTypes[K]['spec'] }
-    | { action: 'remove'; current: PayloadTypes[K]['stored']; spec: null }
+    | { action: 'create'; current: null; spec: SecretOrConfigTypes[K]['spec'] }
+    | {
+        action: 'update' | 'unchanged';
+        current: SecretOrConfigTypes[K]['stored'];
+        spec: SecretOrConfigTypes[K]['spec'];
+      }
+    | { action: 'remove'; current: SecretOrConfigTypes[K]['stored']; spec: null }
   );
 
 /** An operation without its specification, which may contain the data of a secret. */

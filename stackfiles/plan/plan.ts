@@ -61,7 +61,7 @@ export function computePlan(input: PlanInput): DeployPlan {
   const services = planServices({ ...input, networks, secrets, configs });
   throwAll([...networks.missing, ...secrets.missing, ...configs.missing]);
   const isRemoval = ({ action }: ServiceOperation): boolean => action === 'remove';
-  const used = collectUsedPayloadIds(input, services);
+  const used = collectUsedSecretAndConfigIds(input, services);
   const operations: PlanOperation[] = [
     ...objectOperations,
     ...services.filter(isRemoval),
@@ -99,7 +99,7 @@ function throwAll(errors: readonly SwarmError[]): void {
  * Returns the ids of secrets and configs that are in use after the operations: by specifications, by the previous
  * specifications that a rollback would need, by stored revisions, or by tasks.
  */
-function collectUsedPayloadIds(
+function collectUsedSecretAndConfigIds(
   { services, tasks, ofRevisions }: PlanInput,
   operations: readonly ServiceOperation[],
 ): ReadonlySet<string> {

@@ -17,7 +17,7 @@ import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { ProjectFiles } from '../project-files/resolve.js';
 
-const NAMES_MAX = 10;
+const LISTED_PATHS_MAX = 10;
 
 /**
  * Describes what a new mount becomes, or which files of an existing mount change. `before`: the service's current
@@ -34,7 +34,7 @@ export function describeMountChange(
     return `${path}: in the volume ${volume}${is_data ? '' : ", with the project's files"}`;
   const changes = (['changed', 'added', 'removed'] as const).flatMap((changeKind) => {
     const paths = (preview?.[changeKind] ?? []).map((changedPath) => changedPath || '.');
-    return paths.length > 0 ? `${changeKind} ${formatShortList(paths, NAMES_MAX)}` : [];
+    return paths.length > 0 ? `${changeKind} ${formatShortList(paths, LISTED_PATHS_MAX)}` : [];
   });
   // An equal digest is not enough: after a failed deploy, the folder has other files than the services' digest says.
   if (before.digest === digest && changes.length === 0) return undefined;
@@ -71,13 +71,14 @@ export function listConflictWarnings(
   const toLocalPath = ({ path }: MergeConflict): string => (mount.file === '' ? `${mount.path}/${path}` : mount.path);
   const longRunning = specs.filter((spec) => !isJob(spec));
   const warnings = [...groupBy(conflicts, ({ cause }) => cause)].map(([cause, group]) => {
-    const first = cause === 'irreversible' ? undefined : group.find(({ path }) => !removed.includes(path));
+    const example = cause === 'irreversible' ? undefined : group.find(({ path }) => !removed.includes(path));
     const command =
-      first && longRunning.map((spec) => buildCopyCommand(spec, mount, first.path, toLocalPath(first))).find(Boolean);
+      example &&
+      longRunning.map((spec) => buildCopyCommand(spec, mount, example.path, toLocalPath(example))).find(Boolean);
     const advice = command
       ? ` To use the project's version, deploy, then run "${command}", and restart the service`
       : '';
-    return `the project's change of ${formatShortList(group.map(toLocalPath), NAMES_MAX)} is not applied, since ${CONFLICT_CAUSES[cause]}.${advice}`;
+    return `the project's change of ${formatShortList(group.map(toLocalPath), LISTED_PATHS_MAX)} is not applied, since ${CONFLICT_CAUSES[cause]}.${advice}`;
   });
   if (unanswered_nodes.length === 0 || before?.digest === mount.digest) return warnings;
   const uncertainty = `${formatShortList(unanswered_nodes)} has not answered, so it is unknown whether all changes of ${mount.path} arrive`;
@@ -92,7 +93,9 @@ export function listDeletionWarnings(
 ): string[] {
   if (deletions.length === 0) return [];
   const undo = `"swarm stack rollback ${shellQuote(stack)}" undoes that`;
-  return [`this deletes ${formatShortList(deletions, NAMES_MAX)} from ${path}, a folder that tasks write to. ${undo}`];
+  return [
+    `this deletes ${formatShortList(deletions, LISTED_PATHS_MAX)} from ${path}, a folder that tasks write to. ${undo}`,
+  ];
 }
 
 /**

@@ -20,23 +20,23 @@ type RevisionHistory = readonly StackRevision[];
 export const listRollbackWarnings = (target: StackRevision, history: RevisionHistory): string[] => [
   ...[
     describeEarlierFailure(target) ?? describeUndoneRollback(target, history),
-    describeSkippedRelease(target, history),
+    describeSkippedDeploy(target, history),
   ].filter((text) => text !== undefined),
   ...listMissingMigrationWarnings(target, history),
 ];
 
 /** For a removed stack: explains that its last deploy is skipped because it had not succeeded. */
-function describeSkippedRelease(target: StackRevision, history: RevisionHistory): string | undefined {
+function describeSkippedDeploy(target: StackRevision, history: RevisionHistory): string | undefined {
   const removalRevision = findRemovalAfter(history, target.number);
-  const lastRelease = removalRevision && history[history.indexOf(removalRevision) - 1];
+  const lastDeploy = removalRevision && history[history.indexOf(removalRevision) - 1];
   if (
-    !lastRelease ||
+    !lastDeploy ||
     removalRevision.removal?.target !== target.number ||
-    lastRelease.state === 'succeeded' ||
-    lastRelease === target
+    lastDeploy.state === 'succeeded' ||
+    lastDeploy === target
   )
     return undefined;
-  return `the last release before the removal, ${formatRevisionTitle(lastRelease)}, had not succeeded. So the stack returns to ${formatRevisionTitle(target)}`;
+  return `the last release before the removal, ${formatRevisionTitle(lastDeploy)}, had not succeeded. So the stack returns to ${formatRevisionTitle(target)}`;
 }
 
 function describeEarlierFailure(target: StackRevision): string | undefined {
@@ -55,9 +55,9 @@ export function describeUndoneRollback(target: StackRevision, history: RevisionH
   const earlier = history.filter(
     (revision) => revision.number < (restoredRevision ?? target).number && !findUndoingRollback(revision, history),
   );
-  const earlierGood = findLastGoodStackRevision(earlier.filter(({ services }) => services.length > 0));
-  const advice = earlierGood
-    ? `. To go further back, use "swarm stack rollback ${target.stack} ${earlierGood.number}"`
+  const earlierSuccessful = findLastGoodStackRevision(earlier.filter(({ services }) => services.length > 0));
+  const advice = earlierSuccessful
+    ? `. To go further back, use "swarm stack rollback ${target.stack} ${earlierSuccessful.number}"`
     : '';
   return `${formatRevisionTitle(target)} was rolled back by revision ${rollbackRevision.number}, and this brings it back${advice}`;
 }
@@ -66,11 +66,11 @@ export function describeUndoneRollback(target: StackRevision, history: RevisionH
  * Warns about volumes that a job or migration writes to, if the rollback does not run it again. Only the user knows
  * whether it migrates the data there, or copies files from its image and so should run again.
  */
-export function listStaleVolumeWarnings(skipped: ServiceSpec, { services }: StackRevision): string[] {
-  const { name } = skipped;
+export function listStaleVolumeWarnings(skippedJob: ServiceSpec, { services }: StackRevision): string[] {
+  const { name } = skippedJob;
   const dependents = services.filter(({ depends_on }) => depends_on.some(({ service }) => service === name));
   return [...new Set(dependents.flatMap(listMountedVolumes).map(([volume]) => volume))]
-    .filter((volume) => writesToVolume(buildFirstSlotTask(skipped), volume))
+    .filter((volume) => writesToVolume(buildFirstSlotTask(skippedJob), volume))
     .map(
       (volume) =>
         `${name} does not run again, so volume ${volume} keeps what a later version wrote. If the service only copies files there, run "swarm service update --force ${name}" afterwards`,

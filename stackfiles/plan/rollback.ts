@@ -46,10 +46,12 @@ export function planRollback(input: RollbackInput): DeployPlan {
   const { target, revisions, services, recoverable = [], level = FEATURE_LEVEL } = input;
   const { stack, number } = target;
   const neededIds = collectReferencedIds(target.services);
-  const recovered = recoverable.filter(({ id }) => neededIds.has(id));
+  const objectsToRecreate = recoverable.filter(({ id }) => neededIds.has(id));
   const networks = [
     ...input.networks,
-    ...recovered.flatMap(({ kind, id, name }) => (kind === 'network' ? makeNetwork({ id, spec: { name } }) : [])),
+    ...objectsToRecreate.flatMap(({ kind, id, name }) =>
+      kind === 'network' ? makeNetwork({ id, spec: { name } }) : [],
+    ),
   ];
   const { replicas = {}, target: numberBeforeRemoval } = findRemovalAfter(revisions, number)?.removal ?? {};
   const byName = new Map(services.map((service) => [service.spec.name, service]));
@@ -74,18 +76,18 @@ export function planRollback(input: RollbackInput): DeployPlan {
     (spec) => canSkipOnRollback(target.services, spec, level) && hasVersionSucceeded(spec, target, revisions),
   );
   /** The skipped jobs whose volumes may hold what another version of the job has written. */
-  const stale = skipped.filter((spec) =>
+  const skippedWithStaleVolumes = skipped.filter((spec) =>
     byName.has(spec.name) ? !hasVersion(liveSpecs, spec) : numberBeforeRemoval !== number,
   );
   return {
     stack,
     restores: number,
-    ...(recovered.length > 0 && { recovered }),
+    ...(objectsToRecreate.length > 0 && { recovered: objectsToRecreate }),
     skipped: skipped.map(({ name }) => name),
     warnings: [
       ...listRollbackWarnings(target, revisions),
       ...listKeptPolicyWarnings(target.services, liveSpecs),
-      ...stale.flatMap((spec) => listStaleVolumeWarnings(spec, target)),
+      ...skippedWithStaleVolumes.flatMap((spec) => listStaleVolumeWarnings(spec, target)),
     ],
     operations: operations.map((operation) => ({ ...operation, why: describeOutOfBandChange(operation, revisions) })),
   };

@@ -58,7 +58,7 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
   const specs = wanted.services.map((service) => {
     const current = byName.get(service.name ?? '') ?? null;
     const spec = keepLiveSettings(makeServiceSpec(keepScale(service, current)), current, images);
-    return { current, spec: networks.withReferences(resolvePayloadReferences(spec, secrets, configs)) };
+    return { current, spec: networks.withReferences(resolveSecretAndConfigReferences(spec, secrets, configs)) };
   });
   const planned = new Map(specs.map(({ spec }) => [spec.name, spec]));
   const findOwner = (job: ServiceSpec): ServiceSpec | undefined => planned.get(getPreDeployTarget(job) ?? '');
@@ -74,12 +74,12 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
   });
   // A pre-deploy job is removed when its `x-pre-deploy` key is, even without `prune`, like any other setting of a
   // service.
-  const surplus = stackServices.filter(({ spec }) => !planned.has(spec.name) && (prune || findOwner(spec)));
+  const servicesToRemove = stackServices.filter(({ spec }) => !planned.has(spec.name) && (prune || findOwner(spec)));
   const changes = sortForDeploy(pairs).map(({ current, spec }) => {
     const change = { why: explainJobChange(spec, failedJobs), ...planServiceChange(current, spec, networks.stored) };
     return failedJobs.has(spec.name) ? describeAsRetry(change) : change;
   });
-  return [...planServiceRemovals(surplus), ...changes.map(resumeStoppedUpdate)];
+  return [...planServiceRemovals(servicesToRemove), ...changes.map(resumeStoppedUpdate)];
 }
 
 /**
@@ -215,7 +215,7 @@ function keepLiveSettings(wanted: ServiceSpec, current: Service | null, images: 
  * Points the service to the planned versions of its secrets and configs. Secrets that hold the stack's variables are
  * resolved already.
  */
-function resolvePayloadReferences(
+function resolveSecretAndConfigReferences(
   spec: ServiceSpec,
   secrets: ObjectPlanner<'secret'>,
   configs: ObjectPlanner<'config'>,

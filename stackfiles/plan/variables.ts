@@ -67,9 +67,9 @@ function listInlinedReferences(container: ContainerSpec): VariableReference[] {
 function listDeferredReferences(spec: ServiceSpec, { names, before }: VariableChange): VariableReference[] {
   const { container_spec: container } = spec.task_template;
   const { env, command, args } = container;
-  const [named, inlined] = [collectVariableNames({ env, command, args }), listInlinedReferences(container)];
+  const [placeholderNames, inlined] = [collectVariableNames({ env, command, args }), listInlinedReferences(container)];
   return container.variables.filter((reference) => {
-    if (!names.includes(reference.name) || named.has(reference.name)) return false;
+    if (!names.includes(reference.name) || placeholderNames.has(reference.name)) return false;
     // Undefined if the service uses an older version of the variable than the store has.
     const value = before.find(({ secret_id, is_plain }) => is_plain && secret_id === reference.secret_id)?.value;
     if (inlined.includes(reference))
@@ -156,7 +156,7 @@ export interface LocalCheckout {
  * Replaces literal values in a running service by placeholders, where they equal the values being imported. The local
  * files only tell where to look. So nothing else of them is deployed, and the tasks get the same values as before.
  */
-export function withAdoptedValues(
+export function withLiteralsAsPlaceholders(
   spec: ServiceSpec,
   { services, values }: LocalCheckout,
   change: VariableChange,
@@ -164,17 +164,17 @@ export function withAdoptedValues(
   const local = services.find(({ name }) => name === spec.name);
   if (!local) return spec;
   const [live, wanted] = [spec.task_template.container_spec, local.task_template.container_spec];
-  const adoptTexts = (texts: string[], candidates: readonly string[]): string[] =>
+  const replaceLiterals = (texts: string[], candidates: readonly string[]): string[] =>
     texts.map((text) => candidates.find((item) => fillPlaceholders(item, (name) => values.get(name)) === text) ?? text);
-  const adoptByIndex = (texts: string[], candidates: readonly string[] = []): string[] =>
-    texts.flatMap((text, index) => adoptTexts([text], candidates.slice(index, index + 1)));
+  const replaceLiteralsByIndex = (texts: string[], candidates: readonly string[] = []): string[] =>
+    texts.flatMap((text, index) => replaceLiterals([text], candidates.slice(index, index + 1)));
   const texts = {
-    env: adoptTexts(live.env, wanted.env),
-    command: adoptByIndex(live.command, wanted.command),
-    args: adoptByIndex(live.args, wanted.args),
+    env: replaceLiterals(live.env, wanted.env),
+    command: replaceLiteralsByIndex(live.command, wanted.command),
+    args: replaceLiteralsByIndex(live.args, wanted.args),
     healthcheck: live.healthcheck && {
       ...live.healthcheck,
-      test: adoptByIndex(live.healthcheck.test, wanted.healthcheck?.test),
+      test: replaceLiteralsByIndex(live.healthcheck.test, wanted.healthcheck?.test),
     },
   };
   const { environment_recipe } = isDeepStrictEqual(texts.env, wanted.env) ? local : spec;
@@ -198,16 +198,16 @@ export function withAdoptedValues(
  * stored. `newVersions`: versions of the service that show where the variables are used. If there are none, environment
  * variables of the same name are compared.
  */
-export function findDisplacingVariables(
+export function findOverwritingVariables(
   values: ReadonlyMap<string, string>,
   live: ServiceSpec,
-  later: readonly ServiceSpec[],
+  newVersions: readonly ServiceSpec[],
 ): string[] {
   const running = parseEnvEntries(live.task_template.container_spec);
   const fill = (text: string): string => fillPlaceholders(text, (name) => values.get(name));
   const uses =
-    later.length > 0
-      ? later.flatMap(({ task_template }) => [...parseEnvEntries(task_template.container_spec)])
+    newVersions.length > 0
+      ? newVersions.flatMap(({ task_template }) => [...parseEnvEntries(task_template.container_spec)])
       : [...values.keys()].map((name) => [name, formatPlaceholder(name)] as const);
   return uses.flatMap(([key, text]) => {
     const value = running.get(key);

@@ -26,7 +26,7 @@ import {
 import type { MountContent, MountContentInput } from './content.js';
 import type { MountListing } from './reader.js';
 
-const NAMES_MAX = 5;
+const LISTED_PATHS_MAX = 5;
 
 interface MountedFolder extends MountContentInput {
   stack: string;
@@ -48,22 +48,22 @@ export async function withKeptFiles(
   if (!fileset || typeof listing !== 'object' || listing.file !== '' || fileset.digest === deployed?.digest)
     return content;
   /** Empty if no folder of project files is deployed. A volume that `is_data` holds only what tasks have written. */
-  const digest = deployed?.file === '' && !deployed.is_data ? deployed.digest : '';
+  const deployedDigest = deployed?.file === '' && !deployed.is_data ? deployed.digest : '';
   const request = {
-    fileset: { stack, digest },
+    fileset: { stack, digest: deployedDigest },
     with_manifest: true,
     manifest: Buffer.alloc(0),
     deployed_digest: '',
     volume: '',
   };
-  const deployedText = digest === '' ? '' : (await cluster.previewFileset(request, call)).manifest.toString();
-  const [local, deployedManifest] = [
+  const deployedText = deployedDigest === '' ? '' : (await cluster.previewFileset(request, call)).manifest.toString();
+  const [localManifest, deployedManifest] = [
     parseManifest(fileset.manifest),
     deployedText === '' ? new Map<string, ManifestEntry>() : parseManifest(deployedText),
   ];
-  const kept = selectKeptEntries(listing, local, deployedManifest, folder.isWritable);
-  const uploaded = listFilePaths(local).filter(
-    (filePath) => !hasSameContent(local.get(filePath), deployedManifest.get(filePath)),
+  const kept = selectKeptEntries(listing, localManifest, deployedManifest, folder.isWritable);
+  const uploaded = listFilePaths(localManifest).filter(
+    (filePath) => !hasSameContent(localManifest.get(filePath), deployedManifest.get(filePath)),
   );
   const warnings = [
     ...content.warnings,
@@ -71,12 +71,12 @@ export async function withKeptFiles(
     ...listKeptFileWarnings(path, listing, listFilePaths(kept)),
   ];
   if (kept.size === 0) return { ...content, warnings };
-  const manifest = serializeWithinLimits(path, new Map([...kept, ...local]));
+  const manifest = serializeWithinLimits(path, new Map([...kept, ...localManifest]));
   const combined = {
     ...fileset,
     digest: computeManifestDigest(manifest),
     manifest,
-    parts: { packed: fileset.digest, deployed: digest },
+    parts: { packed: fileset.digest, deployed: deployedDigest },
   };
   return { ...content, digest: combined.digest, fileset: combined, warnings };
 }
@@ -93,14 +93,14 @@ const listAncestors = (path: string): string[] =>
  */
 function selectKeptEntries(
   listing: MountListing,
-  local: FilesetManifest,
+  localManifest: FilesetManifest,
   deployedManifest: FilesetManifest,
   isWritable: boolean,
 ): FilesetManifest {
-  const nonEmptyFolders = new Set(listFilePaths(local).flatMap(listAncestors));
+  const nonEmptyFolders = new Set(listFilePaths(localManifest).flatMap(listAncestors));
   const shouldKeep = (path: string, entry: ManifestEntry): boolean => {
-    const nearestLocalFolder = listAncestors(path).find((folder) => local.has(folder)) ?? '';
-    if (local.has(path) || isLeaf(local.get(nearestLocalFolder))) return false;
+    const nearestLocalFolder = listAncestors(path).find((folder) => localManifest.has(folder)) ?? '';
+    if (localManifest.has(path) || isLeaf(localManifest.get(nearestLocalFolder))) return false;
     const tracking = listing.getTracking(path, !isLeaf(entry));
     if (!isWritable)
       return (
@@ -141,7 +141,7 @@ function listPrivateFileWarnings(folder: string, listing: MountListing, uploaded
   if (first === undefined) return [];
   const pattern = toIgnorePattern(folder, listing, first);
   return [
-    `the upload of ${folder} has env files or files that git ignores, and nodes store it unencrypted: ${formatShortList(paths, NAMES_MAX)}. ` +
+    `the upload of ${folder} has env files or files that git ignores, and nodes store it unencrypted: ${formatShortList(paths, LISTED_PATHS_MAX)}. ` +
       `If tasks do not need them, put a line like "${pattern}" into .swarmignore`,
   ];
 }
@@ -151,7 +151,7 @@ function listKeptFileWarnings(folder: string, listing: MountListing, kept: reado
   const [first] = paths;
   if (first === undefined) return [];
   return [
-    `${folder} keeps deployed files that this upload lacks, since they are ignored or their folder is empty here: ${formatShortList(paths, NAMES_MAX)}. ` +
+    `${folder} keeps deployed files that this upload lacks, since they are ignored or their folder is empty here: ${formatShortList(paths, LISTED_PATHS_MAX)}. ` +
       `To delete them, deploy from a checkout without them, with a line like "!${toIgnorePattern(folder, listing, first)}" in .swarmignore`,
   ];
 }

@@ -77,21 +77,23 @@ export function resolveVolumeContent(
       return toDataFolder(
         `${path} is not sent, since its volume ${volume} holds data. List it in .swarmignore to end this warning`,
       );
-    const [data] = localData;
+    const [localDataItem] = localData;
     // The project's own folder is always uploaded, since it has the code, whatever else it contains.
-    if (data && !/^[./]+$/.test(path)) {
+    if (localDataItem && !/^[./]+$/.test(path)) {
       const advice = hasFiles
-        ? ` To send the other files, list ${data.path.replace(/^(\.\.?\/)+/, '')} in .swarmignore.`
+        ? ` To send the other files, list ${localDataItem.path.replace(/^(\.\.?\/)+/, '')} in .swarmignore.`
         : '';
       return toDataFolder(
-        `${path} is not sent, and its volume starts empty: ${data.path === path ? 'it' : data.path} is ${data.what}.${advice} ` +
+        `${path} is not sent, and its volume starts empty: ${localDataItem.path === path ? 'it' : localDataItem.path} is ${localDataItem.what}.${advice} ` +
           `To start with this data, first run "${buildFillCommand(path, file, `NODE:${volume}`)}"`,
       );
     }
   }
   if (!hasFiles && (deployed?.is_data || localData.length > 0) && deployed) return deployedContent;
   const content = readContent(path, listing);
-  const skippedWarnings = localData.map((data) => `${data.path} is not sent: it is ${data.what}`);
+  const skippedWarnings = localData.map(
+    (localDataItem) => `${localDataItem.path} is not sent: it is ${localDataItem.what}`,
+  );
   return {
     ...content,
     is_data: !hasFiles && (deployed?.is_data ?? !volumeState?.is_seeded),

@@ -139,15 +139,15 @@ function findReplicaProblem({ source, key }: VolumeRoot, { project, hosts }: Con
   const uses = listMountedPaths(project)
     .filter((item) => (getSubpath(source, item.source) ?? getSubpath(item.source, source)) !== undefined)
     .flatMap((item) => item.uses);
-  const spreadUse = uses.find(({ service }) => {
+  const multiNodeUse = uses.find(({ service }) => {
     const { deploy = {}, scale = 1 } = project.services[service] ?? {};
     const { mode = '', replicas = scale, 'x-autoscale': autoscale } = deploy;
     const hasSeveralTasks = mode.startsWith('global') || replicas > 1 || autoscale !== undefined;
     return hasSeveralTasks && listEligibleNodes(project, service, hosts.nodes).length > 1;
   });
   return (
-    spreadUse &&
-    `the tasks of ${spreadUse.service} on other nodes would start without its data. Name it in "x-folder" of a volume with "x-shared: true"`
+    multiNodeUse &&
+    `the tasks of ${multiNodeUse.service} on other nodes would start without its data. Name it in "x-folder" of a volume with "x-shared: true"`
   );
 }
 
@@ -169,9 +169,9 @@ function findUploadProblem(
   { roots }: MountLayout,
   { project, reader }: ConversionContext,
 ): string | undefined {
-  const without = roots.flatMap((inner) => getSubpath(source, inner.source) || []);
+  const excludedSubpaths = roots.flatMap((inner) => getSubpath(source, inner.source) || []);
   try {
-    const listing = reader.list(toProjectPath(project, source), { isWritable: false, without });
+    const listing = reader.list(toProjectPath(project, source), { isWritable: false, without: excludedSubpaths });
     if (listing === 'missing') return 'it is read-only, and this machine does not have it';
     if (listing === 'ignored') return 'it is read-only, and .swarmignore lists it';
     if (listing.special.length > 0) return `${formatShortList(listing.special)} is a socket, a pipe or a device`;
@@ -201,12 +201,12 @@ export function resolveConvertedContent(
     throw swarmError('USAGE', {
       why: `--editable ${path}: it is missing or unreadable here, or listed in .swarmignore`,
     });
-  if (isEditable || isSettings(input, file))
+  if (isEditable || holdsOnlySettingsFiles(input, file))
     return resolveVolumeContent({ ...input, deployed: undefined }, volume, volumeState);
   return { ...resolveVolumeContent({ ...input, listing: 'ignored' }, volume, volumeState), file };
 }
 
-function isSettings({ path, listing }: MountContentInput, file: string): boolean {
+function holdsOnlySettingsFiles({ path, listing }: MountContentInput, file: string): boolean {
   try {
     return typeof listing === 'object' && listing.file === file && holdsOnlySettings(path, listing);
   } catch (error) {

@@ -144,10 +144,10 @@ const deriveVolumeName = (project: Project, { stack }: DeployedStack, source: st
  */
 function listExistingRoots(project: Project, deployed: DeployedStack): VolumeRoot[] {
   const mounted = listMountedPaths(project);
-  const fromServices = listDeployedMounts(deployed).flatMap(({ path, volume }) =>
+  const deployedRoots = listDeployedMounts(deployed).flatMap(({ path, volume }) =>
     volume === '' ? [] : { source: resolveProjectPath(project, path), volume },
   );
-  const fromRecords = mounted
+  const derivedRoots = mounted
     .flatMap(({ source }) => listPathAndAncestors(source))
     .map((source) => ({ source, volume: deriveVolumeName(project, deployed, source) }));
   const isWritable = (root: VolumeRoot): boolean =>
@@ -155,8 +155,8 @@ function listExistingRoots(project: Project, deployed: DeployedStack): VolumeRoo
       ({ source, uses }) => getSubpath(root.source, source) !== undefined && uses.some((use) => use.isWritable),
     );
   const roots = [
-    ...fromRecords.filter(({ volume }) => deployed.records.has(volume)),
-    ...fromServices.filter((root) => deployed.records.has(root.volume) || isWritable(root)),
+    ...derivedRoots.filter(({ volume }) => deployed.records.has(volume)),
+    ...deployedRoots.filter((root) => deployed.records.has(root.volume) || isWritable(root)),
   ];
   return [...new Map(roots.map((root) => [root.source, root])).values()];
 }
@@ -191,8 +191,8 @@ function chooseHostPath(
   { nodes, holders, isInDoubt, isHere }: HostPathInfo,
 ): string | undefined {
   const currentSources = listDeployedSources(project, mounted, deployed);
-  const found = candidates.find((path) => holders.get(path)?.length);
-  if (found === undefined) {
+  const existingPath = candidates.find((path) => holders.get(path)?.length);
+  if (existingPath === undefined) {
     if (!isInDoubt || candidates.length === 0) return undefined;
     return currentSources[0] ?? (isHere(mounted.source) ? mounted.source : undefined);
   }
@@ -206,13 +206,13 @@ function chooseHostPath(
     // Another checkout replaces the deployed path only if it is on the same hosts. A checkout on another host has none
     // of the data.
     const dataNodes = mounted.uses.flatMap(listNodes).filter(hasPath(deployedPath));
-    return (dataNodes.length > 0 ? dataNodes.every(hasPath(found)) : !isInDoubt) ? found : deployedPath;
+    return (dataNodes.length > 0 ? dataNodes.every(hasPath(existingPath)) : !isInDoubt) ? existingPath : deployedPath;
   }
-  if (mounted.uses.some(({ isWritable }) => isWritable)) return found;
+  if (mounted.uses.some(({ isWritable }) => isWritable)) return existingPath;
   // A read-only path is copied instead, if a service's tasks could not run on the nodes that have the path.
   const canReachPath = (use: MountedPath['uses'][number]): boolean =>
     project.services[use.service]?.deploy?.mode?.startsWith('global')
-      ? listNodes(use).every(hasPath(found))
-      : listNodes(use).some(hasPath(found));
-  return mounted.uses.every(canReachPath) ? found : undefined;
+      ? listNodes(use).every(hasPath(existingPath))
+      : listNodes(use).some(hasPath(existingPath));
+  return mounted.uses.every(canReachPath) ? existingPath : undefined;
 }

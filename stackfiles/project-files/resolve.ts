@@ -127,13 +127,13 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
     warnings: [],
   };
   if (listMountedPaths(project).length === 0) return unresolved;
-  const { feature_level: level } = await access.cluster.getCluster({}, access.call);
-  if (input.convertFolders && level < CONVERSION_LEVEL)
+  const { feature_level: featureLevel } = await access.cluster.getCluster({}, access.call);
+  if (input.convertFolders && featureLevel < CONVERSION_LEVEL)
     throw swarmError('FOLDER_NOT_CONVERTIBLE', {
       path: 'a folder',
       why: 'first upgrade all managers ("swarm upgrade")',
     });
-  if (level < PROJECT_FILES_LEVEL) return { ...unresolved, warnings: listOldClusterWarnings(input) };
+  if (featureLevel < PROJECT_FILES_LEVEL) return { ...unresolved, warnings: listOldClusterWarnings(input) };
 
   const deployed = await fetchDeployedStack(access, stack);
   const isHere = (source: string): boolean => !input.isRemote && input.reader.exists(toProjectPath(project, source));
@@ -147,20 +147,22 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
     ? await planConversion(currentLayout, { ...input, deployed, hosts, measure })
     : { layout: currentLayout, origins: new Map(), warnings: [] };
   const { layout, origins } = conversion;
-  const createInput = createInputFactory(input, conversion, deployed);
-  const inputs = new Map(listUsedRoots(project, layout).map((root) => [root, createInput(root.source, root)]));
-  const toQuery = [...inputs].flatMap(([root, contentInput]) =>
+  const createInput = createContentInputFactory(input, conversion, deployed);
+  const contentInputByRoot = new Map(
+    listUsedRoots(project, layout).map((root) => [root, createInput(root.source, root)]),
+  );
+  const rootsToQuery = [...contentInputByRoot].flatMap(([root, contentInput]) =>
     needsVolumeState(contentInput) || origins.has(root.volume) ? root : [],
   );
-  const toFill = [...layout.leavingHosts, ...findShadowingRoots(layout, deployed)].map(({ root }) => root);
-  const volumeStates = await findVolumes(access, stack, [...toQuery, ...toFill]);
+  const rootsNeedingData = [...layout.leavingHosts, ...findShadowingRoots(layout, deployed)].map(({ root }) => root);
+  const volumeStates = await findVolumes(access, stack, [...rootsToQuery, ...rootsNeedingData]);
   if (origins.size > 0 || layout.leavingHosts.some(({ root }) => isNewRoot(root, deployed)))
     for (const volume of await findAbandonedVolumes(access, deployed)) volumeStates.delete(volume);
   checkNoDataReplaced(project, conversion, hosts, volumeStates);
   checkNoDataShadowed(project, layout, deployed, volumeStates);
 
-  const singleFiles = await findSingleFiles(access, input, inputs, deployed);
-  const editable = resolveEditableRoots(input, [...inputs.keys()]);
+  const singleFiles = await findSingleFiles(access, input, contentInputByRoot, deployed);
+  const editable = resolveEditableRoots(input, [...contentInputByRoot.keys()]);
   const resolveContent = (root: VolumeRoot, contentInput: MountContentInput): MountContent => {
     const origin = origins.get(root.volume);
     if (!origin && !(editable.has(root) && contentInput.deployed?.is_data)) {
@@ -180,7 +182,7 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
     isWritable: boolean,
     content: MountContent,
   ): Promise<MountContent> => withKeptFiles(access, { ...contentInput, stack, isWritable }, content);
-  for (const [root, contentInput] of inputs)
+  for (const [root, contentInput] of contentInputByRoot)
     rootContents.set(root, await completeContent(contentInput, true, resolveContent(root, contentInput)));
   const copies = new Map(listCopiedPaths(project, layout).map((source) => [source, createInput(source)]));
   for (const [source, contentInput] of copies)
@@ -192,14 +194,14 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
     ...{ target: '', volume: '', is_bound: false },
   });
   const services = Object.values(rewrite(project).services);
-  const isShared = (root: VolumeRoot): boolean =>
+  const isMountedBySeveralServices = (root: VolumeRoot): boolean =>
     services.filter(({ volumes = [] }) => volumes.some(({ source }) => source === getRootKey(root))).length > 1;
   // A bound volume keeps its tasks on one node from the start. The nodes' answer counts too, since the store may not
   // know of data that an earlier cluster has left there.
   const isBound = (root: VolumeRoot): boolean =>
-    isShared(root) ||
+    isMountedBySeveralServices(root) ||
     origins.has(root.volume) ||
-    inputs.get(root)?.deployed?.is_bound === true ||
+    contentInputByRoot.get(root)?.deployed?.is_bound === true ||
     volumeStates.get(root.volume)?.has_data === true;
   const mounts = {
     copies: new Map([...copyContents].map(([source, content]) => [source, toProjectMount(source, content)])),
@@ -240,7 +242,7 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
 }
 
 async function fetchDeployedStack({ cluster, call }: ProjectClusterAccess, stack: string): Promise<DeployedStack> {
-  const [listed, { volumes }, { wanted, written_volumes }] = await Promise.all([
+  const [listed, { volumes }, { wanted: wantedFolderVersions, written_volumes }] = await Promise.all([
     cluster.listServices({ filters: { label: { values: [`${STACK_LABEL}=${stack}`] } } }, call),
     cluster.listVolumes({}, call),
     cluster.findProjectVolumes({ stack, names: [] }, call),
@@ -249,7 +251,7 @@ async function fetchDeployedStack({ cluster, call }: ProjectClusterAccess, stack
   const specs = (await collectItems(listed.services))
     .map(({ service }) => service)
     .sort((a, b) => b.spec_version.index - a.spec_version.index)
-    .map(({ spec }) => withFolderVersions(spec, wanted));
+    .map(({ spec }) => withFolderVersions(spec, wantedFolderVersions));
   return { stack, specs, records: new Set([...volumes.map(({ name }) => name), ...written_volumes]) };
 }
 
@@ -257,8 +259,8 @@ async function fetchHostPaths(
   { cluster, call }: ProjectClusterAccess,
   paths: string[],
 ): Promise<Omit<HostPathInfo, 'isHere'>> {
-  const unknown = { nodes: [], holders: new Map(), isInDoubt: true };
-  if (paths.length === 0) return unknown;
+  const unknownHostPaths = { nodes: [], holders: new Map(), isInDoubt: true };
+  if (paths.length === 0) return unknownHostPaths;
   try {
     const [response, { nodes }] = await Promise.all([
       cluster.findHostPaths({ paths }, call),
@@ -267,7 +269,7 @@ async function fetchHostPaths(
     const holders = new Map(response.paths.map(({ path, node_ids }) => [path, node_ids]));
     return { nodes: await collectItems(nodes), holders, isInDoubt: response.unanswered_node_ids.length > 0 };
   } catch (error) {
-    if (hasCode(error, 'ACCESS_REFUSED')) return unknown; // the user may not mount host paths
+    if (hasCode(error, 'ACCESS_REFUSED')) return unknownHostPaths; // the user may not mount host paths
     throw error;
   }
 }
@@ -285,10 +287,10 @@ async function findVolumes({ cluster, call }: ProjectClusterAccess, stack: strin
 async function findSingleFiles(
   { cluster, call }: ProjectClusterAccess,
   { stack, reader }: ProjectFilesInput,
-  inputs: ReadonlyMap<VolumeRoot, MountContentInput>,
+  contentInputByRoot: ReadonlyMap<VolumeRoot, MountContentInput>,
   { records }: DeployedStack,
 ): Promise<Set<VolumeRoot>> {
-  const unlisted = [...inputs]
+  const unlisted = [...contentInputByRoot]
     .filter(([, { listing, deployed }]) => typeof listing !== 'object' && !deployed)
     .map(([root, { path }]) => ({ root, isFile: reader.isFile(path) }));
   const needsHistory = unlisted.some(({ root, isFile }) => isFile === undefined && records.has(root.volume));
@@ -313,7 +315,7 @@ const listUsedRoots = (project: Project, layout: MountLayout): VolumeRoot[] =>
     ),
   );
 
-function createInputFactory(
+function createContentInputFactory(
   { project, reader }: ProjectFilesInput,
   { layout: { roots }, origins }: FolderConversionPlan,
   deployed: DeployedStack,

@@ -91,12 +91,12 @@ const secretKeys = record({
   mode: mountOption,
 });
 
-export interface BuildGrant {
+export interface BuildSecretReference {
   source: string;
   target?: string;
 }
 
-const secret: ValueReader<BuildGrant> = defineLocatedReader(
+const secret: ValueReader<BuildSecretReference> = defineLocatedReader(
   either(scalar('name'), secretKeys.form),
   (node, context) => {
     const keys = node.kind === 'map' ? secretKeys(node, context) : { source: text(node, context) };

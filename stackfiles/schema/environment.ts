@@ -171,13 +171,13 @@ function readEnvFile(config: EnvFileConfig, node: StackNode, context: ReadContex
     typeof config === 'string'
       ? readShortEnvFile(path, node, context, { ...scope, unset })
       : readVariables(path, node, context, { ...scope, unset }, format === 'raw' ? parseEnvFile : parseDotenv);
-  const local = isMissing || stored.isImported(absolutePath) ? new Map<string, string>() : read();
-  for (const [name, value] of [...local, ...storedValues]) scope.earlier.set(name, value);
+  const localValues = isMissing || stored.isImported(absolutePath) ? new Map<string, string>() : read();
+  for (const [name, value] of [...localValues, ...storedValues]) scope.earlier.set(name, value);
   if (isMissing && required)
     context.warnings.add(`${file} is missing and was never imported, so services get only its stored variables.`);
   const gap =
     stored.isImported(absolutePath) || (isMissing && required) ? 'file' : isMissing ? 'optional file' : undefined;
-  return { file, gap, unset, localKeys: [...local.keys()].filter((key) => !storedValues.has(key)) };
+  return { file, gap, unset, localKeys: [...localValues.keys()].filter((key) => !storedValues.has(key)) };
 }
 
 /**

@@ -10,11 +10,11 @@ import { toPlainValue, mapChildren, type MapEntry, type MapNode, type StackNode 
 import { withFields, type RecordForm } from './form.js';
 import { isEmptyScalar } from './read.js';
 
-type Level = 'service' | 'deploy';
+type NestingLevel = 'service' | 'deploy';
 const LEVELS = ['service', 'deploy'] as const;
 
 /** The canonical level of each key. */
-const CANONICAL_LEVELS: Readonly<Record<string, Level>> = {
+const CANONICAL_LEVELS: Readonly<Record<string, NestingLevel>> = {
   'x-auto-update': 'deploy',
   'x-autoscale': 'deploy',
   'x-canary': 'deploy',
@@ -87,13 +87,13 @@ function normalizeService(original: MapNode, problems: ProblemCollector): MapNod
   }, original);
 }
 
-function findEntry(service: MapNode, level: Level, key: string): MapEntry | undefined {
+function findEntry(service: MapNode, level: NestingLevel, key: string): MapEntry | undefined {
   const node: StackNode | undefined = level === 'service' ? service : service.entries.get('deploy')?.value;
   return node?.kind === 'map' && node.tag !== 'reset' ? node.entries.get(key) : undefined;
 }
 
 /** Returns the service with the entry at these levels, and at no other level. */
-function moveEntry(service: MapNode, entry: MapEntry, levels: readonly Level[]): MapNode {
+function moveEntry(service: MapNode, entry: MapEntry, levels: readonly NestingLevel[]): MapNode {
   const { key, keyAt } = entry;
   const outer = withEntry(service, key, levels.includes('service') ? entry : undefined);
   const inner = levels.includes('deploy') ? entry : undefined;

@@ -2,7 +2,7 @@ import { either } from './form.js';
 import { defineReader, field, flag, record, text } from './read.js';
 import type { ValueReader } from './read.js';
 
-const legacyForm = record({ name: field(text, 'The older way to write `name`.') });
+const legacyReader = record({ name: field(text, 'The older way to write `name`.') });
 
 /**
  * Reads the key `external` of a network, volume, secret or config in a stack file: whether the object is managed
@@ -10,13 +10,13 @@ const legacyForm = record({ name: field(text, 'The older way to write `name`.') 
  * invalid value. A reader's `form` describes the syntax that it accepts.
  */
 export const externalOption: ValueReader<{ external: true; name?: string } | { external: false }> = defineReader(
-  either(flag.form, legacyForm.form),
+  either(flag.form, legacyReader.form),
   (node, context) => {
     if (node.kind !== 'map') {
       const value = flag(node, context);
       return value === undefined ? undefined : value ? { external: true } : { external: false };
     }
-    const legacy = legacyForm(node, context);
+    const legacy = legacyReader(node, context);
     return legacy && { external: true, ...legacy };
   },
 );

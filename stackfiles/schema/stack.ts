@@ -158,9 +158,9 @@ const version: ValueReader<string> = defineReader(textOrNumber.form, (node, cont
   return value === undefined || /^3\.(\d|1[0-3])$/.test(value) ? value : '3.13';
 });
 
-function definitions(kind: ObjectDefinitionSchema) {
-  return defineReader(namedForm(kind.form), (node, context) =>
-    mapOfNamed(defineReader(kind.form, kind.within(node)))(node, context),
+function createSectionReader(schema: ObjectDefinitionSchema) {
+  return defineReader(namedForm(schema.form), (node, context) =>
+    mapOfNamed(defineReader(schema.form, schema.within(node)))(node, context),
   );
 }
 
@@ -174,8 +174,8 @@ const fields = {
     'The named volumes that services can mount. The data of a local volume is on one node.',
   ),
   models,
-  secrets: field(definitions(secret), 'Confidential files that services can get.'),
-  configs: field(definitions(config), 'Other files that services can get.'),
+  secrets: field(createSectionReader(secret), 'Confidential files that services can get.'),
+  configs: field(createSectionReader(config), 'Other files that services can get.'),
 };
 const topLevelKeys = extensible(fields);
 

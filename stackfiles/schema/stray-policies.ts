@@ -37,9 +37,9 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
   const volumePolicies = volumes.flatMap(findPolicyEntries);
   for (const { key, keyAt, value, meant } of volumePolicies)
     if (key !== meant) problems.add('UNKNOWN_KEY', keyAt, `${value.path} is misspelled: write "${meant}"`);
-  const used = new Set(volumePolicies.map(({ meant }) => meant));
+  const keysUsedByVolumes = new Set(volumePolicies.map(({ meant }) => meant));
   for (const mapEntry of root.kind === 'map' ? root.entries.values() : []) {
-    const reason = explainIgnoredTopLevelKey(mapEntry, used);
+    const reason = explainIgnoredTopLevelKey(mapEntry, keysUsedByVolumes);
     if (reason !== undefined) warnAt(mapEntry.keyAt, context, `"${mapEntry.key}" has no effect here: ${reason}`);
   }
 }
@@ -48,11 +48,15 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
  * Returns why a top-level key has no effect. `keysUsedByVolumes`: the policy keys that volumes have, for which the top
  * level may hold a YAML template.
  */
-function explainIgnoredTopLevelKey({ key, value }: MapEntry, used: ReadonlySet<string>): string | undefined {
-  if (key === 'x-backup') return isAnchored(value) && used.has(key) ? undefined : explainNotStackPolicy(value);
+function explainIgnoredTopLevelKey(
+  { key, value }: MapEntry,
+  keysUsedByVolumes: ReadonlySet<string>,
+): string | undefined {
+  if (key === 'x-backup')
+    return isAnchored(value) && keysUsedByVolumes.has(key) ? undefined : explainNotStackPolicy(value);
   const meant = guessIntendedKey(key, value);
   if (meant === 'x-backup' && isStackPolicy(value)) return 'to back up the stack, write "x-backup"';
-  return meant === undefined || used.has(meant) ? undefined : VOLUME_HINT;
+  return meant === undefined || keysUsedByVolumes.has(meant) ? undefined : VOLUME_HINT;
 }
 
 function listChildren(node: StackNode | undefined): StackNode[] {

@@ -59,10 +59,10 @@ export function findLocalValues(input: LocalValueInput, project: Project): Local
   if (stored.isEmpty) return [];
   const { settings = {} } = input;
   const env = { ...input.env, ...settings };
-  const isSet = (name: string): boolean => getVariable(settings, name) !== undefined;
+  const isSetByDeploy = (name: string): boolean => getVariable(settings, name) !== undefined;
   // The stack's name and this machine's home folder take precedence over stored values.
   const isUsed = (key: string): boolean => usedVariables.has(key) && key !== 'COMPOSE_PROJECT_NAME' && key !== 'HOME';
-  const derived = listDerivedVariables(project).filter(({ name }) => !isSet(name));
+  const derived = listDerivedVariables(project).filter(({ name }) => !isSetByDeploy(name));
   const names = new Set([
     ...stored.getPlaceholders(DEFAULT_ENV_FILE).keys(),
     ...derived.flatMap(({ sources }) => sources),
@@ -70,8 +70,12 @@ export function findLocalValues(input: LocalValueInput, project: Project): Local
   const fromShell = [...names].flatMap((name): LocalValue[] => {
     const value = getVariable(env, name);
     if (value === undefined) return [];
-    const local = { name, readings: [value], isUsed: isUsed(name) && stored.get(name) !== undefined && !isSet(name) };
-    if (LOGIN_VARIABLE.test(name) && !isSet(name)) return local.isUsed ? [{ ...local, origin: 'login' }] : [];
+    const local = {
+      name,
+      readings: [value],
+      isUsed: isUsed(name) && stored.get(name) !== undefined && !isSetByDeploy(name),
+    };
+    if (LOGIN_VARIABLE.test(name) && !isSetByDeploy(name)) return local.isUsed ? [{ ...local, origin: 'login' }] : [];
     const dependents = derived.filter(({ sources }) => sources.includes(name)).map((item) => item.name);
     return local.isUsed || dependents.length > 0 ? [{ ...local, origin: 'shell', dependents }] : [];
   });
@@ -88,7 +92,7 @@ export function findLocalValues(input: LocalValueInput, project: Project): Local
       );
     return readEnvFileValues(text, env).flatMap(({ key, ...readings }): LocalValue[] => {
       const name = formatVariableName(storedAs, key);
-      if (!isRelevant(key) || isSet(name) || !(isImported || stored.get(name))) return [];
+      if (!isRelevant(key) || isSetByDeploy(name) || !(isImported || stored.get(name))) return [];
       if (isImported && readings.ofShell && stored.get(name))
         return [{ name, readings: readings.ofShell, origin: 'derived', file, sources: listShellSources(key) }];
       return readings.ofFile ? [{ name, readings: readings.ofFile, origin: 'file', file, isImported }] : [];

@@ -39,9 +39,10 @@ export function readYaml({ name, text }: StackFile, problems: ProblemCollector):
     if (!(error instanceof YamlLimitError)) throw error;
     return problems.add('LIMIT', getPosition(error.offset), error.message);
   }
-  const deep = findTooDeepToken(tokens);
+  const tooDeepToken = findTooDeepToken(tokens);
   // The next steps are recursive, so a deeply nested file would exhaust the call stack.
-  if (deep) return problems.add('LIMIT', getPosition(deep.offset), `nested deeper than ${limits.stack_file_depth_max}`);
+  if (tooDeepToken)
+    return problems.add('LIMIT', getPosition(tooDeepToken.offset), `nested deeper than ${limits.stack_file_depth_max}`);
 
   // Duplicate keys are detected later, in parse.ts. The library would compare each key with all others, which is
   // slower.
@@ -68,14 +69,14 @@ function findTooDeepToken(tokens: readonly CST.Token[]): CST.Token | undefined {
     if (token.type === 'document') return find(token.value, depth);
     if (!('items' in token)) return undefined;
     for (const { key, value } of token.items) {
-      const deep = find(key, depth + 1) ?? find(value, depth + 1);
-      if (deep) return deep;
+      const tooDeepToken = find(key, depth + 1) ?? find(value, depth + 1);
+      if (tooDeepToken) return tooDeepToken;
     }
     return undefined;
   };
   for (const token of tokens) {
-    const deep = find(token, 0);
-    if (deep) return deep;
+    const tooDeepToken = find(token, 0);
+    if (tooDeepToken) return tooDeepToken;
   }
   return undefined;
 }

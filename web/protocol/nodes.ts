@@ -1,7 +1,7 @@
 /** The data about nodes that the cluster summary (picture.ts) does not contain. */
 import type { CallSignature, EmptyRequest } from './messages.js';
 
-export interface ResourceFill {
+export interface ResourceUtilization {
   used: number;
   total: number;
 }
@@ -10,10 +10,10 @@ export interface ResourceFill {
 export interface NodeUsageSummary {
   id: string;
   /** In CPUs. */
-  cpu?: ResourceFill;
-  memory?: ResourceFill;
+  cpu?: ResourceUtilization;
+  memory?: ResourceUtilization;
   /** The fuller of two disks: the one with the engine's data, and the one with swarmd's state. */
-  disk?: ResourceFill;
+  disk?: ResourceUtilization;
 }
 
 /** Unknown values are "". */

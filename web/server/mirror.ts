@@ -121,15 +121,15 @@ export class ClusterMirror {
   async run({ cluster, clock, random }: WebUiBackend, signal: AbortSignal): Promise<never> {
     const backoff = new Backoff({ first: 100, most: 2_000, random });
     for (;;) {
-      const next = new MirrorState();
+      const newState = new MirrorState();
       const write = (input: WatchEventInput): boolean => {
         const event = input as WatchEvent; // managers send complete objects
-        next.apply(event);
+        newState.apply(event);
         if (event.synced) {
           backoff.reset();
-          [this.state, this.#isLoaded, this.#failure] = [next, true, undefined];
+          [this.state, this.#isLoaded, this.#failure] = [newState, true, undefined];
           this.#notifyListeners();
-        } else if (this.state === next) this.#notifyListeners(event);
+        } else if (this.state === newState) this.#notifyListeners(event);
         return true;
       };
       this.#failure = await cluster

@@ -58,7 +58,7 @@ const listAttachedServices = (network: Network, { services }: MirrorState): Serv
   );
 
 function toNetworkSummary(network: Network, state: MirrorState): NetworkSummary {
-  const { id, spec, state: assigned, pending_delete } = network;
+  const { id, spec, state: allocation, pending_delete } = network;
   const { ingress, internal, attachable } = spec;
   const flags: Record<NetworkFlag, boolean> = { ingress, encrypted: isNetworkEncrypted(network), internal, attachable };
   return {
@@ -66,10 +66,10 @@ function toNetworkSummary(network: Network, state: MirrorState): NetworkSummary 
     name: spec.name,
     stack: spec.labels[STACK_LABEL] ?? '',
     driver: getNetworkDriver(network),
-    subnets: (assigned?.ipam ?? []).map(({ subnet }) => subnet),
+    subnets: (allocation?.ipam ?? []).map(({ subnet }) => subnet),
     flags: (Object.keys(flags) as NetworkFlag[]).filter((flag) => flags[flag]),
     services: listAttachedServices(network, state).length,
-    error: assigned?.err ?? '',
+    error: allocation?.err ?? '',
     isLeaving: pending_delete,
   };
 }

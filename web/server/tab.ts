@@ -30,7 +30,7 @@ const UNSENT_BYTES_MAX = 256 * 1024;
 /**
  * A tab that misses this many pings in a row has vanished without closing the socket, as when a laptop's lid is closed.
  */
-const PINGS_MAX = 30;
+const UNANSWERED_PINGS_MAX = 30;
 /** The WebSocket close code from RFC 6455, section 7.4.1. */
 const POLICY_VIOLATION = 1008;
 
@@ -80,7 +80,7 @@ export class TabConnection {
   #scheduleHeartbeat(): void {
     const { clock } = this.#context;
     this.#cancelHeartbeat = clock.after(HEARTBEAT_MS, () => {
-      if (++this.#unansweredPings > PINGS_MAX) return this.#socket.terminate();
+      if (++this.#unansweredPings > UNANSWERED_PINGS_MAX) return this.#socket.terminate();
       this.#socket.ping();
       this.#send({ type: 'heartbeat', time: clock.now() });
       this.#scheduleHeartbeat();

@@ -34,7 +34,7 @@ const LIST_LIBRARIES = `SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 A
  * may preload such a library through its command, or through a file outside the data. A library that also fails to
  * preload is skipped, and the test fails if a table needs it.
  */
-const PRELOAD = `
+const PRELOAD_SCRIPT = `
 preloaded=$(sql -c 'SHOW shared_preload_libraries')
 while IFS= read -r name; do PGDATABASE=$name sql -c "${LIST_LIBRARIES}"; done <test.databases | sort -u >test.libraries
 while IFS= read -r library <&3; do
@@ -50,7 +50,7 @@ done 3<test.libraries >&2`;
  * row, or "failed" and its error. Trust authentication is safe here: no other client can reach the server, and its data
  * folder is discarded.
  */
-const CHECK = `${SERVER_FUNCTIONS}
+const CHECK_SCRIPT = `${SERVER_FUNCTIONS}
 export PGUSER="$1" PGHOST=127.0.0.1 PGHOSTADDR=127.0.0.1 PGPORT=5432 PGSSLMODE=disable PGDATABASE=template1
 export PGOPTIONS='-c statement_timeout=0 -c enable_indexonlyscan=off'
 sql() { psql -XqAt -v ON_ERROR_STOP=1 -v VERBOSITY=terse "$@"; }
@@ -58,7 +58,7 @@ echo 'host all all 127.0.0.1/32 trust' >test.hba
 serve() { start -p 5432 -c hba_file="$PWD/test.hba" ${LOW_MEMORY_SETTINGS.join(' ')} -c synchronous_standby_names= "$@" >&2; }
 serve
 sql -c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2' >test.databases
-${PRELOAD}
+${PRELOAD_SCRIPT}
 : >test.counts
 while IFS= read -r name; do
   PGDATABASE=$name sql >>test.counts <<'SQL'${COUNT_ROWS}
@@ -80,7 +80,7 @@ export async function checkDatabase(job: RestoreJob, database: ScriptLocation, q
   const [user = '', name = ''] = (await runScript(job, { containerId, folder: '/' }, { script: PRINT_NAMES })).split(
     '\n',
   );
-  const output = await runScript(job, database, { script: CHECK, args: [user, name, query] });
+  const output = await runScript(job, database, { script: CHECK_SCRIPT, args: [user, name, query] });
   return parseCheckOutput(output, job.deps.findRedactor(containerId));
 }
 

@@ -19,12 +19,12 @@ export type DnsDecision = { reply: Buffer } | { forwardFor: DnsClient };
 
 export function resolveQuery(
   query: DnsQuery,
-  { table, asked, random }: { table: NameTable; asked: QuerySource; random: Random },
+  { table, asked: querySource, random }: { table: NameTable; asked: QuerySource; random: Random },
 ): DnsDecision {
   const reply = (rcode: Rcode, records: readonly ResourceRecord[] = []): DnsDecision => ({
-    reply: buildReply(query, rcode, records, { overTcp: asked.overTcp }),
+    reply: buildReply(query, rcode, records, { overTcp: querySource.overTcp }),
   });
-  const client = table.findClient(asked.source, asked.gateway);
+  const client = table.findClient(querySource.source, querySource.gateway);
   if (!client) return reply(rcodes.REFUSED);
   const localRecords = findRecords(query.name, client, table);
   if (localRecords) {

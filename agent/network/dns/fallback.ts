@@ -49,9 +49,9 @@ export class DnsFallback {
 
   async #ensureTable(gateways: readonly string[]): Promise<void> {
     this.#mayExist = true;
-    const found = await this.#listTable();
-    if (found !== undefined && found === this.#createdListing) return;
-    if (found === undefined && !this.#hasFailed) await this.#deleteUnredirectedFlows(gateways);
+    const currentListing = await this.#listTable();
+    if (currentListing !== undefined && currentListing === this.#createdListing) return;
+    if (currentListing === undefined && !this.#hasFailed) await this.#deleteUnredirectedFlows(gateways);
     await runForOutput(this.#commands, ['nft', '-f', '-'], FALLBACK_TABLE_SCRIPT);
     this.#createdListing = await this.#listTable();
   }

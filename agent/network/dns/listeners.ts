@@ -11,7 +11,7 @@ const TRANSPORTS = { UDP: listenUdp, TCP: listenTcp };
 
 export class DnsListenerSet {
   readonly #options: DnsListenerOptions;
-  readonly #transports = new Map<string, DnsListener>();
+  readonly #listeners = new Map<string, DnsListener>();
   /** Limits the TCP connections of all addresses together. */
   readonly #connections = new EvictingPool(getConnectionLimit('nameConnections'));
   readonly #changes = new Mutex();
@@ -36,16 +36,16 @@ export class DnsListenerSet {
     const keys = new Set(
       [...desired].flatMap((address) => Object.keys(TRANSPORTS).map((name) => `${name} ${address}`)),
     );
-    const obsolete = [...this.#transports].filter(([key]) => !keys.has(key));
-    for (const [key] of obsolete) this.#transports.delete(key);
+    const obsolete = [...this.#listeners].filter(([key]) => !keys.has(key));
+    for (const [key] of obsolete) this.#listeners.delete(key);
     await Promise.all(obsolete.map(([, transport]) => transport.close()));
     const problems: string[] = [];
     for (const address of desired) {
       for (const [name, open] of Object.entries(TRANSPORTS)) {
         const key = `${name} ${address}`;
-        if (this.#transports.has(key)) continue;
+        if (this.#listeners.has(key)) continue;
         try {
-          this.#transports.set(key, await open(address, this.#options, this.#connections));
+          this.#listeners.set(key, await open(address, this.#options, this.#connections));
         } catch (error) {
           problems.push(`${address} port ${this.#options.port} over ${name}: ${describeListenError(error)}`);
         }

@@ -62,10 +62,10 @@ export class NameTable {
    * address.
    */
   findClient(address: string, gateway: string): DnsClient | undefined {
-    const { byAddress, byOwner } = this.#getIndex();
+    const { byAddress, byOwner } = this.#getEndpointIndex();
     const localEndpoint = byAddress.get(normalizeAddress(address))?.find(({ node_id }) => node_id === this.#nodeId);
     if (!localEndpoint) return this.#findUnrecordedClient(address);
-    const id = getOwnerId(localEndpoint);
+    const id = getTaskOrContainerId(localEndpoint);
     const ids = new Set((byOwner.get(id) ?? []).map(({ network_id }) => network_id));
     const networks = [...ids].flatMap((networkId) => this.#records.networks.get(networkId) ?? []);
     const hasGateway = ({ ipam }: NodeNetwork): boolean => ipam.some((config) => config.gateway === gateway);
@@ -114,7 +114,7 @@ export class NameTable {
           if (addresses === undefined || addresses.length === 0) emptyResult ??= addresses;
           else if (onlyStack !== undefined) return addresses;
           else if (isRemoved && this.#isShortName(id, unqualified)) return [];
-          else return this.#isReserved(stack, candidateNetworks, unqualified, addresses) ? [] : addresses;
+          else return this.#isOtherStacksTaskName(stack, candidateNetworks, unqualified, addresses) ? [] : addresses;
         }
       }
       return emptyResult;
@@ -138,7 +138,7 @@ export class NameTable {
    * this stack would have too if it ran. Without this check, a clustered database that starts would join the database
    * of another stack.
    */
-  #isReserved(
+  #isOtherStacksTaskName(
     stack: string,
     networks: readonly NodeNetwork[],
     name: string,
@@ -146,7 +146,9 @@ export class NameTable {
   ): boolean {
     if (stack === '') return false;
     const endpoints =
-      this.#getIndex().byAddress.get(address) ?? this.#getIndex().byAddress.get(normalizeAddress(address)) ?? [];
+      this.#getEndpointIndex().byAddress.get(address) ??
+      this.#getEndpointIndex().byAddress.get(normalizeAddress(address)) ??
+      [];
     if (!endpoints.some(({ lasting_names }) => lasting_names.some((stableName) => stableName.toLowerCase() === name)))
       return false;
     return [...this.#getScope(stack).records.services.values()].some(
@@ -161,7 +163,7 @@ export class NameTable {
    * new task may want to join them.
    */
   findOwnAddresses({ id, stack, networks }: DnsClient, name: string): readonly string[] | undefined {
-    const endpoints = this.#getIndex().byOwner.get(id) ?? [];
+    const endpoints = this.#getEndpointIndex().byOwner.get(id) ?? [];
     if (endpoints.every(({ serving }) => serving)) return undefined;
     // If the client's service has the name, then the client's stack has it too.
     const scope = this.#getScope(stack === '' ? undefined : stack);
@@ -188,7 +190,7 @@ export class NameTable {
    * has no name, and undefined if it is not in these networks.
    */
   findNamesByAddress(networks: readonly NodeNetwork[], address: string): readonly string[] | undefined {
-    const endpoints = this.#getIndex().byAddress.get(address) ?? [];
+    const endpoints = this.#getEndpointIndex().byAddress.get(address) ?? [];
     const names = networks.flatMap((network) =>
       endpoints
         .filter(({ network_id }) => network_id === network.id && !network.ingress)
@@ -221,7 +223,7 @@ export class NameTable {
   }
   #isAssigned(address: string): boolean {
     this.#virtualIps ??= new Set([...this.#records.services.values()].map(({ virtual_ip }) => virtual_ip));
-    return this.#virtualIps.has(address) || this.#getIndex().byAddress.has(normalizeAddress(address));
+    return this.#virtualIps.has(address) || this.#getEndpointIndex().byAddress.has(normalizeAddress(address));
   }
   #getSubnets({ id, ipam }: NodeNetwork): BlockList {
     let subnets = this.#subnets.get(id);
@@ -235,7 +237,7 @@ export class NameTable {
     }
     return subnets;
   }
-  #getIndex(): EndpointIndex {
+  #getEndpointIndex(): EndpointIndex {
     this.#endpointIndex ??= buildEndpointIndex(this.#records.endpoints.values(), this.#nodeId);
     return this.#endpointIndex;
   }
@@ -278,13 +280,13 @@ function buildEndpointIndex(endpoints: Iterable<NetworkEndpoint>, nodeId: string
   };
   for (const endpoint of endpoints) {
     for (const address of endpoint.addresses) add(byAddress, normalizeAddress(address), endpoint);
-    if (endpoint.node_id === nodeId) add(byOwner, getOwnerId(endpoint), endpoint);
+    if (endpoint.node_id === nodeId) add(byOwner, getTaskOrContainerId(endpoint), endpoint);
   }
   return { byAddress, byOwner };
 }
 
 /** The key is "<task or container>/<network>". */
-const getOwnerId = ({ key }: NetworkEndpoint): string => key.slice(0, key.lastIndexOf('/'));
+const getTaskOrContainerId = ({ key }: NetworkEndpoint): string => key.slice(0, key.lastIndexOf('/'));
 
 /** The same IPv6 address has several notations. */
 const normalizeAddress = (address: string): string =>

@@ -40,7 +40,7 @@ export class NameServer {
   readonly #listeners: DnsListenerSet;
   readonly #forwarder: DnsForwarder;
   readonly #resolvConf: HostResolvConf;
-  readonly #upstreams: TaskUpstreamCache;
+  readonly #taskUpstreams: TaskUpstreamCache;
   readonly #lookUpEngineName: EngineNameLookup;
   /** For each query that is being forwarded, a function that abandons it. */
   readonly #pendingForwards = new Set<() => void>();
@@ -72,7 +72,7 @@ export class NameServer {
       log,
       serve: (message, querySource) => this.#handleQuery(message, querySource),
     });
-    this.#upstreams = new TaskUpstreamCache(servers, log);
+    this.#taskUpstreams = new TaskUpstreamCache(servers, log);
     this.#forwarder = new DnsForwarder({ clock, random, port: port ?? DNS_PORT });
     this.#resolvConf = new HostResolvConf({ path: resolvConf, clock, log });
   }
@@ -131,7 +131,7 @@ export class NameServer {
       return buildReply(query, rcodes.NOERROR, filterByQueryType(query, engineAddresses.map(toAddressRecord)), {
         overTcp,
       });
-    const { byNode, byEngine } = await this.#upstreams.getUpstreams(id, client.networks);
+    const { byNode, byEngine } = await this.#taskUpstreams.getUpstreams(id, client.networks);
     // After SERVFAIL, the engine's resolver asks its next server.
     if (!canReachOutside(client)) return buildReply(query, byEngine.length > 0 ? rcodes.SERVFAIL : rcodes.NXDOMAIN);
     if (byNode.length === 0 && byEngine.length > 0) return buildReply(query, rcodes.SERVFAIL);

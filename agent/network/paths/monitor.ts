@@ -135,10 +135,10 @@ export class PathMonitor {
     const previous = new Map(this.#paths.map((watched) => [watched.path.key, watched]));
     const planned = this.#options.plan();
     const keys = new Set(planned.map(({ key }) => key));
-    const replaced = this.#paths.filter((watched) => isBroken(watched) && !keys.has(watched.path.key));
+    const obsoleteBrokenPaths = this.#paths.filter((watched) => isBroken(watched) && !keys.has(watched.path.key));
     // A broken path keeps its state when the peer gets a new key or address. Only answered probes prove a repair.
     const findPredecessor = (path: PeerPath): WatchedPath | undefined =>
-      replaced.find(
+      obsoleteBrokenPaths.find(
         (old) => isPathNeeded(path) && old.path.peer.node_id === path.peer.node_id && previous.has(old.path.key),
       );
     this.#paths = planned.map((path) => {
@@ -157,8 +157,8 @@ export class PathMonitor {
     const suspects = this.#paths.filter(({ state }) => isSuspect(state));
     if (suspects.length <= limits.network_paths_probed_max) return suspects;
     const tested = new Set([...this.#tests].flatMap(({ paths }) => paths));
-    const byNeed = moveToFront(suspects, ({ path }) => isPathNeeded(path));
-    return moveToFront(byNeed, (path) => tested.has(path)).slice(0, limits.network_paths_probed_max);
+    const neededFirst = moveToFront(suspects, ({ path }) => isPathNeeded(path));
+    return moveToFront(neededFirst, (path) => tested.has(path)).slice(0, limits.network_paths_probed_max);
   }
   /**
    * Peers without a path use up a slot of the rotation too. Otherwise a node that is the only needed peer of all others

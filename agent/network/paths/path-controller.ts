@@ -121,14 +121,15 @@ interface PathReport {
 }
 
 /**
- * Turns the results of a test into the facts and notes of `swarm network verify`. `local` is this node's VTEP address.
+ * Turns the results of a test into the facts and notes of `swarm network verify`. `vtepAddress` is this node's VTEP
+ * address.
  */
 async function buildPathReport(
   tested: readonly TestedPath[],
   commands: CommandRunner,
-  local: string,
+  vtepAddress: string,
 ): Promise<PathReport> {
-  const mtus = await readRouteMtus(tested, commands, local);
+  const routeMtus = await readRouteMtus(tested, commands, vtepAddress);
   const broken: NetworkFact[] = [];
   const notes = new Map<string, string>();
   // Of two paths to a peer, the encrypted one needs the smaller MTU, so its note wins.
@@ -137,11 +138,11 @@ async function buildPathReport(
   )) {
     const { carried, port, encrypted } = result;
     const [addr, overhead] = [canonicalizeAddress(path.peer.addr), computeOverheadBytes(path)];
-    const needed = path.mtu + overhead;
-    const mtu = mtus.get(addr) ?? needed;
+    const neededHostMtu = path.mtu + overhead;
+    const mtu = routeMtus.get(addr) ?? neededHostMtu;
     if (carried === 0) broken.push(createFact.silent(addr, port, encrypted));
-    else if (carried < path.mtu) broken.push(createFact.blackHole(addr, carried + overhead, needed, carried));
-    else if (mtu < needed) notes.set(addr, describeNarrowPath(addr, mtu, needed, mtu - overhead));
+    else if (carried < path.mtu) broken.push(createFact.blackHole(addr, carried + overhead, neededHostMtu, carried));
+    else if (mtu < neededHostMtu) notes.set(addr, describeNarrowPath(addr, mtu, neededHostMtu, mtu - overhead));
   }
   return { paths: tested.map(({ result }) => result), facts: broken, notes: [...notes.values()].sort() };
 }
@@ -150,10 +151,10 @@ async function buildPathReport(
 async function readRouteMtus(
   tested: readonly TestedPath[],
   commands: CommandRunner,
-  local: string,
+  vtepAddress: string,
 ): Promise<Map<string, number | undefined>> {
   if (tested.length === 0) return new Map();
-  const input = tested.map(({ path }) => safeLine`route get ${path.peer.addr} from ${local}` + '\n').join('');
+  const input = tested.map(({ path }) => safeLine`route get ${path.peer.addr} from ${vtepAddress}` + '\n').join('');
   const { stdout } = await commands.run(['ip', '-json', '-force', '-batch', '-'], input);
   const toMtuEntries = (routes: IpRouteJson[]) =>
     routes.map((route) => [canonicalizeAddress(route.dst), getRouteMtu(route)] as const);

@@ -45,39 +45,52 @@ export interface PeerPath {
 export const isPathNeeded = ({ networkIds }: PeerPath): boolean => networkIds.length > 0;
 
 /** Omits networks that this node has not set up. `vtepAddress` is the source address of this node's VXLAN packets. */
-export function planPaths(records: NetworkRecordIndex, devices: readonly HostDevice[], local: string): PeerPath[] {
+export function planPaths(
+  records: NetworkRecordIndex,
+  devices: readonly HostDevice[],
+  vtepAddress: string,
+): PeerPath[] {
   const mtus = new Map(devices.map(({ name, mtu, isUp }) => [name, isUp ? mtu : 0]));
   const getNetworkMtu = ({ vni }: NodeNetwork): number =>
     Math.min(mtus.get(getBridgeName(vni)) ?? 0, mtus.get(getVxlanName(vni)) ?? 0);
   const ownIngressAddress = stripPrefixLength(records.mesh[0]?.node_address ?? '');
   const hasMesh = ownIngressAddress !== '' && records.mesh.every((network) => getNetworkMtu(network) > 0);
-  const underlay = findUnderlay(devices, local);
+  const underlay = findUnderlay(devices, vtepAddress);
   const networksByPeer = groupServingNetworksByNode(records);
   return [...records.peers.values()].flatMap((peer) => {
-    const served = [...(networksByPeer.get(peer.node_id) ?? [])].filter((network) => getNetworkMtu(network) > 0);
+    const servingNetworks = [...(networksByPeer.get(peer.node_id) ?? [])].filter(
+      (network) => getNetworkMtu(network) > 0,
+    );
     const mesh = hasMesh && peer.ingress_address !== '' ? records.mesh : [];
     const hasTunnel = records.getTransport(peer.node_id) === 'tunnel';
-    const byTransport = groupBy([...served, ...mesh], (network) => hasTunnel || isEncrypted(network));
-    return [...byTransport].map(([encrypted, shared]): PeerPath => {
-      const needed = served.filter((network) => shared.includes(network));
-      const port = shared[0]?.data_path_port ?? 0;
+    const networksByIsEncrypted = groupBy(
+      [...servingNetworks, ...mesh],
+      (network) => hasTunnel || isEncrypted(network),
+    );
+    return [...networksByIsEncrypted].map(([encrypted, networksOnPath]): PeerPath => {
+      const neededNetworks = servingNetworks.filter((network) => networksOnPath.includes(network));
+      const port = networksOnPath[0]?.data_path_port ?? 0;
       // A tunnel has its own addresses, so its probes rely on the peer's ingress network only if tasks do.
-      const isInMesh = (encrypted && needed.length > 0 ? needed : shared).some((network) => mesh.includes(network));
-      const sizes = (needed.length > 0 ? needed : shared).map((network) =>
+      const isInMesh = (encrypted && neededNetworks.length > 0 ? neededNetworks : networksOnPath).some((network) =>
+        mesh.includes(network),
+      );
+      const sizes = (neededNetworks.length > 0 ? neededNetworks : networksOnPath).map((network) =>
         Math.min(getNetworkMtu(network), computeTcpPacketMax(network, underlay, peer)),
       );
       return {
         // The key survives a change of the two nodes' transport, so that a fallback does not hide a broken path for a
         // while.
-        key: [peer.node_id, peer.addr, peer.wireguard_key, encrypted === hasTunnel, needed.length > 0].join(' '),
+        key: [peer.node_id, peer.addr, peer.wireguard_key, encrypted === hasTunnel, neededNetworks.length > 0].join(
+          ' ',
+        ),
         peer,
         encrypted,
         isFallback: !encrypted && records.encryption === 'on' && peer.encryption === 'ready',
         port: encrypted ? getWireguardPort(port) : port,
         mtu: Math.max(...sizes),
-        networkIds: needed.map(({ id }) => id),
+        networkIds: neededNetworks.map(({ id }) => id),
         via: isInMesh ? 'overlay' : encrypted ? 'tunnel' : 'underlay',
-        from: isInMesh ? ownIngressAddress : local,
+        from: isInMesh ? ownIngressAddress : vtepAddress,
       };
     });
   });
@@ -97,9 +110,9 @@ function computeTcpPacketMax(network: NodeNetwork, ownUnderlay: Underlay, peer: 
 export function computeAssumedMtu(
   { networks }: NetworkRecordIndex,
   devices: readonly HostDevice[],
-  local: string,
+  vtepAddress: string,
 ): number {
-  const { mtu, isIpv6 } = findUnderlay(devices, local);
+  const { mtu, isIpv6 } = findUnderlay(devices, vtepAddress);
   const plain = new Set(
     [...networks.values()].flatMap((network) => (usesTunnel(network) ? [] : getVxlanName(network.vni))),
   );

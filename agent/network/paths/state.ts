@@ -8,7 +8,7 @@
 /** A path is broken after this many consecutive rounds without an answer to a full-size probe. */
 export const ROUNDS_TO_FAIL = 10;
 /** The limit is higher for a path that has never worked: the peer may still be setting up its networks. */
-const ROUNDS_TO_FAIL_NEW = 18;
+const ROUNDS_TO_FAIL_NEW_PATH = 18;
 /** A broken path is healthy again after this many consecutive answers. */
 const ANSWERS_TO_HEAL = 3;
 /** After so many rounds without any answer, earlier answers to smaller probes no longer count. */
@@ -66,7 +66,7 @@ export function recordMiss(state: PathState, largest: number, mtu: number): Path
   const isUnchanged = state.verdict === 'broken' && (largest === 0) === (state.carried === 0);
   if (isUnchanged && !state.search) return { ...state, answers: 0 };
   const search = narrowSearch(markSuspect(state, mtu).search, largest);
-  const roundsToFail = state.verdict === 'unknown' ? ROUNDS_TO_FAIL_NEW : ROUNDS_TO_FAIL;
+  const roundsToFail = state.verdict === 'unknown' ? ROUNDS_TO_FAIL_NEW_PATH : ROUNDS_TO_FAIL;
   if (search.rounds < roundsToFail) return { ...state, answers: 0, search };
   return { verdict: 'broken', carried: search.largestAnswered, answers: 0 };
 }

@@ -10,7 +10,7 @@ import { formatAddr } from '../../../proto/rpc/address.js';
 import type { WireguardPeer } from '../wireguard.js';
 
 /** WireGuard repeats a handshake after a little more than 5 s, so each candidate gets one handshake. */
-export const ATTEMPT_MS: Millis = 6_000;
+export const ENDPOINT_ATTEMPT_DURATION: Millis = 6_000;
 /** WireGuard replies to data within 10 s. */
 const REPLY_TIMEOUT: Millis = 15_000;
 /** Keepalives get no reply. This is more than the size of all keepalives between two handshakes. */
@@ -39,14 +39,14 @@ export interface EndpointSearchInput {
 
 /** Returns the next state, and the endpoint that the peer must have. */
 export function chooseEndpoint(
-  last: EndpointSearch | undefined,
+  previousSearch: EndpointSearch | undefined,
   input: EndpointSearchInput,
 ): { search: EndpointSearch; endpoint: string } {
-  const { peer, port, found, now } = input;
+  const { peer, port, found: devicePeer, now } = input;
   const candidates = [peer.addr, ...peer.other_addrs].map(canonicalizeAddress);
   const formatCandidate = (attempt: number): string =>
     formatAddr({ host: candidates[attempt % candidates.length] ?? peer.addr, port });
-  const counters = { received: found?.received ?? 0, sent: found?.sent ?? 0 };
+  const counters = { received: devicePeer?.received ?? 0, sent: devicePeer?.sent ?? 0 };
   const initial: EndpointSearch = {
     candidates,
     attempt: 0,
@@ -55,20 +55,22 @@ export function chooseEndpoint(
     awaitingReplySince: undefined,
     isConnected: false,
   };
-  const movedIndex = last && found && findMovedCandidate(last.candidates, candidates, found.endpoint);
-  if (!found || movedIndex !== undefined)
+  const movedIndex =
+    previousSearch && devicePeer && findMovedCandidate(previousSearch.candidates, candidates, devicePeer.endpoint);
+  if (!devicePeer || movedIndex !== undefined)
     return { search: { ...initial, attempt: movedIndex ?? 0 }, endpoint: formatCandidate(movedIndex ?? 0) };
-  const { endpoint, hasHandshake } = found;
-  if (last?.lastCounters.received !== counters.received)
+  const { endpoint, hasHandshake } = devicePeer;
+  if (previousSearch?.lastCounters.received !== counters.received)
     return { search: { ...initial, isConnected: hasHandshake }, endpoint };
   const awaitingReplySince =
-    last.awaitingReplySince ?? (counters.sent - last.lastCounters.sent > KEEPALIVE_BYTES ? now : undefined);
+    previousSearch.awaitingReplySince ??
+    (counters.sent - previousSearch.lastCounters.sent > KEEPALIVE_BYTES ? now : undefined);
   const isConnected = hasHandshake && now - (awaitingReplySince ?? now) < REPLY_TIMEOUT;
-  const search = { ...last, candidates, awaitingReplySince, isConnected };
-  if (isConnected || now - last.attemptAt < ATTEMPT_MS) return { search, endpoint };
+  const search = { ...previousSearch, candidates, awaitingReplySince, isConnected };
+  if (isConnected || now - previousSearch.attemptAt < ENDPOINT_ATTEMPT_DURATION) return { search, endpoint };
   // A peer whose encryption is `idle` is down or has not set up its tunnel, and so responds at no address. When it
   // returns, the address that its administrator chose must be tried first.
-  const attempt = peer.encryption === 'idle' ? 0 : last.attempt + 1;
+  const attempt = peer.encryption === 'idle' ? 0 : previousSearch.attempt + 1;
   return { search: { ...search, attempt, attemptAt: now }, endpoint: formatCandidate(attempt) };
 }
 

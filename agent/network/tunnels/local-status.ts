@@ -22,23 +22,23 @@ export const IDLE_TUNNEL_STATUS: LocalTunnelStatus = { state: 'idle', problem: '
 export function computeLocalTunnelStatus(
   desired: readonly NodeNetwork[],
   devices: readonly HostDevice[],
-  { tunnel, local }: LocalNetworkInfo,
+  { tunnel, local: ownHostAddress }: LocalNetworkInfo,
 ): LocalTunnelStatus {
   if (desired.every(({ encryption }) => toEncryptionMode(encryption) === 'off')) return IDLE_TUNNEL_STATUS;
   if ('problem' in tunnel) return { ...IDLE_TUNNEL_STATUS, state: 'unable', problem: tunnel.problem };
   const upDevices = new Set(devices.filter(({ isUp }) => isUp).map(({ name }) => name));
-  const unconnected = desired
+  const networkWithoutTunnelDevice = desired
     .filter(hasBothTransports)
     .find(({ vni }) => upDevices.has(getVxlanName(vni)) && !upDevices.has(getTunnelVxlanName(vni)));
-  if (unconnected)
+  if (networkWithoutTunnelDevice)
     return {
       ...IDLE_TUNNEL_STATUS,
       state: 'unable',
-      problem: `cannot connect the network ${unconnected.name} to the tunnel`,
+      problem: `cannot connect the network ${networkWithoutTunnelDevice.name} to the tunnel`,
     };
   const addresses = devices
     .filter(({ name, isUp }) => isUp && !isContainerInterface(name))
     .flatMap((device) => device.addresses.map(stripPrefixLength))
-    .filter((address) => isValidHostAddress(address) && address.includes(':') === local.includes(':'));
+    .filter((address) => isValidHostAddress(address) && address.includes(':') === ownHostAddress.includes(':'));
   return { state: 'ready', problem: '', addresses: addresses.slice(0, limits.tunnel_addresses_max) };
 }

@@ -28,20 +28,21 @@ export function planPeers(
   { device, searches, isBehindNat, now }: PeerPlanInput,
 ): WireguardPeerPlan {
   const desired = indexPeersByKey(peers, device.publicKey);
-  const keepsAllAlive = isBehindNat || desired.size <= limits.tunnel_keepalive_peers_max;
+  const sendsKeepalivesToAll = isBehindNat || desired.size <= limits.tunnel_keepalive_peers_max;
   const plan: WireguardPeerPlan = { changes: [], searches: new Map() };
   for (const [key, peer] of desired) {
-    const found = device.peers.get(key);
-    const { search, endpoint } = chooseEndpoint(searches.get(key), { peer, port: device.port, found, now });
+    const devicePeer = device.peers.get(key);
+    const { search, endpoint } = chooseEndpoint(searches.get(key), { peer, port: device.port, found: devicePeer, now });
     plan.searches.set(key, search);
     const allowedIps = `${computeTunnelAddress(key)}/128`;
     // A peer that has set up its tunnel (`ready`) but is not connected gets keepalives too, because they trigger the
     // handshake. Two nodes that still use unencrypted VXLAN have no other traffic that would.
-    const keepalive = keepsAllAlive || (peer.encryption === 'ready' && !search.isConnected) ? KEEPALIVE_SECONDS : 'off';
+    const keepalive =
+      sendsKeepalivesToAll || (peer.encryption === 'ready' && !search.isConnected) ? KEEPALIVE_SECONDS : 'off';
     const args = [
-      ...(found?.endpoint === endpoint ? [] : ['endpoint', endpoint]),
-      ...(found?.allowed === allowedIps ? [] : ['allowed-ips', allowedIps]),
-      ...(found?.keepalive === keepalive ? [] : ['persistent-keepalive', keepalive]),
+      ...(devicePeer?.endpoint === endpoint ? [] : ['endpoint', endpoint]),
+      ...(devicePeer?.allowed === allowedIps ? [] : ['allowed-ips', allowedIps]),
+      ...(devicePeer?.keepalive === keepalive ? [] : ['persistent-keepalive', keepalive]),
     ];
     if (args.length > 0) plan.changes.push(['peer', key, ...args]);
   }
@@ -54,10 +55,10 @@ export function planPeers(
  * node is down, so the peer whose tunnel is `ready` wins.
  */
 function indexPeersByKey(peers: Iterable<NetworkPeer>, ownKey: string): Map<string, NetworkPeer> {
-  const found = new Map<string, NetworkPeer>();
+  const peersByKey = new Map<string, NetworkPeer>();
   for (const peer of peers) {
     const { wireguard_key: key } = peer;
-    if (key !== '' && key !== ownKey && found.get(key)?.encryption !== 'ready') found.set(key, peer);
+    if (key !== '' && key !== ownKey && peersByKey.get(key)?.encryption !== 'ready') peersByKey.set(key, peer);
   }
-  return found;
+  return peersByKey;
 }

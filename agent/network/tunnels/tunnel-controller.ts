@@ -17,7 +17,7 @@ import type { TunnelDetour } from '../../../proto/gen/swarm/v1/TunnelDetour.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { NetworkRecordIndex } from '../records.js';
 import type { TunnelState, WireguardDevice } from '../wireguard.js';
-import { findDetourAddress, ATTEMPT_MS, type EndpointSearch } from './endpoint.js';
+import { findDetourAddress, ENDPOINT_ATTEMPT_DURATION, type EndpointSearch } from './endpoint.js';
 import { IDLE_TUNNEL_STATUS, type LocalTunnelStatus } from './local-status.js';
 import { hasHadTunnel, computeNextStage, type PairStage } from './pair.js';
 import { planPeers } from './peers.js';
@@ -26,7 +26,10 @@ import { planPeers } from './peers.js';
  * `expecting`: a handshake is due. `searching`: it is overdue, and the peer's other addresses are being tried.
  * `resting`: the peer is connected, or not ready.
  */
-const POLL = { expecting: 1_000, searching: ATTEMPT_MS, resting: 20_000 } satisfies Record<string, Millis>;
+const POLL_INTERVALS = { expecting: 1_000, searching: ENDPOINT_ATTEMPT_DURATION, resting: 20_000 } satisfies Record<
+  string,
+  Millis
+>;
 
 export interface TunnelControllerOptions {
   records: NetworkRecordIndex;
@@ -147,7 +150,7 @@ export class TunnelController {
         mode,
         states,
         isConnected: this.#isConnected(peer),
-        age: this.#getStateAge(peer),
+        age: this.#trackStateAge(peer),
       });
       if (next !== stage) changed.set(id, next);
       if (next !== stage && next === 'plain') log.warn({ node: id }, 'no tunnel to a node: using plain VXLAN');
@@ -170,10 +173,12 @@ export class TunnelController {
   }
   #computePollDelay(peer: NetworkPeer): Millis {
     if (this.#options.records.getPairStage(peer.node_id) === 'switching')
-      return Math.max(0, limits.tunnel_switch_ms - this.#getStateAge(peer));
+      return Math.max(0, limits.tunnel_switch_ms - this.#trackStateAge(peer));
     if (!this.#searches.has(peer.wireguard_key)) return Infinity;
-    if (peer.encryption !== 'ready' || this.#isConnected(peer)) return POLL.resting;
-    return this.#getStateAge(peer) <= limits.tunnel_handshake_ms ? POLL.expecting : POLL.searching;
+    if (peer.encryption !== 'ready' || this.#isConnected(peer)) return POLL_INTERVALS.resting;
+    return this.#trackStateAge(peer) <= limits.tunnel_handshake_ms
+      ? POLL_INTERVALS.expecting
+      : POLL_INTERVALS.searching;
   }
   #requestReconcile(): void {
     this.#isDue = true;
@@ -184,11 +189,11 @@ export class TunnelController {
     return this.#searches.get(wireguard_key)?.isConnected ?? false;
   }
   /** Returns for how long the pair's stage and both nodes' states have been unchanged. */
-  #getStateAge({ node_id: id, encryption }: NetworkPeer): Millis {
+  #trackStateAge({ node_id: id, encryption }: NetworkPeer): Millis {
     const { records, clock } = this.#options;
     const situation = [records.getPairStage(id), this.status.state, encryption].join();
-    const known = this.#pairStates.get(id);
-    if (known?.situation === situation) return clock.monotonic() - known.since;
+    const previous = this.#pairStates.get(id);
+    if (previous?.situation === situation) return clock.monotonic() - previous.since;
     this.#pairStates.set(id, { situation, since: clock.monotonic() });
     return 0;
   }

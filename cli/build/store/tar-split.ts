@@ -23,7 +23,7 @@ const stripTopFolder = (name: string): string => toLayerPath(name.slice(name.ind
 
 /** `tree` yields the layer's unpacked files, in any order. Throws ARCHIVE_UNREADABLE if a file is missing. */
 export async function* reassembleLayer(
-  split: AsyncIterable<Buffer>,
+  tarSplitLines: AsyncIterable<Buffer>,
   tree: AsyncGenerator<TarEntry>,
 ): AsyncGenerator<Buffer> {
   const spool = new FileSpool();
@@ -46,7 +46,7 @@ export async function* reassembleLayer(
     }
   }
   try {
-    for await (const line of readJsonLines(split) as AsyncIterable<TarSplitEntry>) {
+    for await (const line of readJsonLines(tarSplitLines) as AsyncIterable<TarSplitEntry>) {
       if (line.type === SEGMENT) yield Buffer.from(line.payload ?? '', 'base64');
       else if (line.size) {
         const name = line.name_raw ? Buffer.from(line.name_raw, 'base64') : Buffer.from(line.name ?? '');

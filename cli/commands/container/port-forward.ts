@@ -44,8 +44,7 @@ function parsePortMapping(text: string): PortMapping {
   const [, localText, containerText] = /^(?:(\d{0,5}):)?(\d{1,5})$/.exec(text) ?? [];
   const containerPort = Number(containerText ?? 0);
   const localPort = localText === undefined ? containerPort : Number(localText);
-  if (containerPort >= 1 && containerPort <= 65_535 && localPort <= 65_535)
-    return { localPort: localPort, containerPort: containerPort };
+  if (containerPort >= 1 && containerPort <= 65_535 && localPort <= 65_535) return { localPort, containerPort };
   throw swarmError('INVALID_FIELD', { field: 'port', value: text, expected: 'HERE:THERE, such as 8080:80' });
 }
 
@@ -55,8 +54,8 @@ async function forward(
   ports: readonly PortMapping[],
   host: string,
 ): Promise<ExitCode> {
-  const { task, node, closed } = await target.resolveContainer();
-  if (closed !== undefined) throw swarmError('CONTAINER_CLOSED', { task, why: closed });
+  const { task, node, closed: accessDeniedReason } = await target.resolveContainer();
+  if (accessDeniedReason !== undefined) throw swarmError('CONTAINER_CLOSED', { task, why: accessDeniedReason });
   const servers = ports.map(({ localPort, containerPort }) => {
     const server = createServer({ allowHalfOpen: true }, (socket) => {
       socket.on('error', () => undefined); // the client has closed the connection
@@ -68,7 +67,7 @@ async function forward(
     // Subscribe right after `listen`, because one server may fail while the next one starts.
     return { server, there: containerPort, begun: once(server.listen({ host, port: localPort }), 'listening') };
   });
-  const [failed] = (await Promise.allSettled(servers.map(({ begun }) => begun))).filter(isRejected);
+  const [failed] = (await Promise.allSettled(servers.map(({ begun: listening }) => listening))).filter(isRejected);
   if (failed) {
     for (const { server } of servers) server.close(); // an open server would keep this process running
     throw swarmError('ADDRESS_IN_USE', { addr: host, detail: getErrorMessage(failed.reason) });

@@ -52,14 +52,16 @@ async function takeOverName(app: App, name: string, { dryRun, yes }: Options): P
   const getTakeoverStatus = ({ zones }: DnsZoneList) => {
     const zone = findDnsZone(name, zones);
     const { state, detail = '' } = zone?.status.names.find((one) => one.name === name) ?? {};
-    const isOpen = zone?.takeovers.some((one) => one.name === name);
-    return { isOpen, state, problem: zone?.status.failure || (state === 'failed' ? detail : '') };
+    const isPending = zone?.takeovers.some((one) => one.name === name);
+    return { isOpen: isPending, state, problem: zone?.status.failure || (state === 'failed' ? detail : '') };
   };
-  const { isOpen, state, problem } = getTakeoverStatus(
-    await waitForZones(app, (response) => !getTakeoverStatus(response).isOpen),
-  );
-  if (!isOpen && state === 'kept') return io.err(`The swarm now manages ${name}.\n`);
-  const why = isOpen
+  const {
+    isOpen: isPending,
+    state,
+    problem,
+  } = getTakeoverStatus(await waitForZones(app, (response) => !getTakeoverStatus(response).isOpen));
+  if (!isPending && state === 'kept') return io.err(`The swarm now manages ${name}.\n`);
+  const why = isPending
     ? `${problem || 'the provider is slow'}. The leader goes on trying: see "swarm dns ls"`
     : 'its records or its route have changed meanwhile';
   throw swarmError('DNS_NOT_TAKEN', { name, why });

@@ -27,8 +27,8 @@ interface Options {
   node?: string[];
 }
 
-const formatWarning = (what: string): string =>
-  `WARNING! This will remove all ${what} from every node.\nAre you sure you want to continue?`;
+const formatWarning = (description: string): string =>
+  `WARNING! This will remove all ${description} from every node.\nAre you sure you want to continue?`;
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -55,20 +55,20 @@ Example: remove images without a container that were created more than a week ag
   );
   command.action(
     app.action<Options>(async (_, { all = false, force = false, revisions = false, filter = [], node: names }) => {
-      const what = all
+      const description = all
         ? 'images without at least one container associated to them'
         : 'dangling images and unused images of "stack deploy --build"';
-      if (!force && !(await confirm(app, formatWarning(what))))
+      if (!force && !(await confirm(app, formatWarning(description))))
         throw swarmError('USAGE', { why: 'image prune has been cancelled' });
       const engine = new NodeEngineClient(app);
       const userFilters = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
       const passes = planPrunePasses(all, Object.fromEntries(userFilters), await listNeverPulledImages(app));
       const { images } = revisions ? { images: [] } : await fetchRevisionNeeds(createClusterContext(app));
       /** An image that was copied between nodes has lost its registry digest, and has a special tag instead. */
-      const copies = images.filter((image) => getImageDigest(image) !== '').map(toImageCopyName);
+      const copyTags = images.filter((image) => getImageDigest(image) !== '').map(toImageCopyName);
       let reclaimed = 0;
       const code = await forEachNode(app, await findReadyNodes(app, names), async (node) => {
-        const revisionImageIds = await listImageIds(engine, node, [...images, ...copies]);
+        const revisionImageIds = await listImageIds(engine, node, [...images, ...copyTags]);
         const reclaimedBefore = reclaimed;
         for (const { filters, keep } of passes) {
           const query = new URLSearchParams({ filters: JSON.stringify(filters) });

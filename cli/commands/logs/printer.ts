@@ -52,7 +52,7 @@ const LOOKUP_RETRY_DELAY: Millis = 10_000;
 
 export async function createLogPrinter(
   app: App,
-  { live, createMarker: createMarker }: LogTarget,
+  { live, createMarker }: LogTarget,
   flags: LogFlags,
 ): Promise<LogPrinter> {
   const { io } = app;
@@ -68,7 +68,7 @@ export async function createLogPrinter(
     task: tasks.get(id),
     node: getNodeName(nodeId),
   });
-  const marker = createMarker(
+  const prefixer = createMarker(
     format,
     initialTasks.map(({ id, node_id }) => getOrigin(id, node_id)),
   );
@@ -90,7 +90,7 @@ export async function createLogPrinter(
         if (!raw && !tasks.has(line.task_id)) await refreshTasks();
         const origin = getOrigin(line.task_id, line.node_id);
         if (flags.format === 'json') io.out(renderLogLineJson(line, origin));
-        else io[line.stream === 'stderr' ? 'err' : 'out'](renderLogLine(line, origin, marker, format));
+        else io[line.stream === 'stderr' ? 'err' : 'out'](renderLogLine(line, origin, prefixer, format));
       }
       await io.drained();
     },

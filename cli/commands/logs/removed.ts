@@ -24,7 +24,7 @@ export const createLogScope = (fields: Partial<LogScope>): LogScope => ({
   ...fields,
 });
 
-const REMOVED_MAX = 1000;
+const LISTED_REMOVALS_MAX = 1000;
 /** A worker is not allowed to read the timeline, and a manager may have no timeline. */
 const TIMELINE_UNAVAILABLE_CODES = ['UNIMPLEMENTED', 'ROLE_REFUSED', 'NOT_A_MANAGER', 'HISTORY_UNAVAILABLE'] as const;
 
@@ -32,7 +32,10 @@ const TIMELINE_UNAVAILABLE_CODES = ['UNIMPLEMENTED', 'ROLE_REFUSED', 'NOT_A_MANA
 export async function listServiceRemovals({ cluster }: App): Promise<ServiceRemoval[]> {
   const removals: ServiceRemoval[] = [];
   try {
-    for await (const { entries } of cluster.stream('Timeline', { types: ['service.removed'], limit: REMOVED_MAX }))
+    for await (const { entries } of cluster.stream('Timeline', {
+      types: ['service.removed'],
+      limit: LISTED_REMOVALS_MAX,
+    }))
       for (const { subject, service, stack, time } of entries)
         if (subject) removals.push({ id: subject.id, name: service, stack, time }); // an entry that marks missing history has none
   } catch (error) {

@@ -11,10 +11,10 @@ import { formatCount } from '../../../lib/format.js';
 import type { App, Io } from '../../app.js';
 import { parseSocketPath } from '../../connect.js';
 import { exitCodes } from '../../exit-codes.js';
-import { encodeSwarm, type DockerPayload, type DockerSwarm } from '../../migrate/docker-swarm.js';
+import { encodeSwarm, type DockerSecretOrConfig, type DockerSwarm } from '../../migrate/docker-swarm.js';
 import { fetchDockerSwarm, type DockerSwarmSnapshot } from '../../migrate/read.js';
 import { isSecretReader, readSecretData } from '../../migrate/secret-data.js';
-import { tryLoad } from '../../migrate/trial.js';
+import { dryRunLoad } from '../../migrate/trial.js';
 import { writePrivateFile } from '../../private-file.js';
 import { toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
@@ -84,7 +84,7 @@ Example:
  */
 async function runTrialLoad(io: Io, { swarm, setup }: DockerSwarmSnapshot): Promise<boolean> {
   try {
-    const { passed, report } = await tryLoad(io, swarm, setup);
+    const { passed, report } = await dryRunLoad(io, swarm, setup);
     if (report !== '') io.err(`A trial of "swarm migrate load" reports:\n${report.replace(/^(?=.)/gm, '  ')}`);
     if (passed) io.err('The trial of "swarm migrate load" has passed.\n');
     else io.err('Error: the new swarm would refuse the above. Do not leave the Docker Swarm yet.\n');
@@ -124,7 +124,7 @@ async function readDockerSwarm(app: App, addr: string, image: string): Promise<D
 }
 
 /** For a secret with a template or a driver, tasks see only the resulting value, not the stored data. */
-const isSecretReadable = ({ Spec }: DockerPayload): boolean => !Spec.Templating && !Spec.Driver;
+const isSecretReadable = ({ Spec }: DockerSecretOrConfig): boolean => !Spec.Templating && !Spec.Driver;
 
 function summarizeContents({ services, networks, secrets, configs, nodes }: DockerSwarm): string {
   const overlays = networks.filter(({ Ingress, Driver }) => !Ingress && Driver === 'overlay');

@@ -84,18 +84,18 @@ async function addHosts(
   hosts: HostPool,
   addresses: string[],
   options: Options,
-  flags: string[],
+  joinFlags: string[],
 ): Promise<void> {
   const { io } = app;
   const customPackage = options.package === undefined ? undefined : await readPackage(io, options.package);
   const cluster = await app.cluster.getCluster({});
-  const view = await fetchSwarmView(app.cluster);
+  const swarmView = await fetchSwarmView(app.cluster);
   const newHosts: ManagedHost[] = [];
   const members: Node[] = [];
   // Check all hosts before changing any, because stopping halfway could leave two managers, which is worse than one or
   // three. The checks are sequential, since ssh may prompt at each login.
   for (const host of addresses.map((address) => hosts.openAddress(address))) {
-    const node = await findExistingNode(host, view, cluster.id);
+    const node = await findExistingNode(host, swarmView, cluster.id);
     if (!node) {
       newHosts.push(host);
       continue;
@@ -104,36 +104,36 @@ async function addHosts(
     members.push(member);
     io.out(`${host.name} is already the ${node.spec.role} ${getNodeName(member)}.\n`);
   }
-  if (newHosts.length < addresses.length && flags.length > 0)
-    io.err(`Warning: members keep their settings, so ${flags.join(' ')} had no effect there.\n`);
+  if (newHosts.length < addresses.length && joinFlags.length > 0)
+    io.err(`Warning: members keep their settings, so ${joinFlags.join(' ')} had no effect there.\n`);
   if (newHosts.length === 0) return testNetworkPaths(app, members);
 
   const { role } = options;
-  const managerVersion = getNewestManagerBuild(view);
-  const archive = customPackage?.archive ?? (await fetchPackage(app, managerVersion, view, hosts));
-  const connectedManager = listManagers(view).find(({ id }) => id === hosts.connectedNodeId);
-  const manager = must(connectedManager?.manager_status, 'the manager that has answered').addr;
+  const managerVersion = getNewestManagerBuild(swarmView);
+  const archive = customPackage?.archive ?? (await fetchPackage(app, managerVersion, swarmView, hosts));
+  const connectedManager = listManagers(swarmView).find(({ id }) => id === hosts.connectedNodeId);
+  const managerAddr = must(connectedManager?.manager_status, 'the manager that has answered').addr;
   const addressChoice = toAddressFields(options);
-  const { joiningPlans: ofNewcomers, nodePlans: ofNodes } = await planJoin(app, hosts, {
-    nodes: view.nodes,
+  const { joiningPlans: joiningHostPlans, nodePlans: existingNodePlans } = await planJoin(app, hosts, {
+    nodes: swarmView.nodes,
     joiningHosts: newHosts,
-    manager: parseAddr(manager).host,
-    ports: listNodePorts(view.nodes, cluster.data_path_port, addressChoice),
+    manager: parseAddr(managerAddr).host,
+    ports: listNodePorts(swarmView.nodes, cluster.data_path_port, addressChoice),
     addressFlags: addressChoice,
     hasOwnEngine: options.engine !== undefined,
   });
   const binPaths = new Map<ManagedHost, string>();
-  const jobs = ofNewcomers.map((plan) => ({
+  const jobs = joiningHostPlans.map((plan) => ({
     ...plan,
     install: async () => void binPaths.set(plan.host, await installPackage(plan.host, archive)),
   }));
-  await prepareHosts(app, [...jobs, ...ofNodes], options.yes === true);
+  await prepareHosts(app, [...jobs, ...existingNodePlans], options.yes === true);
   await offerProxyPorts(app, newHosts, options.yes === true);
 
   // Join sequentially, because raft changes its membership one node at a time.
   for (const host of newHosts) {
     const bin = must(binPaths.get(host), 'a host that is prepared');
-    const joinSettings = { role, token: getJoinToken(cluster, role), manager, flags, bin };
+    const joinSettings = { role, token: getJoinToken(cluster, role), manager: managerAddr, flags: joinFlags, bin };
     const node = await addNode(app, host, joinSettings);
     members.push(node);
     io.out(`${host.name} has joined as the ${role} ${getNodeName(node)}, and is ready.\n`);

@@ -85,15 +85,15 @@ export async function waitForDrain(
   { ref, id, drainTime, initialTasks }: DrainWaitOptions,
 ): Promise<ExitCode> {
   const { clock } = app.io;
-  const names = await fetchNodeNames(app, true);
+  const nodeNames = await fetchNodeNames(app, true);
   const storedDeadline = parseTime((await app.cluster.getNode({ ref: id })).spec.drain_deadline);
   const remainingMs = drainTime === undefined ? storedDeadline - clock.now() : nanosToMillis(drainTime);
-  const watch = new DrainMonitor(initialTasks);
+  const drainMonitor = new DrainMonitor(initialTasks);
   let remainingTasks = initialTasks;
-  const grace = computeMaxStopTime(remainingTasks);
+  const maxStopTime = computeMaxStopTime(remainingTasks);
   const deadline = Number.isNaN(remainingMs)
     ? Infinity
-    : clock.monotonic() + Math.max(0, remainingMs) + grace + STOP_MARGIN_MS;
+    : clock.monotonic() + Math.max(0, remainingMs) + maxStopTime + STOP_MARGIN_MS;
   const check = async (): Promise<PollResult> => {
     const node = await app.cluster.getNode({ ref: id });
     remainingTasks = await fetchRemainingTasks(app, id);
@@ -102,7 +102,7 @@ export async function waitForDrain(
     if (node.status.state === 'down')
       throw swarmError('DRAIN_ENDED', { ref, why: 'it is down', left: remainingTasks.length });
     const tasks = await listTasksOfServices(app, [
-      ...watch.serviceIds,
+      ...drainMonitor.serviceIds,
       ...remainingTasks.map(({ service_id }) => service_id),
     ]);
     /**
@@ -110,7 +110,7 @@ export async function waitForDrain(
      */
     const needsImages = tasks.some(({ spec, status }) => spec.container_spec.never_pull && status.state === 'pending');
     const nodes = needsImages ? (await app.cluster.listNodes({})).nodes : [];
-    const verdict = watch.evaluate(node, tasks, nodes, clock.monotonic());
+    const verdict = drainMonitor.evaluate(node, tasks, nodes, clock.monotonic());
     if (verdict.is === 'blocked')
       throw swarmError('DRAIN_BLOCKED', {
         ref,
@@ -120,7 +120,7 @@ export async function waitForDrain(
     if (verdict.is === 'done' && remainingTasks.length === 0) return { done: true, lines: [`${ref}: no task is left`] };
     const unreplaced = verdict.is === 'moving' ? verdict.unreplaced : [];
     const lines = [
-      ...formatDrainProgress(node, tasks, (nodeId) => names.get(nodeId) ?? nodeId),
+      ...formatDrainProgress(node, tasks, (nodeId) => nodeNames.get(nodeId) ?? nodeId),
       ...unreplaced.map((task) => `${formatTaskName(task)}: has stopped; waiting until its replacement is healthy`),
     ];
     return { done: false, lines };

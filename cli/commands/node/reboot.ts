@@ -12,7 +12,7 @@ import { collectValues } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
 import { HostPool } from '../../hosts/host-pool.js';
 import { runReboots, MANAGER_TIMEOUT_MARGIN_MS, type RebootContext } from '../../hosts/reboot/run-reboots.js';
-import { toRebootableHost, surveyBootSetup } from '../../hosts/reboot/on-host.js';
+import { toRebootableHost, inspectBootSetup } from '../../hosts/reboot/on-host.js';
 import { planReboots, renderRebootPlan } from '../../hosts/reboot/plan.js';
 import type { RollingStep } from '../../hosts/rolling/plan.js';
 import { fetchInitialView, resolveNodeIds, inspectHosts } from '../../hosts/rolling/inspect-hosts.js';
@@ -75,11 +75,11 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
     app.cluster.planReboot(request, { isIdempotent: true });
 
   return HostPool.use(app, async (pool) => {
-    const { hosts, inspections: visits, fetchView: view } = await inspectHosts(app, pool, nodes, surveyBootSetup);
+    const { hosts, inspections, fetchView } = await inspectHosts(app, pool, nodes, inspectBootSetup);
     const { unlock_key: unlockKey } = await app.cluster.getUnlockKey({});
     const plan = planReboots({
-      view: await view(),
-      inspections: visits,
+      view: await fetchView(),
+      inspections,
       localNodeId: pool.localNodeId,
       hasAutolock: unlockKey !== '',
     });
@@ -100,7 +100,7 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
       cancel: (ref) => callPlanReboot({ ref, action: 'cancel' }),
       report: (line) => io.err(`${line}\n`),
       clock: io.clock,
-      fetchView: view,
+      fetchView,
       unlockKey,
       timeout,
     });

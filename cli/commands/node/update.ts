@@ -61,10 +61,10 @@ export const addCommand: AddCommand = (command, app) => {
       const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
       if (options.moveVolumes) await warnAboutMoves(app, node);
       /** Both branches run `update`. Undefined without --move-volumes. */
-      const plan = options.moveVolumes
+      const volumeMovePlan = options.moveVolumes
         ? await drainWithMoves(createClusterContext(app), node, update)
         : void (await update());
-      const moves = (plan?.moves ?? []).map(({ answer, ref }) => ({ volume: answer, ref }));
+      const moves = (volumeMovePlan?.moves ?? []).map(({ answer, ref }) => ({ volume: answer, ref }));
       app.io.out(`${ref}\n`);
       const moveCode = await waitForVolumeMoves(app, ref, moves, options);
       if (moveCode !== exitCodes.done) return moveCode;
@@ -74,10 +74,10 @@ export const addCommand: AddCommand = (command, app) => {
           : await waitForRoleChange(app, { ...options, ref, id: node.id, role: spec.role });
       const code =
         options.wait && roleCode === exitCodes.done
-          ? await waitForDrain(app, { ref, id: node.id, drainTime: drainTime, initialTasks })
+          ? await waitForDrain(app, { ref, id: node.id, drainTime, initialTasks })
           : roleCode;
       // Fail if volumes stay behind, so that a script does not go on to remove a host that still has data.
-      if (code === exitCodes.done && plan?.unmovable.length) throw makeVolumesLeftError(node, plan);
+      if (code === exitCodes.done && volumeMovePlan?.unmovable.length) throw makeVolumesLeftError(node, volumeMovePlan);
       return code;
     }),
   );

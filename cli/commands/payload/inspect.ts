@@ -1,6 +1,6 @@
 /** `secret inspect` and `config inspect`. "Payload" is the common term for a secret and a config. */
 import { renderInspect } from '../../render/inspect.js';
-import { renderPayloadPretty } from '../../render/payload.js';
+import { renderSecretOrConfigPretty } from '../../render/payload.js';
 import { toRawOutput } from '../../render/escape.js';
 import { addInspectOptions, runForEach, type AddCommand } from '../shared.js';
 import type { SecretOrConfig, PayloadClient } from './kind.js';
@@ -16,7 +16,7 @@ export function addPayloadInspect(kind: PayloadClient): AddCommand {
         });
         app.io.out(
           pretty
-            ? payloads.map((payload) => renderPayloadPretty(kind.noun, payload)).join('\n')
+            ? payloads.map((payload) => renderSecretOrConfigPretty(kind.noun, payload)).join('\n')
             : toRawOutput(renderInspect(payloads, format ?? '')),
         );
         return code;

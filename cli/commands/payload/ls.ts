@@ -1,7 +1,7 @@
 /** `secret ls` and `config ls`. "Payload" is the common term for a secret and a config. */
 import { compareNaturally } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
-import { buildPayloadColumns } from '../../render/payload.js';
+import { buildSecretOrConfigColumns } from '../../render/payload.js';
 import { toRawOutput } from '../../render/escape.js';
 import { addListOptions, getListFormat, buildListRequest, type AddCommand, type ListOptions } from '../shared.js';
 import type { PayloadClient } from './kind.js';
@@ -16,7 +16,7 @@ export function addPayloadLs(kind: PayloadClient): AddCommand {
           toRawOutput(
             renderList(
               rows,
-              buildPayloadColumns(kind.noun, app.io.clock.now()),
+              buildSecretOrConfigColumns(kind.noun, app.io.clock.now()),
               getListFormat(options),
               ({ spec }) => spec.labels,
             ),

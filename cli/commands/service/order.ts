@@ -29,9 +29,9 @@ export async function applyDefaultOrder(
   const isGiven = (field: RolloutField): boolean =>
     command.getOptionValueSource(`${FLAG_PREFIXES[field]}Order`) === 'cli';
   const explicitFields = ROLLOUT_FIELDS.filter((field) => isGiven(field) || previous?.[field]?.order_unset === false);
-  const completed = computeDefaultOrders(spec, explicitFields, { cluster });
+  const specWithDefaults = computeDefaultOrders(spec, explicitFields, { cluster });
   for (const field of ROLLOUT_FIELDS) {
-    const config = completed[field];
+    const config = specWithDefaults[field];
     if (config)
       Object.assign(ensureRolloutConfig(draft, FLAG_PREFIXES[field]), {
         order: config.order,

@@ -66,11 +66,11 @@ async function explainNoMoves(app: App, refs: readonly string[]): Promise<string
   return `the update of ${names} is running and places its tasks again: run this command when it is complete`;
 }
 
-function createColumns(names: ReadonlyMap<string, string>): ListColumn<TaskMove>[] {
+function createColumns(nodeNames: ReadonlyMap<string, string>): ListColumn<TaskMove>[] {
   return [
     { key: 'Name', header: 'TASK', value: formatTaskName },
-    { key: 'From', header: 'FROM', value: (move) => names.get(move.from_node_id) ?? move.from_node_id },
-    { key: 'To', header: 'TO', value: (move) => names.get(move.to_node_id) ?? move.to_node_id },
+    { key: 'From', header: 'FROM', value: (move) => nodeNames.get(move.from_node_id) ?? move.from_node_id },
+    { key: 'To', header: 'TO', value: (move) => nodeNames.get(move.to_node_id) ?? move.to_node_id },
     { key: 'ID', header: 'ID', value: (move) => move.task_id, extra: true },
   ];
 }

@@ -61,10 +61,11 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   const change = { spec: rollback.target, before: spec };
   announceDowntimes(app, await forecastServiceChange(context, { ...change, isRollback: true }));
   app.warn(await listDataDirectoryWarnings({ services: [change] }, context));
-  const stored = await runWithConsent(app, options, (consent) => rollBackService(context, rollback, consent));
+  const updatedService = await runWithConsent(app, options, (consent) => rollBackService(context, rollback, consent));
   app.io.out(`${ref}\n`);
-  if (!options.quiet) app.io.err(joinLines(describeRollback({ from: spec, to: stored.spec, history, networks })));
-  for (const text of listDroppedRuleWarnings({ services: [{ spec: stored.spec, before: spec }] }))
+  if (!options.quiet)
+    app.io.err(joinLines(describeRollback({ from: spec, to: updatedService.spec, history, networks })));
+  for (const text of listDroppedRuleWarnings({ services: [{ spec: updatedService.spec, before: spec }] }))
     app.io.err(`Warning: ${text}\n`);
   const hint = `swarm service ps ${spec.name}`;
   const waitOptions = { services: [{ id, name: spec.name }], hint, rollback: true };

@@ -12,8 +12,8 @@ const createStopStartCommand =
     command.argument('<service...>', 'names, ids or beginnings of ids').addHelpText('after', help);
     addWaitOptions(command).action(
       app.action<WaitFlags>(async (refs, flags) => {
-        const found = await Promise.all(refs.map((ref) => app.cluster.getService({ ref })));
-        const services = [...new Map(found.map((service) => [service.id, service])).values()];
+        const matchedServices = await Promise.all(refs.map((ref) => app.cluster.getService({ ref })));
+        const services = [...new Map(matchedServices.map((service) => [service.id, service])).values()];
         return change(app, services, `swarm service ps ${services.map(({ spec }) => spec.name).join(' ')}`, flags);
       }),
     );

@@ -26,12 +26,12 @@ const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a 
 /** `deployed` are the desired specifications of the revision, or empty if they are unknown. */
 export async function waitForRevision(
   app: App,
-  started: StackRevision,
+  startedRevision: StackRevision,
   deployed: readonly ServiceSpec[],
   flags: WaitFlags,
 ): Promise<ExitCode> {
   const { io } = app;
-  const { stack, number } = started;
+  const { stack, number } = startedRevision;
   const view = new ConvergenceView(io, chooseDisplay(app, flags), {
     ...flags,
     hint: `swarm stack ps ${shellQuote(stack)}`,
@@ -42,7 +42,7 @@ export async function waitForRevision(
     if (!revision || !isRevisionInEffect(revision)) return;
     view.show(progress, getProgressNotes(revision));
   };
-  const followOptions = { revision: started, until: 'ended', deployed } as const;
+  const followOptions = { revision: startedRevision, until: 'ended', deployed } as const;
   const outcome = await followRevision(createClusterContext(app), followOptions, report).catch((error: unknown) => {
     view.printContinuesInBackground();
     throw error;
@@ -52,7 +52,7 @@ export async function waitForRevision(
     return exitCodes.interrupted;
   }
   const { revision, rollback } = outcome;
-  const name = `revision ${number} of stack ${stack}`;
+  const revisionLabel = `revision ${number} of stack ${stack}`;
   const printError = (text: string): ExitCode => {
     io.err(`Error: ${text}\n`);
     return exitCodes.failed;
@@ -62,12 +62,12 @@ export async function waitForRevision(
   if (revision.request_id === '')
     app.result.add({ rollback: { revision: number, restores: revision.restores, state: revision.state } });
   if (revision.state === 'superseded')
-    return app.fail(swarmError('DEPLOY_SUPERSEDED', { what: name, how: `superseded: ${revision.message}` }));
+    return app.fail(swarmError('DEPLOY_SUPERSEDED', { what: revisionLabel, how: `superseded: ${revision.message}` }));
   if (rollback || revision.state === 'failed')
-    app.result.addError(swarmError('DEPLOY_FAILED', { what: name, why: revision.message }));
-  const failure = { since: parseTime(started.created_at), faultyService: revision.fault?.service };
+    app.result.addError(swarmError('DEPLOY_FAILED', { what: revisionLabel, why: revision.message }));
+  const failure = { since: parseTime(startedRevision.created_at), faultyService: revision.fault?.service };
   if (rollback) {
-    printError(`${name} has failed: ${revision.message}`);
+    printError(`${revisionLabel} has failed: ${revision.message}`);
     await printFailedTaskLogs(app, deployed, failure);
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
@@ -84,7 +84,7 @@ export async function waitForRevision(
         `Nothing is rolled back, and this release may still start. ${await suggestRollbackOrRemoval(app, stack)}\n`,
       );
     // If the view has printed errors of services, these say more than the revision's message.
-    return printError(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
+    return printError(`${revisionLabel} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
   }
   if (!flags.quiet || revision.request_id === '') io.err(`${formatSuccess(revision)}\n`);
   if (!flags.quiet && revision.watched_services.length > 0)

@@ -37,14 +37,14 @@ export function executePlan(app: App, planned: PlannedDeploy, flags: DeployFlags
   });
   const isBrief = !flags.verbose && app.io.isOnTerminal;
   /** In brief output, only these services always get a progress line. */
-  const focus = new Set(
+  const changedServiceNames = new Set(
     operations.flatMap(({ kind, action, name }) => (kind === 'service' && action !== 'unchanged' ? name : [])),
   );
   const updatedServices = operations.flatMap((operation) =>
     operation.kind === 'service' && operation.action === 'update' ? operation.current : [],
   );
   return runAndReportDisruptions(app, updatedServices, flags, () =>
-    deployAndWait(app, planned, isBrief ? { ...flags, focus } : flags),
+    deployAndWait(app, planned, isBrief ? { ...flags, focus: changedServiceNames } : flags),
   );
 }
 
@@ -53,10 +53,10 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
   const { stack, restores } = planned.plan;
   const startedAt = io.clock.now();
   const report = createProgressPrinter(app, { isBrief: flags.focus !== undefined });
-  const deployed = await runWithConsent(app, flags, (consent) =>
+  const deployResult = await runWithConsent(app, flags, (consent) =>
     deploy(createClusterContext(app), planned, { ...flags, ...consent }, report),
   );
-  const { revision, interrupted, specs } = deployed;
+  const { revision, interrupted, specs } = deployResult;
   const hasWork = revision !== null || planned.plan.operations.some(({ action }) => action !== 'unchanged');
   app.result.add({ revision: revision?.number ?? null, ...(flags.detach && hasWork && { status: 'running' }) });
   if (interrupted) {
@@ -67,12 +67,12 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
     );
     return exitCodes.interrupted;
   }
-  if (!deployed.revision) {
+  if (!deployResult.revision) {
     const hint = `swarm stack ps ${shellQuote(stack)}`;
     const code = await waitForConvergence(
       app,
       {
-        services: deployed.services,
+        services: deployResult.services,
         hint,
         rollback: restores !== undefined,
         deployed: specs,
@@ -90,7 +90,7 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
     if (lastRevision?.fault) await warnAboutFault(app, lastRevision);
     return code;
   }
-  if (!flags.detach || !deployed.isStored) return waitForRevision(app, deployed.revision, specs, flags);
-  if (!flags.quiet) io.err(`The managers continue with revision ${deployed.revision.number} of stack ${stack}.\n`);
+  if (!flags.detach || !deployResult.isStored) return waitForRevision(app, deployResult.revision, specs, flags);
+  if (!flags.quiet) io.err(`The managers continue with revision ${deployResult.revision.number} of stack ${stack}.\n`);
   return exitCodes.done;
 }

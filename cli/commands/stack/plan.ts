@@ -35,7 +35,7 @@ export async function printPlan(
   planned: PlannedDeploy,
   { format, ...detail }: PlanFormatFlags,
 ): Promise<void> {
-  const outlook = await predictPlanImpact(createClusterContext(app), planned);
-  if (format === 'json') app.result.add({ status: 'planned', ...toPlanJson(planned.plan, outlook) });
-  else app.io.out(renderPlan(planned.plan, outlook, detail));
+  const impact = await predictPlanImpact(createClusterContext(app), planned);
+  if (format === 'json') app.result.add({ status: 'planned', ...toPlanJson(planned.plan, impact) });
+  else app.io.out(renderPlan(planned.plan, impact, detail));
 }

@@ -30,7 +30,7 @@ export async function buildDeployRequest(
   /** The variables of --set-env, which the cluster stores together with this deploy. */
   let settings = parseSetEnv(options.setEnv ?? [], io.env);
   /** Returns the variables that the cluster stores for the stack, as they will be once `settings` are applied. */
-  const previewStored = async (name: string, input: LoadInput) => {
+  const previewStoredVariables = async (name: string, input: LoadInput) => {
     settings = await resolveSetEnvVisibility(app, name, input, settings);
     return previewSettings(context, name, settings);
   };
@@ -41,7 +41,7 @@ export async function buildDeployRequest(
       loadToDeploy(io, operand, {
         ...options,
         isRemote,
-        storedOf: previewStored,
+        storedOf: previewStoredVariables,
         settings: Object.fromEntries(settings.map(({ name, value }) => [name, value])),
       }),
   );
@@ -74,8 +74,14 @@ export async function buildDeployRequest(
   const { buildStack, listCurrentImages } = await import('../../build/build-stack.js');
   // A build may take minutes, so fail early: the managers first validate a plan with the images that are known without
   // building. If a service would get older data than it has last written, the user is asked later, for the real plan.
-  const unbuilt = { ...createRequest(await listCurrentImages(app, stack, builds)), resolveImage: 'never' } as const;
-  await checkPlan(context, await planDeploy(context, unbuilt, () => undefined), { ...options, acceptOlderData: true });
+  const requestBeforeBuild = {
+    ...createRequest(await listCurrentImages(app, stack, builds)),
+    resolveImage: 'never',
+  } as const;
+  await checkPlan(context, await planDeploy(context, requestBeforeBuild, () => undefined), {
+    ...options,
+    acceptOlderData: true,
+  });
   return createRequest(await buildStack(app, stack, builds, options));
 }
 

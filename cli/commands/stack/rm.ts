@@ -125,9 +125,11 @@ async function purgeStack(
     fetchStackHistory(createClusterContext(app), stack),
   ]);
   const specs = [...revisions.flatMap(({ services }) => services), ...objects.services.map(({ spec }) => spec)];
-  const { copies = [], kept = [] } = volumes ? await findStackVolumes(app, stack, specs) : {};
-  const volumeNames = [...new Set(copies.map(({ name }) => name))];
-  io.err(joinLines(kept));
+  const { copies: volumeCopies = [], kept: keptVolumeNotes = [] } = volumes
+    ? await findStackVolumes(app, stack, specs)
+    : {};
+  const volumeNames = [...new Set(volumeCopies.map(({ name }) => name))];
+  io.err(joinLines(keptVolumeNotes));
   const { variables } = volumes ? await cluster.listStackVariables({ stack }) : NO_VARIABLES;
   if (specs.length + objects.resources.length + volumeNames.length + variables.length === 0)
     await reportNothingFound(app, stack);
@@ -178,8 +180,8 @@ async function removeObjects(
     else code = exitCodes.failed;
   }
   if (code !== exitCodes.done) return code; // a remaining service still needs them
-  const grace = getMaxStopGracePeriod(services.map(({ spec }) => spec.task_template));
-  for (const resource of resources) if (!(await removeObject(app, resource, grace))) code = exitCodes.failed;
+  const maxGracePeriod = getMaxStopGracePeriod(services.map(({ spec }) => spec.task_template));
+  for (const resource of resources) if (!(await removeObject(app, resource, maxGracePeriod))) code = exitCodes.failed;
   return code;
 }
 

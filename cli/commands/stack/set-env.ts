@@ -58,9 +58,9 @@ export function checkSettingsUsed(settings: readonly VariableSetting[], project:
   const { source } = project;
   /** The env files that the services list. A variable that belongs to one of them counts as used. */
   const envFiles = new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files));
-  const sources = new Set(listDerivedVariables(project).flatMap(({ sources }) => sources));
+  const expandedNames = new Set(listDerivedVariables(project).flatMap(({ sources: expandedNames }) => expandedNames));
   for (const { name } of settings)
-    if (!source.usedVariables.has(name) && !envFiles.has(splitVariableName(name).file) && !sources.has(name))
+    if (!source.usedVariables.has(name) && !envFiles.has(splitVariableName(name).file) && !expandedNames.has(name))
       throw swarmError(
         'USAGE',
         { why: `the stack files do not use ${name}. To store it anyway, use "swarm stack env set"` },

@@ -104,14 +104,14 @@ const LISTED_NODES_MAX = 10;
 
 /** Describes the progress of a root CA rotation. It is `done` when every node that is up trusts only the new root. */
 function describeRotationProgress(cluster: Cluster, nodes: readonly Node[]): PollResult<string> {
-  const { digest, uncertified, trustingOtherRoots: trustful } = computeRotationProgress(cluster, nodes);
+  const { digest, uncertified, trustingOtherRoots } = computeRotationProgress(cluster, nodes);
   const isRotating = cluster.root_ca.rotation !== null;
-  const pending = isRotating ? uncertified : trustful;
+  const pending = isRotating ? uncertified : trustingOtherRoots;
   const formatCount = (missing: readonly Node[]): string => `${nodes.length - missing.length}/${nodes.length} nodes`;
   const lines = [
     `desired root digest: ${digest}`,
     `  rotated TLS certificates:  ${formatCount(uncertified)}`,
-    `  rotated CA certificates:   ${formatCount(isRotating ? nodes : trustful)}`,
+    `  rotated CA certificates:   ${formatCount(isRotating ? nodes : trustingOtherRoots)}`,
     ...pending.slice(0, LISTED_NODES_MAX).map((node) => `  waiting for ${getDisplayName(node)}${explainDelay(node)}`),
     ...(pending.length > LISTED_NODES_MAX ? [`  waiting for ${pending.length - LISTED_NODES_MAX} more nodes`] : []),
   ];

@@ -139,7 +139,7 @@ async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
     const others = status.managers.filter((addr) => addr !== status.advertise_addr);
     return others.map((manager) => ({ name: manager, manager }));
   }
-  const [{ nodes }, cluster, inUse] = await Promise.all([
+  const [{ nodes }, cluster, nodesByEncryption] = await Promise.all([
     app.cluster.listNodes({}),
     app.cluster.getCluster({}),
     findNodesByEncryption(app),
@@ -151,14 +151,14 @@ async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
     const host = node.description?.data_path_addr || node.status.addr;
     const isInTunnel = getEncryptionState(node) === 'ready';
     // A node behind NAT initiates its WireGuard tunnels itself, so it needs no open port.
-    const hasOpenPort = isInTunnel ? !isBehindNat(node) : inUse?.encrypted.has(node.id);
+    const hasOpenPort = isInTunnel ? !isBehindNat(node) : nodesByEncryption?.encrypted.has(node.id);
     return {
       name: getNodeName(node),
       networks: () => getNetworkState(node.id),
       ...(node.manager_status && { manager: node.manager_status.addr }),
       ...(host !== '' && { data: { host, port } }),
       ...(host !== '' && hasOpenPort && { encrypted: { host, port: getWireguardPort(port) } }),
-      lacksOpenNetworks: inUse?.open.has(node.id) === false,
+      lacksOpenNetworks: nodesByEncryption?.open.has(node.id) === false,
     };
   });
 }

@@ -80,8 +80,8 @@ async function fetchClusterSettings(app: App, { manager }: LocalStatus): Promise
   }
 }
 
-function formatLogRetention(setting: LogRetention | null | undefined, level: number): string {
-  if (setting?.off || level < KEPT_LOGS_LEVEL) return 'off';
+function formatLogRetention(setting: LogRetention | null | undefined, featureLevel: number): string {
+  if (setting?.off || featureLevel < KEPT_LOGS_LEVEL) return 'off';
   const { age, bytes } = resolveLogRetention(setting);
   return `${formatSpan(age)}, up to ${formatSize(bytes)} on each node`;
 }

@@ -161,10 +161,10 @@ async function explainMissingEntries(app: App, summary: TimelineQuerySummary): P
       'Warning: this manager has no contact with a majority of the managers. Its copy may lack the latest entries.',
     );
   } else {
-    const { feature_level: level = 0 } = await app.cluster.getCluster({});
-    if (level < MONITORING_LEVEL)
+    const { feature_level: featureLevel = 0 } = await app.cluster.getCluster({});
+    if (featureLevel < MONITORING_LEVEL)
       printNote(
-        `Warning: the swarm has feature level ${level}, so the timeline has no authors, deploys, last log lines or exec. Upgrade swarm-ts on all managers, which "swarm node ls" lists.`,
+        `Warning: the swarm has feature level ${featureLevel}, so the timeline has no authors, deploys, last log lines or exec. Upgrade swarm-ts on all managers, which "swarm node ls" lists.`,
       );
   }
   const period = until === '' ? `since ${formatTime(since)}` : `from ${formatTime(since)} to ${formatTime(until)}`;

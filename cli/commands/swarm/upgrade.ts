@@ -56,11 +56,15 @@ export const addCommand: AddCommand = (command, app) => {
 async function upgrade(app: App, file: string | undefined, options: Options): Promise<ExitCode> {
   const { io } = app;
   const timeout = nanosToMillis(parseDuration('--timeout', options.timeout));
-  const { archive, bytes, release: target } = await (file === undefined ? readOwnPackage(io) : readPackage(io, file));
-  if (!target)
+  const {
+    archive,
+    bytes,
+    release: targetRelease,
+  } = await (file === undefined ? readOwnPackage(io) : readPackage(io, file));
+  if (!targetRelease)
     throw createRefusedError([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
   const initialView = await fetchInitialView(app, options);
-  const downgradeObstacle = findDowngradeProblem(target, initialView);
+  const downgradeObstacle = findDowngradeProblem(targetRelease, initialView);
   if (downgradeObstacle !== undefined) throw createRefusedError([downgradeObstacle]);
 
   return HostPool.use(app, async (pool) => {
@@ -70,16 +74,12 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
      * Whether all nodes already run the target version. Otherwise each host is checked for whether it must be sent a
      * Node.js runtime.
      */
-    const isUpToDate = nodes.every(({ description }) => description?.swarm_version === target.build);
-    const {
-      hosts,
-      inspections: visits,
-      fetchView: view,
-    } = await inspectHosts(app, pool, nodes, async (host) => ({
+    const isUpToDate = nodes.every(({ description }) => description?.swarm_version === targetRelease.build);
+    const { hosts, inspections, fetchView } = await inspectHosts(app, pool, nodes, async (host) => ({
       ...(await host.survey()),
       runtime: isUpToDate ? undefined : (await host.findNeededRuntime())?.description,
     }));
-    const plan = planUpgrade({ view: await view(), inspections: visits, target, packageBytes: bytes });
+    const plan = planUpgrade({ view: await fetchView(), inspections, target: targetRelease, packageBytes: bytes });
     if (plan.obstacles.length > 0) throw createRefusedError(plan.obstacles);
     if (plan.steps.length > 0) {
       const backup = chooseBackupPath(io, options.backup);
@@ -91,10 +91,10 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
       }
       const { unlock_key: unlockKey } = await app.cluster.getUnlockKey({});
       await saveBackup(app, backup);
-      const say = (line: string): void => io.err(`${line}\n`);
-      await runUpgrade({ plan, archive, hosts, fetchView: view, unlockKey, timeout, clock: io.clock, report: say });
+      const report = (line: string): void => io.err(`${line}\n`);
+      await runUpgrade({ plan, archive, hosts, fetchView, unlockKey, timeout, clock: io.clock, report });
     }
-    io.out(`${options.skip ? 'All other nodes' : 'All nodes'} run ${target.build}.\n`);
+    io.out(`${options.skip ? 'All other nodes' : 'All nodes'} run ${targetRelease.build}.\n`);
     return exitCodes.done;
   });
 }

@@ -39,9 +39,9 @@ export async function serveLocally(
     host: endpoint.isLocal ? hostname() : endpoint.addr,
     version,
   });
-  const front = new WebUiListener({ entrance: LOOPBACK, getServer: () => webUi, log });
+  const listener = new WebUiListener({ entrance: LOOPBACK, getServer: () => webUi, log });
   try {
-    const port = await listenOnVerifiedPort(front.server, ports, clock);
+    const port = await listenOnVerifiedPort(listener.server, ports, clock);
     const printLink = (): void =>
       io.out(
         `${buildSignInLink(`http://${LOOPBACK_ADDRESS}:${port}`, signIns.invite({ name: getAuthor(io.env), role }))}\n`,
@@ -57,15 +57,15 @@ export async function serveLocally(
       `\nIf the browser is on another machine, first run there:\n    ${formatSshTunnelCommand(io, port)}\n` +
         'Enter prints a new link. Ctrl-C ends the web UI and its sign-ins.\n',
     );
-    const portWatch = new PortOwnershipMonitor(front.server, port, clock);
+    const portMonitor = new PortOwnershipMonitor(listener.server, port, clock);
     // Stop if another program takes over the port: browsers send their tokens to whoever has the port, and stopping
     // this server invalidates the tokens.
-    await Promise.race([stopped, portWatch.lost])
-      .finally(onEnter(terminal, () => portWatch.runIfOwned(printLink)))
-      .finally(() => portWatch.close());
+    await Promise.race([stopped, portMonitor.lost])
+      .finally(onEnter(terminal, () => portMonitor.runIfOwned(printLink)))
+      .finally(() => portMonitor.close());
   } finally {
     webUi.close();
-    await front.close();
+    await listener.close();
     cluster.close();
   }
 }

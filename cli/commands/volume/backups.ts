@@ -47,7 +47,7 @@ export const addCommand: AddCommand = (command, app) => {
  * for example because it is missing, or because copies on two nodes have diverged.
  */
 export async function readBackupStates(app: App): Promise<{ states: BackupStateRow[]; doubts: VolumeDoubt[] }> {
-  const [{ volumes: volumes }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
+  const [{ volumes }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
   // Node names are needed only in the advice for a suspect backup: one that does not count as good, because its data
   // has shrunk a lot.
   const needsNames = volumes.some(({ backup_status }) => backup_status.suspect);

@@ -95,17 +95,17 @@ async function queryNodes(app: App, refs: readonly string[], withSizes: boolean)
   const engine = new NodeEngineClient(app);
   const nodes = await findReadyNodes(app, refs);
   const ids = nodes.map(({ nodeId }) => nodeId);
-  const [measured, anonymous] = await Promise.all([
+  const [sizeEntries, anonymous] = await Promise.all([
     Promise.all((withSizes ? ids : []).map((id) => fetchVolumeSizes(app, id))),
     fetchAnonymousVolumes(app, ids),
   ]);
-  const sizes = new Map(measured);
-  const answers = new Map<string, NodeVolumes>();
+  const sizes = new Map(sizeEntries);
+  const volumesByNode = new Map<string, NodeVolumes>();
   const code = await forEachNode(app, nodes, async (node) => {
     const { Volumes: volumes } = await engine.get<{ Volumes: EngineVolume[] | null }>(node, '/volumes');
-    answers.set(node.nodeId, { volumes: volumes ?? [], bytes: sizes.get(node.nodeId) ?? new Map() });
+    volumesByNode.set(node.nodeId, { volumes: volumes ?? [], bytes: sizes.get(node.nodeId) ?? new Map() });
   });
-  return { volumesByNode: answers, anonymous, code };
+  return { volumesByNode, anonymous, code };
 }
 
 /** Returns no sizes for a node that is too old or too slow, since the list is useful without them. */

@@ -77,7 +77,7 @@ async function useVolume(
     return exitCodes.failed;
   }
   const volume = await app.cluster.useVolume({ ref, node: nodeId }, { checkCommand: 'swarm volume ls' });
-  const { name, spread_services: spread } = volume;
+  const { name, spread_services: spreadServices } = volume;
   const names = await fetchNodeNames(app, true);
   const stale = listKnownCopies(volume).flatMap((copy) => (copy.state === 'stale' ? [formatCopyRef(copy, names)] : []));
   const removeCommand = `swarm volume rm --stale ${shellQuote(ref)}`;
@@ -92,7 +92,7 @@ async function useVolume(
           ? `The standby's data may be newer. It stays in ${formatCopyRef(copy, names)}, as a split copy.`
           : [],
       ),
-      ...(spread.length > 0 ? [formatSpreadServicesNote(spread)] : []),
+      ...(spreadServices.length > 0 ? [formatSpreadServicesNote(spreadServices)] : []),
     ]),
   );
   return exitCodes.done;

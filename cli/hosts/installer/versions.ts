@@ -85,27 +85,27 @@ export class InstalledVersions {
 
   /** Adds a version atomically, with `runtime` as its Node.js. Returns the version's build. Throws PACKAGE_INVALID. */
   async add(files: PackageFiles, runtime?: string): Promise<string> {
-    const draft = join(this.root, '.draft');
-    const prepareDraftPath = (path: string): string => {
-      mkdirSync(dirname(join(draft, path)), { recursive: true });
-      return join(draft, path);
+    const stagingFolder = join(this.root, '.draft');
+    const prepareStagingPath = (path: string): string => {
+      mkdirSync(dirname(join(stagingFolder, path)), { recursive: true });
+      return join(stagingFolder, path);
     };
-    remove(draft);
+    remove(stagingFolder);
     try {
-      for (const [path, data] of files) writeFileSync(prepareDraftPath(path), data, { mode: getFileMode(path) });
+      for (const [path, data] of files) writeFileSync(prepareStagingPath(path), data, { mode: getFileMode(path) });
       if (runtime !== undefined) {
-        linkOrCopy(runtime, prepareDraftPath(RUNTIME_FILE));
+        linkOrCopy(runtime, prepareStagingPath(RUNTIME_FILE));
         for (const [path, text] of Object.entries(LAUNCHERS))
-          writeFileSync(prepareDraftPath(path), text, { mode: getFileMode(path) });
+          writeFileSync(prepareStagingPath(path), text, { mode: getFileMode(path) });
       }
-      const testResult = await this.#testPrograms(draft);
+      const testResult = await this.#testPrograms(stagingFolder);
       if ('failure' in testResult) throw swarmError('PACKAGE_INVALID', { what: 'this', why: testResult.failure });
       const { build } = testResult;
-      await this.#run('sync', ['-f', draft], ''); // a power failure must not leave empty files
-      this.#moveIntoPlace(draft, build);
+      await this.#run('sync', ['-f', stagingFolder], ''); // a power failure must not leave empty files
+      this.#moveIntoPlace(stagingFolder, build);
       return build;
     } finally {
-      remove(draft);
+      remove(stagingFolder);
     }
   }
 
@@ -172,9 +172,9 @@ function linkOrCopy(file: string, path: string): void {
 
 /** Creates or replaces a symlink atomically. */
 function replaceSymlink(path: string, target: string): void {
-  const draft = join(dirname(path), '.swarm-ts-link');
+  const temporaryLink = join(dirname(path), '.swarm-ts-link');
   mkdirSync(dirname(path), { recursive: true });
-  remove(draft);
-  symlinkSync(relative(dirname(path), target), draft);
-  renameSync(draft, path);
+  remove(temporaryLink);
+  symlinkSync(relative(dirname(path), target), temporaryLink);
+  renameSync(temporaryLink, path);
 }

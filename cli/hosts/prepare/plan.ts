@@ -103,17 +103,19 @@ export const formatTooOld = (engine: string): string =>
 
 /** Plans nothing if the package manager is unknown. swarmd then reports the missing tools. */
 function planInstall(
-  { family: { manager }, missingTools, unfinishedPackages, incompleteKernel }: HostPreparationFacts,
+  { family: { manager: packageManager }, missingTools, unfinishedPackages, incompleteKernel }: HostPreparationFacts,
   engine: EnginePackages | undefined,
   needsLibatomic: boolean,
 ): PreparationStep[] {
-  if (!manager) return [];
-  const missing = missingTools.map((tool) => manager.tools[tool]);
-  const packages = [...new Set(Object.values(manager.tools))];
+  if (!packageManager) return [];
+  const missing = missingTools.map((tool) => packageManager.tools[tool]);
+  const packages = [...new Set(Object.values(packageManager.tools))];
   const tools = packages.filter((name) => missing.includes(name) || unfinishedPackages.includes(name));
-  if (needsLibatomic) tools.push(manager.libatomic);
-  const modules = manager.modules && incompleteKernel ? [`${manager.modules}-${incompleteKernel}`] : [];
-  return engine || tools.length + modules.length > 0 ? [{ kind: 'install', manager, engine, tools, modules }] : [];
+  if (needsLibatomic) tools.push(packageManager.libatomic);
+  const modules = packageManager.modules && incompleteKernel ? [`${packageManager.modules}-${incompleteKernel}`] : [];
+  return engine || tools.length + modules.length > 0
+    ? [{ kind: 'install', manager: packageManager, engine, tools, modules }]
+    : [];
 }
 
 /** Plans the missing firewall rules. These are also the only steps for an existing node when other hosts join. */
@@ -143,9 +145,9 @@ export const isRequiredStep = (step: PreparationStep): boolean => step.kind === 
 export function describeStep(step: PreparationStep): string {
   switch (step.kind) {
     case 'install': {
-      const { manager, engine, tools, modules } = step;
+      const { manager: packageManager, engine, tools, modules } = step;
       const extras = engine?.extras.length ? ` (and ${engine.extras.join(', ')}, where it has them)` : '';
-      return `Install with ${manager.name}: ${[...(engine ? [engine.main] : []), ...tools, ...modules].join(', ')}${extras}`;
+      return `Install with ${packageManager.name}: ${[...(engine ? [engine.main] : []), ...tools, ...modules].join(', ')}${extras}`;
     }
     case 'start':
       return `Start Docker Engine: ${START_ENGINE}`;

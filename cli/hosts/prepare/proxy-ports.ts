@@ -36,7 +36,7 @@ true`;
  * confirmation.
  */
 export async function offerProxyPorts(app: App, hosts: readonly HostShell[], yes: boolean): Promise<BlockedPorts[]> {
-  const blockedHosts = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlocks)).flat();
+  const blockedHosts = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlockedProxyPorts)).flat();
   const isConfirmed = !yes && blockedHosts.length > 0 && (await askToOpen(app, blockedHosts));
   const openIfAllowed = async (blockedHost: BlockedHost): Promise<BlockedPorts[]> =>
     isConfirmed || (yes && !blockedHost.blocked.isPartlyOpen) ? openPorts(app.io, blockedHost) : [blockedHost.blocked];
@@ -67,7 +67,7 @@ export async function offerLocalProxyPorts(app: App, yes: boolean): Promise<void
  * Omits ports that are explicitly denied, and ports on which another program listens, since opening them would make
  * that program public.
  */
-async function findBlocks(host: HostShell): Promise<BlockedHost[]> {
+async function findBlockedProxyPorts(host: HostShell): Promise<BlockedHost[]> {
   const { code, stdout } = await runScript(host, LISTING_SCRIPT);
   if (code !== 0) return [];
   const sections = stdout.split(/^== /m);

@@ -75,42 +75,50 @@ export async function runStep(context: PreparationContext, step: PreparationStep
  */
 async function install(
   context: PreparationContext,
-  { manager, engine, tools, modules }: PreparationStep & { kind: 'install' },
+  { manager: packageManager, engine, tools, modules }: PreparationStep & { kind: 'install' },
 ): Promise<void> {
   // A failed refresh is not fatal: one broken repository fails it, while the others may have all that we need.
-  const refreshed = await runPackageManager(context, manager, 'fetching the lists of packages', manager.refresh);
-  const optional = ENCRYPTION_TOOLS.map((tool) => manager.tools[tool]).filter((name) => tools.includes(name));
-  const queried = [...(engine ? [engine.main, ...engine.extras] : []), ...optional, ...modules];
-  const offered = parsePackageVersions(
-    queried.length > 0 ? (await runScript(context, manager.offered, queried)).output : '',
+  const refreshed = await runPackageManager(
+    context,
+    packageManager,
+    'fetching the lists of packages',
+    packageManager.refresh,
   );
-  const packages = tools.filter((name) => offered.has(name) || !optional.includes(name));
+  const optional = ENCRYPTION_TOOLS.map((tool) => packageManager.tools[tool]).filter((name) => tools.includes(name));
+  const queried = [...(engine ? [engine.main, ...engine.extras] : []), ...optional, ...modules];
+  const availableVersions = parsePackageVersions(
+    queried.length > 0 ? (await runScript(context, packageManager.offered, queried)).output : '',
+  );
+  const packages = tools.filter((name) => availableVersions.has(name) || !optional.includes(name));
   // Repositories drop old kernels, and one unknown package would fail the whole installation.
-  if (manager.modules && modules.length > 0) {
-    if (offered.has(manager.modules)) packages.push(...modules);
+  if (packageManager.modules && modules.length > 0) {
+    if (availableVersions.has(packageManager.modules)) packages.push(...modules);
     else
       context.warn(
-        `${modules.join(', ')} is left out, since ${manager.name} does not offer it. Install ${manager.modules}, and reboot into its kernel`,
+        `${modules.join(', ')} is left out, since ${packageManager.name} does not offer it. Install ${packageManager.modules}, and reboot into its kernel`,
       );
   }
   if (engine) {
-    const version = offered.get(engine.main);
+    const version = availableVersions.get(engine.main);
     if (version !== undefined && isOlderVersion(version, OLDEST_ENGINE))
       throw installerError(context, formatTooOld(`the distribution's Docker Engine ${version}`));
-    packages.unshift(engine.main, ...engine.extras.filter((name) => offered.has(name)));
+    packages.unshift(engine.main, ...engine.extras.filter((name) => availableVersions.has(name)));
   }
   if (packages.length === 0) return;
   const { ok, output } = await runPackageManager(
     context,
-    manager,
+    packageManager,
     `installing ${packages.join(', ')}`,
-    manager.install,
+    packageManager.install,
     packages,
   );
   // The refresh's output is included, since a failed refresh is the usual reason for an unknown package.
   const combinedOutput = [refreshed.output, output].map(takeLastLines).filter(Boolean).join('\n');
   if (!ok)
-    throw installerError(context, `${manager.name} has not installed ${packages.join(', ')}:\n${combinedOutput}`);
+    throw installerError(
+      context,
+      `${packageManager.name} has not installed ${packages.join(', ')}:\n${combinedOutput}`,
+    );
 }
 
 /** Reads lines such as "docker.io 5:20.10.24+dfsg1-1", and drops the epoch. */
@@ -123,7 +131,7 @@ const parsePackageVersions = (output: string): Map<string, string> =>
  */
 async function runPackageManager(
   context: PreparationContext,
-  { name, busy }: PackageManager,
+  { name, busy: lockMessagePattern }: PackageManager,
   progressText: string,
   script: string,
   args: readonly string[] = [],
@@ -133,7 +141,7 @@ async function runPackageManager(
   for (;;) {
     const cancel = context.clock.after(LOCK_ACQUIRED_AFTER_MS, () => context.showProgress(progressText));
     const outcome = await runScript(context, script, args).finally(cancel);
-    const [line] = (outcome.ok ? null : busy.exec(outcome.output)) ?? [];
+    const [line] = (outcome.ok ? null : lockMessagePattern.exec(outcome.output)) ?? [];
     if (line === undefined) return outcome;
     if (context.clock.monotonic() >= deadline)
       throw installerError(

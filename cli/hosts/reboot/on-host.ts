@@ -2,13 +2,13 @@
 import { swarmError } from '../../../lib/errors.js';
 import type { ManagedHost } from '../host.js';
 import type { RebootableHost } from './run-reboots.js';
-import type { BootSurvey } from './plan.js';
+import type { BootSetup } from './plan.js';
 
 const HAS_SYSTEMD = '[ -d /run/systemd/system ]';
 const STARTS_AT_BOOT_SCRIPT = `${HAS_SYSTEMD} && systemctl list-unit-files --state=enabled 'swarmd*' | grep -q '^swarmd'`;
 const REBOOT_SCRIPT = `if ${HAS_SYSTEMD}; then systemctl reboot; else reboot; fi`;
 
-export const surveyBootSetup = async ({ shell }: ManagedHost): Promise<BootSurvey> => ({
+export const inspectBootSetup = async ({ shell }: ManagedHost): Promise<BootSetup> => ({
   startsAtBoot: (await shell.run(STARTS_AT_BOOT_SCRIPT)).code === 0,
 });
 

@@ -21,7 +21,7 @@ import {
 import type { SwarmView } from '../view.js';
 import { findProblemSeenByManagers, findProblemReportedByNode } from '../node-health.js';
 
-export interface BootSurvey {
+export interface BootSetup {
   /** Whether systemd starts a swarmd at each boot. */
   startsAtBoot: boolean;
 }
@@ -34,7 +34,7 @@ export interface RebootPlan extends RollingPlan<RollingStep> {
 export interface RebootPlanInput {
   view: SwarmView;
   /** What was found on each host, keyed by node id. Nodes without an entry are not rebooted. */
-  inspections: ReadonlyMap<string, HostInspection<BootSurvey>>;
+  inspections: ReadonlyMap<string, HostInspection<BootSetup>>;
   /** The id of the node on whose host the command runs. */
   localNodeId: string | undefined;
   hasAutolock: boolean;

@@ -8,7 +8,7 @@ import type { HostInspection } from '../rolling/plan.js';
 import { FakeFleet, RushingClock, type FakeHost } from '../testing/fake-fleet.js';
 import type { SwarmView } from '../view.js';
 import { runReboots, type RebootableHost } from './run-reboots.js';
-import { planReboots, type RebootPlan, type BootSurvey } from './plan.js';
+import { planReboots, type RebootPlan, type BootSetup } from './plan.js';
 
 const RELEASE = { build: '0.11.0', level: FEATURE_LEVEL };
 
@@ -41,7 +41,7 @@ class Site {
   };
 
   async plan(names = this.fleet.hosts.map(({ name }) => name)): Promise<RebootPlan> {
-    const visits = new Map<string, HostInspection<BootSurvey>>();
+    const visits = new Map<string, HostInspection<BootSetup>>();
     for (const name of names) {
       const status = await this.fleet.host(name).status();
       visits.set(name, status ? { survey: { startsAtBoot: true }, status } : { failure: 'no route to host' });

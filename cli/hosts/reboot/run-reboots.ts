@@ -80,7 +80,7 @@ class NodeReboot implements RollingStepRunner {
       if (obstacle !== undefined)
         throw this.#stoppedError(obstacle, await this.#cancelReboot(), [this.#step, ...this.#laterSteps]);
       if (this.#step.endsCommand) return;
-    } else if (this.#findNode(view)?.reboot) await this.#begin();
+    } else if (this.#findNode(view)?.reboot) await this.#requestReboot();
     const startedAt = clock.monotonic();
     const problem = await this.#waitForReturn();
     if (problem !== undefined) throw this.#stoppedError(problem, this.#describeConsequences(), this.#laterSteps);
@@ -110,14 +110,18 @@ class NodeReboot implements RollingStepRunner {
       // Another manager may have failed meanwhile.
       return this.#reportWaiting(reboot.waits_for || findQuorumObstacle(view, this.#step.node));
     };
-    return (await this.#begin()) ?? (await this.#pollUntilClear(check, this.#context.timeout)) ?? this.#begin();
+    return (
+      (await this.#requestReboot()) ??
+      (await this.#pollUntilClear(check, this.#context.timeout)) ??
+      this.#requestReboot()
+    );
   }
 
   /**
    * Asks the managers to prepare the reboot, or renews its timeout. Returns why that has failed, or undefined. Retries,
    * since the manager that the command talks to may just have restarted.
    */
-  #begin(): Promise<string | undefined> {
+  #requestReboot(): Promise<string | undefined> {
     const { begin, timeout } = this.#context;
     return this.#pollUntilClear(
       async () => void (await begin(this.#step.node.id, timeout + MANAGER_TIMEOUT_MARGIN_MS)),

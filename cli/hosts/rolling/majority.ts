@@ -14,11 +14,12 @@ export function findQuorumObstacle(
 ): string | undefined {
   const managers = listManagers(view);
   if (!managers.some(({ id }) => id === node.id)) return undefined;
-  const missing = managers.filter(
+  const unreachableManagers = managers.filter(
     ({ id, manager_status: status }) =>
       id !== node.id && !assumedHealthy.includes(id) && !status?.leader && status?.reachability !== 'reachable',
   );
-  if (missing.length === 0 || managers.length - missing.length - 1 > managers.length / 2) return undefined;
-  const names = missing.map(getNodeName).join(', ');
+  if (unreachableManagers.length === 0 || managers.length - unreachableManagers.length - 1 > managers.length / 2)
+    return undefined;
+  const names = unreachableManagers.map(getNodeName).join(', ');
   return `Without ${names}, a restart of another manager would cost the majority of the ${managers.length} managers. Bring back or remove what is missing first.`;
 }

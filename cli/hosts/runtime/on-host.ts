@@ -50,15 +50,15 @@ type RuntimeDecision =
 export class HostRuntime {
   readonly #host: string;
   readonly #run: RootScriptRunner;
-  readonly #supply: NodejsProvider;
+  readonly #nodejsProvider: NodejsProvider;
   readonly #uploadPath: string;
   #facts: RuntimeFacts | undefined;
 
-  constructor(host: string, run: RootScriptRunner, supply: NodejsProvider, sent = UPLOAD_PATH) {
+  constructor(host: string, run: RootScriptRunner, nodejsProvider: NodejsProvider, uploadPath = UPLOAD_PATH) {
     this.#host = host;
     this.#run = run;
-    this.#supply = supply;
-    this.#uploadPath = sent;
+    this.#nodejsProvider = nodejsProvider;
+    this.#uploadPath = uploadPath;
   }
 
   /** Returns the Node.js that the host would get, after fetching it to this machine. Changes nothing on the host. */
@@ -103,12 +103,13 @@ export class HostRuntime {
     const { bundled } = facts;
     const platform = resolvePlatform(facts);
     if (bundled) {
-      const offer = typeof platform === 'string' ? await this.#supply.findUpdate(platform, bundled.version) : undefined;
-      return offer ? { kind: 'send', offer } : { kind: 'keep', bundled };
+      const binary =
+        typeof platform === 'string' ? await this.#nodejsProvider.findUpdate(platform, bundled.version) : undefined;
+      return binary ? { kind: 'send', offer: binary } : { kind: 'keep', bundled };
     }
     if (typeof platform !== 'string') throw swarmError('NO_RUNTIME', { host: this.#host, why: platform.why });
     try {
-      return { kind: 'send', offer: await this.#supply.provide(platform) };
+      return { kind: 'send', offer: await this.#nodejsProvider.provide(platform) };
     } catch (error) {
       if (!hasCode(error, 'NODEJS_UNUSABLE')) throw error;
       const why = `needs one such as node-v24.*-${platform}.tar.gz: ${getErrorMessage(error)}`;
@@ -116,9 +117,9 @@ export class HostRuntime {
     }
   }
 
-  async #upload(offer: NodejsBinary): Promise<string> {
-    if ((await this.#getFacts()).uploaded?.version === offer.version) return this.#uploadPath;
-    await this.#run(UPLOAD_SCRIPT, offer.gzipped, [this.#uploadPath, offer.sha256, offer.version]);
+  async #upload(binary: NodejsBinary): Promise<string> {
+    if ((await this.#getFacts()).uploaded?.version === binary.version) return this.#uploadPath;
+    await this.#run(UPLOAD_SCRIPT, binary.gzipped, [this.#uploadPath, binary.sha256, binary.version]);
     this.invalidateFacts();
     return this.#uploadPath;
   }

@@ -55,7 +55,7 @@ export interface NodejsSources {
   local: { version: string; platform: string; path: string } | undefined;
 }
 
-type SupplyIo = MirrorIo & Pick<Io, 'cwd' | 'nodejsOrigin'>;
+type NodejsProviderIo = MirrorIo & Pick<Io, 'cwd' | 'nodejsOrigin'>;
 
 /** The default level of 6 costs more time than the smaller upload saves. */
 const GZIP_LEVEL = 2;
@@ -63,7 +63,7 @@ const GZIP_LEVEL = 2;
 const CHECKSUMS_IDLE_TIMEOUT_MS: Millis = 20_000;
 
 export class NodejsProvider {
-  readonly #io: SupplyIo;
+  readonly #io: NodejsProviderIo;
   readonly #sources: NodejsSources;
   /** Cached by origin. */
   readonly #binaries = new Map<string, Promise<NodejsBinary>>();
@@ -72,7 +72,7 @@ export class NodejsProvider {
   #checksumList: Promise<Buffer> | undefined;
 
   constructor(
-    io: SupplyIo,
+    io: NodejsProviderIo,
     sources: NodejsSources = { pinned: PINNED, origin: io.nodejsOrigin ?? ORIGIN_OFF, local: detectPortableNodejs() },
   ) {
     this.#io = io;
@@ -184,10 +184,14 @@ async function compressCandidate(candidate: Candidate): Promise<NodejsBinary> {
 
 /** Returns undefined for the builds of distributions and for musl, since they need libraries that a host may lack. */
 function detectPortableNodejs(): NodejsSources['local'] {
-  const isShared = Object.entries(process.config.variables).some(
+  const usesSharedLibraries = Object.entries(process.config.variables).some(
     ([name, value]) => name.startsWith('node_shared') && String(value) === 'true',
   );
-  if (process.platform !== 'linux' || isShared || readFileSync('/proc/self/maps', 'utf8').includes('/ld-musl-'))
+  if (
+    process.platform !== 'linux' ||
+    usesSharedLibraries ||
+    readFileSync('/proc/self/maps', 'utf8').includes('/ld-musl-')
+  )
     return undefined;
   return { version: process.versions.node, platform: `linux-${process.arch}`, path: process.execPath };
 }

@@ -24,8 +24,8 @@ import { findProblemSeenByManagers, findProblemReportedByNode } from '../node-he
  * What the installer has found on a host: its builds, its free disk space (`room`), and the release before an
  * unfinished upgrade (`upgradingFrom`). `runtime` describes the Node.js that the host would get.
  */
-type UpgradeSurvey = InstallationSurvey & { runtime?: string | undefined };
-export type UpgradeInspection = HostInspection<UpgradeSurvey>;
+type HostInstallationFacts = InstallationSurvey & { runtime?: string | undefined };
+export type UpgradeInspection = HostInspection<HostInstallationFacts>;
 
 export interface UpgradeStep extends RollingStep {
   from: Release;
@@ -103,7 +103,7 @@ function planNodeStep(
   return { node, from, isBegun: begunFrom !== undefined, rollbackSourceId, runtime: survey.runtime };
 }
 
-function findDiskSpaceProblem({ room, runtime }: UpgradeSurvey, packageBytes: number): string | undefined {
+function findDiskSpaceProblem({ room, runtime }: HostInstallationFacts, packageBytes: number): string | undefined {
   // The programs and the state may share one disk, so each must have room for everything.
   const needed =
     limits.disk_free_least_bytes + 2 * packageBytes + (runtime === undefined ? 0 : limits.nodejs_bytes_max);

@@ -19,16 +19,16 @@ export interface UsageDisplayOptions {
 const joinParagraphs = (blocks: readonly (readonly string[])[]): string => blocks.map(joinLines).join('\n');
 
 export function renderSummary(usage: GetUsageResponse, { width, zone }: UsageDisplayOptions): string {
-  const span = describeUsageRange(usage, zone);
-  if (usage.series.length === 0) return joinParagraphs([[span], [NO_DATA_TEXT]]);
+  const timeRange = describeUsageRange(usage, zone);
+  if (usage.series.length === 0) return joinParagraphs([[timeRange], [NO_DATA_TEXT]]);
   const legend = `Each chart shows means, from 0 to its highest.   ${NO_DATA_SYMBOL} not measured`;
-  return joinParagraphs([[span, legend], ...renderSummaryTables(usage.series, countSummaryPoints(width))]);
+  return joinParagraphs([[timeRange, legend], ...renderSummaryTables(usage.series, countSummaryPoints(width))]);
 }
 
 /** A stack's services are shown as a table below the stack's charts. */
 export function renderCharts(usage: GetUsageResponse, display: UsageDisplayOptions): string {
   const stack = usage.series.find(({ kind }) => kind === 'stack')?.name;
-  const members = usage.series.filter((series) => series.stack === stack);
+  const stackServices = usage.series.filter((series) => series.stack === stack);
   const renderSeries = ({ kind, name, lines }: UsageSeries): string[][] => [
     [`${capitalize(kind)} ${name}`, describeUsageRange(usage, display.zone), lines.length > 0 ? LEGEND : NO_DATA_TEXT],
     ...STORED_MEASURES.flatMap((measure) =>
@@ -36,9 +36,11 @@ export function renderCharts(usage: GetUsageResponse, display: UsageDisplayOptio
         .filter((line) => line.measure === measure)
         .map((line) => renderChart(usage, line, MEASURE_STYLES[measure], display)),
     ),
-    ...(kind === 'stack' && lines.length > 0 ? renderSummaryTables(members, countSummaryPoints(display.width)) : []),
+    ...(kind === 'stack' && lines.length > 0
+      ? renderSummaryTables(stackServices, countSummaryPoints(display.width))
+      : []),
   ];
-  return joinParagraphs(usage.series.filter((series) => !members.includes(series)).flatMap(renderSeries));
+  return joinParagraphs(usage.series.filter((series) => !stackServices.includes(series)).flatMap(renderSeries));
 }
 
 const NO_DATA_TEXT = 'Nothing was measured in this time. A minute shows 15 seconds after its end.';

@@ -18,9 +18,9 @@ import { isAutolockEnabled, generateUnlockKey } from './unlock-key.js';
 
 // Docker's defaults (docker swarm update --help), except for the heartbeat: with Docker's 5 s, a lost node's tasks
 // would wait for 15 s. One message a second from each of a hundred nodes is a negligible load for a manager.
-const CERT_EXPIRY: Nanos = 90 * 24 * 3600e9;
-const HEARTBEAT_PERIOD: Nanos = 1e9;
-const TASK_HISTORY = 5;
+const DEFAULT_CERT_EXPIRY: Nanos = 90 * 24 * 3600e9;
+const DEFAULT_HEARTBEAT_PERIOD: Nanos = 1e9;
+const DEFAULT_TASK_HISTORY_LIMIT = 5;
 
 /**
  * Returns a new cluster that is not stored yet. Values that `spec` leaves out, or sets to zero where zero makes no
@@ -44,9 +44,9 @@ export async function createCluster(options: {
     spec: {
       ...spec,
       name: 'default',
-      task_history_retention_limit: spec.task_history_retention_limit ?? TASK_HISTORY,
-      heartbeat_period: spec.heartbeat_period || HEARTBEAT_PERIOD,
-      node_cert_expiry: spec.node_cert_expiry || CERT_EXPIRY,
+      task_history_retention_limit: spec.task_history_retention_limit ?? DEFAULT_TASK_HISTORY_LIMIT,
+      heartbeat_period: spec.heartbeat_period || DEFAULT_HEARTBEAT_PERIOD,
+      node_cert_expiry: spec.node_cert_expiry || DEFAULT_CERT_EXPIRY,
       on_loss: spec.on_loss === 'empty' ? 'empty' : 'wait',
       network_encryption: encryption === 'unset' ? 'on' : encryption,
       defaults: spec.defaults || LATEST_DEFAULTS,
@@ -111,5 +111,5 @@ export function getTrustedRootsPem(cluster: Cluster): string {
 
 /** Returns the validity of a certificate that is issued in this cluster at `now`. */
 export function getCertificateValidity({ spec }: Cluster, now: Millis): { now: Millis; lifetime: Millis } {
-  return { now, lifetime: nanosToMillis(spec.node_cert_expiry || CERT_EXPIRY) };
+  return { now, lifetime: nanosToMillis(spec.node_cert_expiry || DEFAULT_CERT_EXPIRY) };
 }

@@ -88,13 +88,13 @@ export async function issueNodeCertificate(
   validity: { now: Millis; lifetime: Millis },
   random: Random,
 ): Promise<string> {
-  const unit = ROLE_UNITS[subject.role];
+  const organizationalUnit = ROLE_UNITS[subject.role];
   return signCertificate(root, await verifyCsr(csr), validity, random, {
-    name: [{ O: [subject.clusterId] }, { OU: [unit] }, { CN: [subject.nodeId] }],
+    name: [{ O: [subject.clusterId] }, { OU: [organizationalUnit] }, { CN: [subject.nodeId] }],
     usages: [ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth],
     names: [
       { type: 'dns', value: subject.nodeId },
-      { type: 'dns', value: unit },
+      { type: 'dns', value: organizationalUnit },
     ],
   });
 }

@@ -48,7 +48,7 @@ interface Dependencies {
  */
 export function createNodeCaHandlers(dependencies: Dependencies, clocks?: NodeClockTracker): NodeCaHandlers {
   const { store, clock, barrier } = dependencies;
-  const sharedBarrier = new SingleFlight(barrier);
+  const coalescedBarrier = new SingleFlight(barrier);
   return {
     GetRootCaCertificate: unary(async () => {
       if (!store.view.cluster()) await barrier(); // this manager has just joined
@@ -65,12 +65,12 @@ export function createNodeCaHandlers(dependencies: Dependencies, clocks?: NodeCl
         const nodeId = notYetValid?.nodeId ?? requireCallerNodeId(call.caller);
         await barrier();
         return notYetValid
-          ? backdate(dependencies, notYetValid, request)
+          ? reissueNotYetValidCertificate(dependencies, notYetValid, request)
           : renewCertificate(dependencies, nodeId, request);
       }
       prevalidateJoinRequest(request, store.view);
       // All waiting callers share a barrier, so requests with wrong tokens cost the other managers almost nothing.
-      await sharedBarrier.request();
+      await coalescedBarrier.request();
       return join(dependencies, request, call);
     }),
   };
@@ -178,7 +178,7 @@ function findNotYetValidCertificate(caller: Caller, view: StoreView): NotYetVali
  * the new certificate keeps the old one's expiry, and is not stored: the detection of demoted managers (demoted.ts)
  * assumes that a later stored certificate has a later start date. Throws NODE_REMOVED.
  */
-async function backdate(
+async function reissueNotYetValidCertificate(
   dependencies: Dependencies,
   { nodeId, notAfter }: NotYetValidCertificate,
   request: SigningRequest,

@@ -7,7 +7,7 @@ import type { NodeClockReadings } from '../../../model/health/problem.js';
 
 /** Nodes report every 10 or 15 seconds. */
 const READING_MAX_AGE: Millis = 40_000;
-const TIME_MAX: Millis = Date.UTC(9999, 0);
+const PLAUSIBLE_TIME_MAX: Millis = Date.UTC(9999, 0);
 
 export class NodeClockTracker implements NodeClockReadings {
   readonly ownId: string;
@@ -25,7 +25,7 @@ export class NodeClockTracker implements NodeClockReadings {
 
   /** Records a node's time. Ignores implausible values, such as the 0 that nodes of older versions send. */
   record(nodeId: string, time: Millis): void {
-    if (!(time > 0 && time < TIME_MAX)) return;
+    if (!(time > 0 && time < PLAUSIBLE_TIME_MAX)) return;
     const now = this.#clock.monotonic();
     this.#readings.delete(nodeId);
     this.#readings.set(nodeId, { time, at: now });

@@ -9,20 +9,20 @@ import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
 import { completeRotation } from './rotation.js';
 
-const KEY = 'root';
+const WORK_QUEUE_KEY = 'root';
 
 export class RootRotationLoop extends KeyedLoop {
   readonly name = 'root-rotation';
 
   protected enqueueAll(): void {
-    this.enqueue(KEY);
+    this.enqueue(WORK_QUEUE_KEY);
   }
   protected readonly watches: Watches = {
     node: () => this.#enqueueIfRotating(),
     cluster: () => this.#enqueueIfRotating(),
   };
   #enqueueIfRotating(): void {
-    if (this.options.store.view.cluster()?.root_ca.rotation) this.enqueue(KEY);
+    if (this.options.store.view.cluster()?.root_ca.rotation) this.enqueue(WORK_QUEUE_KEY);
   }
   protected async reconcile(): Promise<void> {
     const { store, random, log } = this.options;

@@ -47,11 +47,11 @@ export async function signNodeCertificate(
   const validity = notAfter === undefined ? getCertificateValidity(cluster, now) : { now, lifetime: notAfter - now };
   if (urls.length === 0) return issueNodeCertificate(signer, csr, subject, validity, random);
   const key = await verifyCsr(csr);
-  const unit = ROLE_UNITS[subject.role];
+  const organizationalUnit = ROLE_UNITS[subject.role];
   const request = {
     certificate_request: Buffer.from(csr).toString('utf8'),
-    hosts: [unit, subject.nodeId],
-    subject: { CN: subject.nodeId, names: [{ O: subject.clusterId, OU: unit }] },
+    hosts: [organizationalUnit, subject.nodeId],
+    subject: { CN: subject.nodeId, names: [{ O: subject.clusterId, OU: organizationalUnit }] },
   };
   const roots = getTrustedRootsPem(cluster);
   const [pem = ''] = splitCertificates(await signExternally(urls, request, { roots, identity }));

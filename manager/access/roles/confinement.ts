@@ -32,15 +32,26 @@ export function createConfinement(
   stored: Service | undefined,
 ): Confinement | null {
   if (holder?.role !== 'deploy' || getClusterLevel(view) < CONFINEMENT_LEVEL) return null;
-  const volumes = holder.shared.flatMap((entry) =>
+  const sharedVolumes = holder.shared.flatMap((entry) =>
     entry.startsWith(VOLUME_PREFIX) ? entry.slice(VOLUME_PREFIX.length) : [],
   );
-  const base = { holder: holder.name, volumes, stacks: [], inherited_volumes: [], routes: [] };
-  if (getClusterLevel(view) < OWNERS_LEVEL) return base;
-  const routes = listForeignReservations(view.stackRevisions, (stack) => coversStack(holder.stacks, stack))
+  const basicConfinement = {
+    holder: holder.name,
+    volumes: sharedVolumes,
+    stacks: [],
+    inherited_volumes: [],
+    routes: [],
+  };
+  if (getClusterLevel(view) < OWNERS_LEVEL) return basicConfinement;
+  const permittedRoutes = listForeignReservations(view.stackRevisions, (stack) => coversStack(holder.stacks, stack))
     .filter(({ route }) => holder.shared.includes(`host:${route.host}`) || isServedByHolder(view, holder, route))
     .map(({ route }) => getRouteKey(route));
-  return { ...base, stacks: [...holder.stacks], inherited_volumes: listInheritedVolumes(stored), routes };
+  return {
+    ...basicConfinement,
+    stacks: [...holder.stacks],
+    inherited_volumes: listInheritedVolumes(stored),
+    routes: permittedRoutes,
+  };
 }
 
 /** Whether one of the holder's stacks serves this HTTP route's host and path. */

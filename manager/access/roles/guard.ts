@@ -61,14 +61,14 @@ const LIST_FILTERS: {
   }),
 };
 
-type ByMethod<Row> = Partial<Record<ClusterMethod, Row>>;
-const requestChecks = REQUEST_CHECKS as ByMethod<
+type PerMethod<Row> = Partial<Record<ClusterMethod, Row>>;
+const requestChecks = REQUEST_CHECKS as PerMethod<
   (request: object, authorizer: StackAuthorizer, view: StoreView) => void
 >;
-const redactors = RESPONSE_REDACTORS as ByMethod<
+const redactors = RESPONSE_REDACTORS as PerMethod<
   (value: unknown, authorizer: StackAuthorizer, view: StoreView) => unknown
 >;
-const listFilters = LIST_FILTERS as ByMethod<(list: unknown, fits: LabelPredicate) => unknown>;
+const listFilters = LIST_FILTERS as PerMethod<(list: unknown, fits: LabelPredicate) => unknown>;
 
 /**
  * Runs a call with the user's rights. `serve` must use the store that it is passed, which rejects forbidden writes. The
@@ -97,8 +97,8 @@ export async function runGuardedCall(
   };
   const filter = listFilters[name];
   if (filter) {
-    const { safe: open, matchesLabels: fits } = splitFilters((request as ListRequest).filters);
-    return filter(redact(await serve(restrictedStore, { ...request, filters: open }, undefined)), fits);
+    const { safe: safeFilters, matchesLabels } = splitFilters((request as ListRequest).filters);
+    return filter(redact(await serve(restrictedStore, { ...request, filters: safeFilters }, undefined)), matchesLabels);
   }
   if (!sink) return redact(await serve(restrictedStore, request, undefined).catch(hideAddresses));
   return serve(restrictedStore, request, {

@@ -18,11 +18,11 @@ export const isSystemPort = (port: number): boolean => port < 1024 && port !== 8
  */
 export function isOpenPort(view: StoreView, port: number): boolean {
   if (isSystemPort(port)) return false;
-  const dataPath = getDataPathPort(view);
+  const dataPathPort = getDataPathPort(view);
   const swarmPorts = [
     LOCAL_WEB_UI_PORT,
-    dataPath,
-    getWireguardPort(dataPath),
+    dataPathPort,
+    getWireguardPort(dataPathPort),
     ...[...view.nodes.values()].flatMap(listLegacyManagerPorts),
   ];
   return !swarmPorts.includes(port) && !listReservedPorts(view).has(`tcp/${port}`);

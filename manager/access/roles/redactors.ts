@@ -8,7 +8,7 @@ import { createHistoryHider } from '../../../model/access/hidden-history.js';
 import { hideTargetAddresses } from '../../../model/access/hidden-targets.js';
 import {
   hideNetworkValues,
-  hidePayloadValues,
+  hideSecretOrConfigValues,
   hideServiceValues,
   hideTaskValues,
   hideVolumeValues,
@@ -30,13 +30,13 @@ const redactService: ObjectRedactor<Service> = (item, authorizer) =>
   authorizer.owns(item.spec) ? item : hideServiceValues(item);
 const redactNetwork: ObjectRedactor<Network> = (item, authorizer) =>
   authorizer.owns(item.spec) ? item : hideNetworkValues(item);
-const redactPayload = <Payload extends Secret | Config>(item: Payload, authorizer: StackAuthorizer): Payload =>
-  authorizer.owns(item.spec) ? item : hidePayloadValues(item);
+const redactSecretOrConfig = <Item extends Secret | Config>(item: Item, authorizer: StackAuthorizer): Item =>
+  authorizer.owns(item.spec) ? item : hideSecretOrConfigValues(item);
 const redactTask: ObjectRedactor<Task> = (item, authorizer) =>
   authorizer.owns({ name: item.service_name, labels: item.service_labels }) ? item : hideTaskValues(item);
 
 /** Hides the addresses of backup storage (S3, SFTP) anywhere in the value. */
-const redactBackupAddresses = <Value>(value: Value, _own: StackAuthorizer, view: StoreView): Value =>
+const redactBackupAddresses = <Value>(value: Value, _authorizer: StackAuthorizer, view: StoreView): Value =>
   hideTargetAddresses(value, view.backupTargets.values());
 
 /** Returns a function that hides the sensitive values in an earlier specification of a service. */
@@ -109,21 +109,21 @@ export const RESPONSE_REDACTORS: {
   preview: unchanged,
   resolveImage: unchanged,
 
-  createSecret: redactPayload,
+  createSecret: redactSecretOrConfig,
   listSecrets: ({ secrets }, authorizer) => ({
-    secrets: mapLazyList(secrets, (item) => redactPayload(item, authorizer)),
+    secrets: mapLazyList(secrets, (item) => redactSecretOrConfig(item, authorizer)),
   }),
-  getSecret: redactPayload,
-  updateSecret: redactPayload,
+  getSecret: redactSecretOrConfig,
+  updateSecret: redactSecretOrConfig,
   removeSecret: unchanged,
   matchSecret: unchanged,
 
-  createConfig: redactPayload,
+  createConfig: redactSecretOrConfig,
   listConfigs: ({ configs }, authorizer) => ({
-    configs: mapLazyList(configs, (item) => redactPayload(item, authorizer)),
+    configs: mapLazyList(configs, (item) => redactSecretOrConfig(item, authorizer)),
   }),
-  getConfig: redactPayload,
-  updateConfig: redactPayload,
+  getConfig: redactSecretOrConfig,
+  updateConfig: redactSecretOrConfig,
   removeConfig: unchanged,
 
   createNetwork: redactNetwork,
@@ -162,8 +162,8 @@ export const RESPONSE_REDACTORS: {
     ...event,
     ...(event.service && { service: redactService(event.service as Service, authorizer) }),
     ...(event.task && { task: redactTask(event.task as Task, authorizer) }),
-    ...(event.secret && { secret: redactPayload(event.secret as Secret, authorizer) }),
-    ...(event.config && { config: redactPayload(event.config as Config, authorizer) }),
+    ...(event.secret && { secret: redactSecretOrConfig(event.secret as Secret, authorizer) }),
+    ...(event.config && { config: redactSecretOrConfig(event.config as Config, authorizer) }),
     ...(event.network && { network: redactNetwork(event.network as Network, authorizer) }),
     ...(event.stack_revision && {
       stack_revision: redactStackRevision(

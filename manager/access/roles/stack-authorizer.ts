@@ -45,7 +45,7 @@ export interface LabeledName {
 }
 
 /** Matches an object id. Ids are never reused, so an id that is not in the store will never refer to an object. */
-const ID = /^[0-9a-z]{25}$/;
+const OBJECT_ID_PATTERN = /^[0-9a-z]{25}$/;
 const ADMIN_REMEDY = 'An administrator can do that, best in a stack of its own';
 
 const canRollBackAutomatically = ({ update_config, canary, auto_update }: ServiceSpec): boolean =>
@@ -158,9 +158,9 @@ export class StackAuthorizer {
     this.#checkConfined(spec, `the service ${spec.name}`, 'it');
     // The service whose network this one shares may be in another of the holder's stacks, and an administrator may have
     // put it into the host network.
-    const owner = this.#view.services.byName(spec.task_template.network_owner);
-    if (owner) this.checkStackUnprivileged(owner.spec);
-    this.#checkHosts(spec.routes, stored?.spec.routes ?? [], `the service ${spec.name}`);
+    const networkOwner = this.#view.services.byName(spec.task_template.network_owner);
+    if (networkOwner) this.checkStackUnprivileged(networkOwner.spec);
+    this.#checkRouteHosts(spec.routes, stored?.spec.routes ?? [], `the service ${spec.name}`);
     // While no version has been stable, a failed update rolls back to the previous specification.
     if (
       stored?.previous_spec &&
@@ -173,7 +173,7 @@ export class StackAuthorizer {
   /** A failed update may roll back automatically, to a version with a route whose host another stack now serves. */
   checkRollbackTarget({ spec, previous_spec: previous }: Service): void {
     if (!previous || !canRollBackAutomatically(spec)) return;
-    this.#checkHosts(
+    this.#checkRouteHosts(
       previous.routes,
       this.#view.services.byName(spec.name)?.spec.routes ?? [],
       describeRollbackTarget(spec),
@@ -185,7 +185,7 @@ export class StackAuthorizer {
    * It could also replace that stack's certificate. Routes that are already stored stay allowed, since an administrator
    * may have set them up.
    */
-  #checkHosts(routes: readonly Route[], stored: readonly Route[], what: string): void {
+  #checkRouteHosts(routes: readonly Route[], stored: readonly Route[], what: string): void {
     const toClaimKey = (route: Route): string => `${getRouteKey(route)} ${route.tls} ${getSecretBaseName(route)}`;
     const existingClaims = new Set(stored.map(toClaimKey));
     for (const route of routes.filter(
@@ -228,7 +228,7 @@ export class StackAuthorizer {
       : [host, toWildcardHost(host)].flatMap((each) => [...services.byRouteHost(each)]);
     return candidates
       .filter(({ spec }) => !this.owns(spec))
-      .flatMap((service) => this.#listReachableSpecs(service).flatMap(({ routes }) => routes))
+      .flatMap((service) => this.#listCurrentAndRollbackSpecs(service).flatMap(({ routes }) => routes))
       .find((route) => hostsOverlap(route.host, host))?.host;
   }
 
@@ -243,11 +243,11 @@ export class StackAuthorizer {
     const what = `changes of the stack ${stack}`;
     for (const service of this.#listStackServices(stack)) {
       const subject = `its service ${service.spec.name}`;
-      for (const spec of this.#listReachableSpecs(service))
+      for (const spec of this.#listCurrentAndRollbackSpecs(service))
         this.#checkFindings(listConfinementFindings(spec).filter(isPrivileged), what, subject);
       for (const task of this.#view.tasks.byService(service.id))
         if (!isTerminal(task.status.state) || task.spec_version.index === service.spec_version.index)
-          this.#checkVolumes(task, what, subject);
+          this.#checkDriverVolumes(task, what, subject);
     }
     this.#unprivilegedStacks.add(stack);
   }
@@ -257,7 +257,7 @@ export class StackAuthorizer {
     this.checkOwnership('service', service);
     const spec = makeServiceSpec({ ...service, task_template: task.spec });
     this.#checkConfined(spec, `work in the service ${spec.name}`, 'it');
-    this.#checkVolumes(task, `work in the service ${spec.name}`, 'it');
+    this.#checkDriverVolumes(task, `work in the service ${spec.name}`, 'it');
     this.checkStackUnprivileged(service);
   }
 
@@ -284,7 +284,7 @@ export class StackAuthorizer {
     const inherited = listInheritedVolumes(this.#view.services.byName(spec.name));
     for (const use of findings) {
       if (typeof use === 'string' || use.source === undefined || inherited.includes(use.source)) continue;
-      for (const name of this.#listRecordedNames(use, spec)) {
+      for (const name of this.#listStoredVolumeNames(use, spec)) {
         const creator = this.#findForeignCreator(name);
         if (creator === undefined) continue;
         if (!this.#isShared('volume', name))
@@ -299,7 +299,7 @@ export class StackAuthorizer {
    * Expands a per-slot volume name from the stored volume records, not from the slots, since the number of replicas is
    * not validated yet.
    */
-  #listRecordedNames({ name: prefix, source = '', isPrefix }: ResourceUse, spec: ServiceSpec): string[] {
+  #listStoredVolumeNames({ name: prefix, source = '', isPrefix }: ResourceUse, spec: ServiceSpec): string[] {
     if (!isPrefix) return [prefix];
     const isSlotVolume = (name: string): boolean =>
       resolveStableVolumeName(source, {
@@ -340,7 +340,7 @@ export class StackAuthorizer {
    * Checks the volumes with a driver that the task's status reports, since only the task's node knows what its volumes
    * really are.
    */
-  #checkVolumes({ status, node_id }: Task, what: string, subject: string): void {
+  #checkDriverVolumes({ status, node_id }: Task, what: string, subject: string): void {
     const volume = status.driver_volumes.find((name) => !this.#isShared('volume', name));
     if (volume !== undefined)
       throw swarmError('UNCONFINED', { what, ...explainVolumeDriverRefusal(subject, volume, node_id) });
@@ -374,12 +374,12 @@ export class StackAuthorizer {
     if (kind === 'target') return this.#isShared(kind, name) || usesBackupTarget(this.#view, this, name);
     if (use.isPrefix) return this.has(this.#inferStackFromName(name)) && !this.#isPrefixOfOtherStack(name);
     if (kind === 'volume' && this.#hasCreated(name)) return true;
-    const [stored, named] = [this.#findStoredSpec(use), this.#findStoredSpec({ kind, name })];
-    if (kind === 'network' && !stored && ID.test(name)) return true;
+    const [stored, specByName] = [this.#findStoredSpec(use), this.#findStoredSpec({ kind, name })];
+    if (kind === 'network' && !stored && OBJECT_ID_PATTERN.test(name)) return true;
     // If the id and the name refer to different objects, both must be allowed. A secret that waits for its removal has
     // lost its name.
-    const bare = { name, labels: {} };
-    return [{ name: stored?.name || name, labels: stored?.labels ?? {} }, named ?? bare].every(
+    const unlabeled = { name, labels: {} };
+    return [{ name: stored?.name || name, labels: stored?.labels ?? {} }, specByName ?? unlabeled].every(
       (object) => this.owns(object) || (!use.isChanged && this.#isShared(kind, object.name)),
     );
   }
@@ -403,7 +403,7 @@ export class StackAuthorizer {
     return (table.get(id) ?? table.byName(name))?.spec;
   }
 
-  #listReachableSpecs(service: Service): ServiceSpec[] {
+  #listCurrentAndRollbackSpecs(service: Service): ServiceSpec[] {
     const lastStableSpec = findLastGoodServiceRevision(this.#view.serviceRevisions.byService(service.id))?.spec;
     const previous = isUpdating(service) || isUpdatePaused(service) ? service.previous_spec : null;
     return [service.spec, previous, lastStableSpec].flatMap((spec) => spec ?? []);

@@ -11,7 +11,7 @@ import { resolvesWithin } from '../../../lib/timeout.js';
 /** A round trip to the receiver. */
 export type RoundTripPing = () => Promise<unknown>;
 
-const PART_INTERVAL: Millis = 25;
+const WINDOW_PART_INTERVAL: Millis = 25;
 
 /** `windowDuration`: how long the last window took. `idleRoundTrip`: how long a ping takes on an idle link. */
 function computeNextWindow(bytes: number, windowDuration: Millis, idleRoundTrip: Millis): number {
@@ -71,9 +71,9 @@ export class TransferPacer {
    * sent at once.
    */
   async *#spreadWindow(bytes: number, roundTrip: Millis): AsyncGenerator<number> {
-    const parts = 1 + Math.floor(roundTrip / PART_INTERVAL);
+    const parts = 1 + Math.floor(roundTrip / WINDOW_PART_INTERVAL);
     for (let part = 0; part < parts; part++) {
-      if (part > 0) await sleep(this.#clock, PART_INTERVAL);
+      if (part > 0) await sleep(this.#clock, WINDOW_PART_INTERVAL);
       yield Math.ceil(bytes / parts);
     }
   }

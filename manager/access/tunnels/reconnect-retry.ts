@@ -29,8 +29,8 @@ export function withReconnectRetry(callNode: CallNode, { view, clock, reconnectT
       try {
         return await callNode(nodeId, name, request, options);
       } catch (error) {
-        const mayReturn = view.nodes.get(nodeId)?.status.state === 'ready' && clock.monotonic() < deadline;
-        if (!hasCode(error, 'NODE_AWAY') || !mayReturn || options.upload) throw error;
+        const mayReconnect = view.nodes.get(nodeId)?.status.state === 'ready' && clock.monotonic() < deadline;
+        if (!hasCode(error, 'NODE_AWAY') || !mayReconnect || options.upload) throw error;
       }
       await sleep(clock, RETRY_DELAY, options.signal);
     }

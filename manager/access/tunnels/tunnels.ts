@@ -109,7 +109,10 @@ export class TunnelBroker {
         settled.abort();
         finish();
       };
-      let lastError = this.#createAwayError(nodeId, 'it has not answered in time. Run "swarm status" on that host');
+      let lastError = this.#createUnreachableError(
+        nodeId,
+        'it has not answered in time. Run "swarm status" on that host',
+      );
       const fail = (error: Error): void => settle(() => reject(error));
       const cancel = clock.after(OPEN_TIMEOUT, () => fail(lastError));
       signal.addEventListener('abort', () => fail(signal.reason as Error), { once: true, signal: settled.signal });
@@ -172,18 +175,18 @@ export class TunnelBroker {
     if (agents.sendTo(request.node_id, { tunnel_request: request })) return;
     const leader = leaderAddr();
     if (leader !== undefined) throw createNotLeaderError(leader);
-    throw this.#createAwayError(request.node_id, 'it has no connection to the managers at this moment');
+    throw this.#createUnreachableError(request.node_id, 'it has no connection to the managers at this moment');
   }
 
-  #createAwayError(nodeId: string, why: string): SwarmError {
+  #createUnreachableError(nodeId: string, why: string): SwarmError {
     return swarmError('NODE_AWAY', { node: this.#getNodeName(nodeId), why });
   }
   /** Includes the node's status message, which says what is wrong if the node's host is up. */
   #createDownError(nodeId: string): SwarmError {
     const node = this.#options.store.view.nodes.get(nodeId);
-    if (!node) return this.#createAwayError(nodeId, 'it was removed from the swarm');
+    if (!node) return this.#createUnreachableError(nodeId, 'it was removed from the swarm');
     const { message } = node.status;
-    return this.#createAwayError(nodeId, `it is down${message && ` (${message})`}`);
+    return this.#createUnreachableError(nodeId, `it is down${message && ` (${message})`}`);
   }
   #getNodeName(nodeId: string): string {
     const node = this.#options.store.view.nodes.get(nodeId);

@@ -32,7 +32,7 @@ const MANY_SILENT_EXTRA_WAIT: Millis = 10_000;
  */
 const EVICTION_RATES = { many: 0.02, most: 0.002 };
 /** The longest time between two evictions, and the time between those of hosts that answer. */
-const INTERVAL_MAX: Millis = 10_000;
+const EVICTION_INTERVAL_MAX: Millis = 10_000;
 
 const areManySilent = ({ nodes, silent }: SilenceCounts): boolean =>
   silent >= MANY_SILENT_THRESHOLD.nodes && silent > MANY_SILENT_THRESHOLD.share * nodes;
@@ -42,10 +42,10 @@ const areManySilent = ({ nodes, silent }: SilenceCounts): boolean =>
  * is not evicted.
  */
 export function computeEvictionInterval(counts: SilenceCounts, isHostUp: boolean): Millis {
-  const isMost = isMajoritySilent(counts);
-  if (isHostUp) return isMost ? Infinity : INTERVAL_MAX;
-  if (!isMost && !areManySilent(counts)) return 0;
-  return Math.min(INTERVAL_MAX, 1_000 / (counts.nodes * EVICTION_RATES[isMost ? 'most' : 'many']));
+  const isMajority = isMajoritySilent(counts);
+  if (isHostUp) return isMajority ? Infinity : EVICTION_INTERVAL_MAX;
+  if (!isMajority && !areManySilent(counts)) return 0;
+  return Math.min(EVICTION_INTERVAL_MAX, 1_000 / (counts.nodes * EVICTION_RATES[isMajority ? 'most' : 'many']));
 }
 
 export class EvictionLimiter {

@@ -23,7 +23,7 @@ import {
 
 const TICK: Millis = 250;
 /** Probes begin this long before a node is suspect, so that their results are there by then. */
-const PROBE_LEAD: Millis = 2_000;
+const PROBE_LEAD_TIME: Millis = 2_000;
 /**
  * The tasks of an evicted node keep their traffic while its host answers, and through a network outage shorter than
  * this.
@@ -192,9 +192,10 @@ export class FailureDetector {
     const counts = this.#countSilent();
     for (const [node, silent] of failed) {
       const isUp = isHostUp(silent.evidence.state);
-      const isTolerated = node.status.state === 'ready' && silent.duration < nanosToMillis(node.spec.down_after ?? 0);
-      if (silent.cause !== 'stopped' && (isTolerated || !this.#isWithinLimit(node, silent, counts))) {
-        this.#suspect(node.id, silent, isTolerated ? 'unreachable' : undefined);
+      const isWithinDownAfter =
+        node.status.state === 'ready' && silent.duration < nanosToMillis(node.spec.down_after ?? 0);
+      if (silent.cause !== 'stopped' && (isWithinDownAfter || !this.#passesRateLimit(node, silent, counts))) {
+        this.#suspect(node.id, silent, isWithinDownAfter ? 'unreachable' : undefined);
         continue;
       }
       silent.isEvicted = true;
@@ -206,14 +207,17 @@ export class FailureDetector {
    * Whether the rate limit allows the eviction. A drained node is exempt: a drain is the user's decision that the
    * node's tasks run elsewhere.
    */
-  #isWithinLimit({ spec, manager_status }: Node, silent: SilentNode, counts: SilenceCounts): boolean {
+  #passesRateLimit({ spec, manager_status }: Node, silent: SilentNode, counts: SilenceCounts): boolean {
     if (spec.availability === 'drain') return true;
     const isUp = isHostUp(silent.evidence.state);
     // Nodes that are only reconnecting do not count as silent when it is certain that this node's host is down.
     const isCertain = !isUp && (silent.cause !== 'reconnecting' || manager_status !== null);
-    const others = isCertain ? this.#reconnecting.size : 0;
+    const reconnectingCount = isCertain ? this.#reconnecting.size : 0;
     const overdue = this.#now - (silent.failedAt ?? this.#now);
-    return this.#limiter.tryEvict({ ...counts, silent: counts.silent - others, isHostUp: isUp, overdue }, this.#now);
+    return this.#limiter.tryEvict(
+      { ...counts, silent: counts.silent - reconnectingCount, isHostUp: isUp, overdue },
+      this.#now,
+    );
   }
   #countSilent(): SilenceCounts {
     const counts = { nodes: 0, silent: this.#options.countLateSessions() };
@@ -254,5 +258,5 @@ const getSuspicionReason = ({ evidence }: SilentNode): SuspicionReason =>
 function needsProbe(node: Node, silent: SilentNode, timeouts: SilenceTimeouts): boolean {
   if (silent.isConnected) return false;
   if (silent.cause !== 'reconnecting' || node.manager_status) return true;
-  return silent.duration >= timeouts.detection - PROBE_LEAD;
+  return silent.duration >= timeouts.detection - PROBE_LEAD_TIME;
 }

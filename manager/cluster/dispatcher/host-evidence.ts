@@ -56,8 +56,8 @@ export class HostEvidence {
    * retried.
    */
   probe(node: Node, now: Millis, interval: Millis): void {
-    const isInDoubt = this.#probesSent > 0 && this.#probesSent < MISSES_MIN;
-    if (now - this.#lastSentAt < (isInDoubt ? RETRY_INTERVAL : interval)) return;
+    const isProbeUnanswered = this.#probesSent > 0 && this.#probesSent < MISSES_MIN;
+    if (now - this.#lastSentAt < (isProbeUnanswered ? RETRY_INTERVAL : interval)) return;
     this.#lastSentAt = now;
     this.#firstSentAt = Math.min(this.#firstSentAt, now);
     this.#probesSent++;

@@ -22,12 +22,12 @@ import type { StatusWriter } from './status-writer.js';
  * This message is stored so that the next leader waits for the node too, in case the restarting node is the leader
  * itself.
  */
-const RESTARTING: NodeMessage = { message: 'its daemon restarts', reason_code: 'restarting' };
+const RESTARTING_MESSAGE: NodeMessage = { message: 'its daemon restarts', reason_code: 'restarting' };
 const SUSPECT_MESSAGES = {
   busy: { message: 'busy: its host answers, but its daemon is late', reason_code: 'busy' },
   unreachable: { message: 'unreachable, but it keeps its tasks', reason_code: 'unreachable' },
 } as const satisfies Record<string, NodeMessage>;
-const NO_HEARTBEAT: NodeMessage = { message: 'heartbeat failure', reason_code: 'no_heartbeat' };
+const NO_HEARTBEAT_MESSAGE: NodeMessage = { message: 'heartbeat failure', reason_code: 'no_heartbeat' };
 const toShutdownMessage = (why: string): NodeMessage => ({ message: why, reason_code: 'farewell' });
 const toRefusalMessage = ({ message }: Error): NodeMessage => ({
   message: `refused: ${message}`,
@@ -56,7 +56,7 @@ export interface NodeStatusOptions extends LoopOptions, Pick<FailureDetectorOpti
 export class NodeStatusTracker {
   readonly #options: NodeStatusOptions;
   readonly #detector: FailureDetector;
-  readonly #refusals: NodeDenylist;
+  readonly #denylist: NodeDenylist;
   readonly #cloneDetector: CloneDetector;
   /**
    * The shutdown notice (`Farewell`) that each node sent before its last session ended. It says whether the node
@@ -68,7 +68,7 @@ export class NodeStatusTracker {
   constructor(options: NodeStatusOptions) {
     const { store, clock, log } = options;
     this.#options = options;
-    this.#refusals = new NodeDenylist(clock);
+    this.#denylist = new NodeDenylist(clock);
     this.#cloneDetector = new CloneDetector({
       clock,
       onClone: (nodeId, addr) => this.#storeCloneMessage(nodeId, addr),
@@ -111,7 +111,7 @@ export class NodeStatusTracker {
 
   /** Throws NODE_COPIED, or the error for which the node was recently refused. */
   checkAdmission(node: ConnectingNode, lastAddr: string): void {
-    this.#refusals.checkAdmission(node.id);
+    this.#denylist.checkAdmission(node.id);
     this.#cloneDetector.checkAdmission(node, lastAddr);
   }
   sessionStarted(nodeId: string): void {
@@ -145,7 +145,7 @@ export class NodeStatusTracker {
   }
   /** Called when the node was removed. */
   forget(nodeId: string): void {
-    this.#refusals.forget(nodeId);
+    this.#denylist.forget(nodeId);
     this.#cloneDetector.forget(nodeId);
     this.#shutdownNotices.delete(nodeId);
     this.#detector.forget(nodeId);
@@ -153,14 +153,14 @@ export class NodeStatusTracker {
 
   /** Marks a node down that has sent invalid data, and refuses it for a while. Its session must have been ended. */
   refuse(nodeId: string, error: SwarmError): void {
-    this.#refusals.refuse(nodeId, error);
+    this.#denylist.refuse(nodeId, error);
     this.#detector.forget(nodeId);
     this.#storeDown(nodeId, toRefusalMessage(error));
   }
   recordShutdownNotice(nodeId: string, notice: Farewell): void {
     this.#shutdownNotices.set(nodeId, notice);
     if (notice.leaves) this.#storeDown(nodeId, toShutdownMessage(notice.why), { has_left: true });
-    else if (notice.returns) this.#storeMessage(nodeId, RESTARTING);
+    else if (notice.returns) this.#storeMessage(nodeId, RESTARTING_MESSAGE);
   }
 
   get #gracePeriod(): Millis {
@@ -202,11 +202,11 @@ export class NodeStatusTracker {
    */
   #evict(nodeId: string, isHostUp: boolean): void {
     const host_reachable = isHostUp && getClusterLevel(this.#options.store.view) >= HOST_REACHABLE_LEVEL;
-    const refusalError = this.#refusals.findError(nodeId);
+    const refusalError = this.#denylist.findError(nodeId);
     if (refusalError) return this.#storeDown(nodeId, toRefusalMessage(refusalError));
     this.#options.log.warn({ node: nodeId, host_reachable }, 'node is down: no heartbeat');
     const notice = this.#shutdownNotices.get(nodeId);
-    this.#storeDown(nodeId, notice ? toShutdownMessage(notice.why) : NO_HEARTBEAT, { host_reachable });
+    this.#storeDown(nodeId, notice ? toShutdownMessage(notice.why) : NO_HEARTBEAT_MESSAGE, { host_reachable });
   }
   /**
    * If the write fails, hands the node back to the failure detector, which evicts it again after one heartbeat period.

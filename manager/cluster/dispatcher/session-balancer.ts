@@ -13,8 +13,8 @@ import type { SessionRelay, RegisteredSession } from './session-registry.js';
  * A smaller difference, in sessions or as a share, is not worth a new connection. The agents of a lost manager choose at
  * random, and rarely cause a larger one.
  */
-const DIFFERENCE_MIN = 20;
-const SHARE_MIN = 0.2;
+const SESSION_DIFFERENCE_MIN = 20;
+const DIFFERENCE_SHARE_MIN = 0.2;
 const MOVES_PER_ROUND_MAX = 50;
 const ROUND_INTERVAL: Millis = 1_000;
 /**
@@ -49,17 +49,17 @@ export class SessionBalancer {
   planMoves(relays: Iterable<SessionRelay>): SessionMove[] {
     const now = this.#clock.monotonic();
     if (now - this.#lastRoundAt < ROUND_INTERVAL) return [];
-    const stableRelays = [...relays]
+    const stableManagers = [...relays]
       .filter(({ since }) => now - since >= LINK_AGE_MIN)
       .sort((a, b) => a.sessions.size - b.sessions.size);
-    const [fewest, most] = [stableRelays[0], stableRelays.at(-1)];
+    const [fewest, most] = [stableManagers[0], stableManagers.at(-1)];
     if (!fewest || !most) return [];
     const difference = most.sessions.size - fewest.sessions.size;
-    if (difference <= Math.max(DIFFERENCE_MIN, SHARE_MIN * most.sessions.size)) return [];
+    if (difference <= Math.max(SESSION_DIFFERENCE_MIN, DIFFERENCE_SHARE_MIN * most.sessions.size)) return [];
     const to = findManagerAddr(this.#view, fewest.managerId);
     if (to === undefined) return [];
     for (const [nodeId, at] of this.#movedAt) if (now - at >= NODE_COOLDOWN) this.#movedAt.delete(nodeId);
-    const mean = stableRelays.reduce((sum, { sessions }) => sum + sessions.size, 0) / stableRelays.length;
+    const mean = stableManagers.reduce((sum, { sessions }) => sum + sessions.size, 0) / stableManagers.length;
     const count = Math.min(MOVES_PER_ROUND_MAX, most.sessions.size - mean, mean - fewest.sessions.size);
     const sessions = [...most.sessions].filter(({ nodeId }) => this.#mayMove(nodeId)).slice(0, Math.ceil(count));
     for (const { nodeId } of sessions) this.#movedAt.set(nodeId, now);

@@ -68,7 +68,7 @@ export class SessionHandler {
     this.end(nodeId, swarmError('SESSION_REPLACED', { id: nodeId }));
     registry.add(session);
     nodes.sessionStarted(nodeId);
-    if (!this.#verifyClaims(session, { description: arrival.description })) return false;
+    if (!this.#checkPlausibility(session, { description: arrival.description })) return false;
     this.#endOnError(session, this.#admit(session, arrival));
     return true;
   }
@@ -80,7 +80,7 @@ export class SessionHandler {
     const { writer, nodes, onSample } = this.#options;
     const { nodeId } = session;
     const { status_report, sample, farewell, description, attached } = message;
-    if (!this.#verifyClaims(session, message)) return;
+    if (!this.#checkPlausibility(session, message)) return;
     if (status_report) this.#endOnError(session, this.#storeStatusReport(session, status_report));
     else if (sample) onSample(nodeId, sample);
     else if (farewell) nodes.recordShutdownNotice(nodeId, farewell);
@@ -175,7 +175,7 @@ export class SessionHandler {
   }
 
   /** Returns whether the message is plausible. If it is not, refuses the node. */
-  #verifyClaims({ nodeId, addr }: RegisteredSession, message: AgentMessage): boolean {
+  #checkPlausibility({ nodeId, addr }: RegisteredSession, message: AgentMessage): boolean {
     const { store, self } = this.#options;
     const node = must(store.view.nodes.get(nodeId), 'a node with a session');
     const isOnLeaderHost = (): boolean => isLoopback(addr) || addr === parseAddr(self.addr).host;

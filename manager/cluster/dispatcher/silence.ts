@@ -63,9 +63,9 @@ const HUNG_DAEMON_TIMEOUT = { periods: 15, min: 15_000 };
 const LARGE_CLUSTER_HUNG_TIMEOUT = { periods: 6, perNode: 75, max: 150_000 };
 
 /** `delay`: how late the managers' timers are. */
-export function computeTimeouts(view: StoreView, period: Millis, delay: Millis): SilenceTimeouts {
-  const grace = computeGracePeriod(period, delay);
-  const detection = Math.max(MANAGER_LOSS_PERIODS * period, DETECTION_MIN) + 2 * delay;
+export function computeTimeouts(view: StoreView, heartbeatPeriod: Millis, delay: Millis): SilenceTimeouts {
+  const grace = computeGracePeriod(heartbeatPeriod, delay);
+  const detection = Math.max(MANAGER_LOSS_PERIODS * heartbeatPeriod, DETECTION_MIN) + 2 * delay;
   const configuredPeriod = computeHeartbeatPeriod(view, 0);
   const scaledTimeout = Math.min(view.nodes.size * LARGE_CLUSTER_HUNG_TIMEOUT.perNode, LARGE_CLUSTER_HUNG_TIMEOUT.max);
   return {
@@ -77,7 +77,7 @@ export function computeTimeouts(view: StoreView, period: Millis, delay: Millis):
       HUNG_DAEMON_TIMEOUT.periods * configuredPeriod,
       HUNG_DAEMON_TIMEOUT.min,
       scaledTimeout,
-      LARGE_CLUSTER_HUNG_TIMEOUT.periods * period,
+      LARGE_CLUSTER_HUNG_TIMEOUT.periods * heartbeatPeriod,
     ),
   };
 }

@@ -39,7 +39,7 @@ export async function waitUntilExpelled(options: Options): Promise<boolean> {
   const backoff = new Backoff({ ...QUERY_BACKOFF, random });
   try {
     for (;;) {
-      if (await isMembershipInDoubt(options)) {
+      if (await suspectsRemoval(options)) {
         const reason = await fetchExpulsionReason(options);
         if (reason !== undefined) {
           log.warn({ why: reason }, 'this node is no longer one of the managers');
@@ -58,7 +58,7 @@ export async function waitUntilExpelled(options: Options): Promise<boolean> {
  * Checks several times. Returns true if there was no leader at any check, and at once if this manager's log shows that
  * it was removed.
  */
-async function isMembershipInDoubt({ group, clock, signal }: Options): Promise<boolean> {
+async function suspectsRemoval({ group, clock, signal }: Options): Promise<boolean> {
   const checks = 4;
   for (let check = 0; check < checks; check++) {
     await sleep(clock, alignToTick(clock, LEADERLESS_THRESHOLD / checks), signal);

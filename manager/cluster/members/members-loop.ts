@@ -20,7 +20,7 @@ import type { Watches } from '../../store/watches.js';
 import type { GroupLeader } from './group.js';
 import { areAllPeersCaughtUp, planMembershipStep, planManagerStatusChanges, type RaftGroupState } from './plan.js';
 
-const KEY = 'members';
+const WORK_QUEUE_KEY = 'members';
 /** The loop polls, since the silence of a member causes no event that could be watched. */
 const CHECK_INTERVAL: Millis = 250;
 /** The interval while all members answer. It is shorter than the silence after which a member is unreachable. */
@@ -49,9 +49,9 @@ export class MembersLoop extends KeyedLoop<Options> {
   }
 
   protected enqueueAll(): void {
-    this.enqueue(KEY);
+    this.enqueue(WORK_QUEUE_KEY);
   }
-  protected readonly watches: Watches = { node: () => this.enqueue(KEY) };
+  protected readonly watches: Watches = { node: () => this.enqueue(WORK_QUEUE_KEY) };
   protected async reconcile(): Promise<void> {
     const { store, group, log, term } = this.options;
     await store.update(() => planManagerStatusChanges(readRaftGroupState(this.options)));
@@ -60,13 +60,13 @@ export class MembersLoop extends KeyedLoop<Options> {
     const step = planMembershipStep(state);
     if (!step)
       return this.enqueueAfter(
-        KEY,
+        WORK_QUEUE_KEY,
         areAllPeersCaughtUp(state) ? alignToTick(this.options.clock, STABLE_CHECK_INTERVAL) : CHECK_INTERVAL,
       );
     log.info({ loop: this.name, ...step }, 'changing the raft members or leader');
     if (step.kind === 'change') await group.changeMembers([step.change]);
     else await group.transferLeadership(step.to);
-    this.enqueue(KEY);
+    this.enqueue(WORK_QUEUE_KEY);
   }
 }
 

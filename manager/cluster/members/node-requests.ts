@@ -60,10 +60,10 @@ export class NodeApi {
       // before it counts as down), and must not reset it.
       const down_after = desired.down_after ?? stored.spec.down_after;
       const spec = down_after === undefined ? desired : { ...desired, down_after };
-      const retries = resetFailedMoves(view, id);
-      if (isSameMessage(spec, stored.spec)) return fitTransaction(retries);
+      const moveRetries = resetFailedMoves(view, id);
+      if (isSameMessage(spec, stored.spec)) return fitTransaction(moveRetries);
       const update = { action: 'update', kind: 'node', object: makeNode({ ...stored, spec }) } as const;
-      if (spec.role === stored.spec.role) return fitTransaction([update, ...retries]);
+      if (spec.role === stored.spec.role) return fitTransaction([update, ...moveRetries]);
       if (spec.role === 'worker') {
         const remedy = 'Bring a manager back or promote a node first, or use --force.';
         checkMajorityWithout(view, this.#group, stored, { what: 'demote', force, remedy });

@@ -16,16 +16,16 @@ export class RemovedNodeTracker {
   readonly #removedIds = new Set<string>();
 
   constructor(store: Pick<Store, 'view' | 'watch'>) {
-    let knownIds = new Set<string>();
+    let seenNodeIds = new Set<string>();
     store.watch(({ events, reset }) => {
       for (const { action, kind, object } of events) {
         if (kind !== 'node') continue;
         if (action === 'remove') this.#recordRemoval(object.id);
-        knownIds.add(object.id);
+        seenNodeIds.add(object.id);
       }
       if (!reset) return;
-      for (const id of knownIds) if (!store.view.nodes.get(id)) this.#recordRemoval(id);
-      knownIds = new Set([...store.view.nodes.values()].map(({ id }) => id));
+      for (const id of seenNodeIds) if (!store.view.nodes.get(id)) this.#recordRemoval(id);
+      seenNodeIds = new Set([...store.view.nodes.values()].map(({ id }) => id));
     });
   }
   has(nodeId: string): boolean {

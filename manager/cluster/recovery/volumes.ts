@@ -14,7 +14,7 @@ import { withPreemption, buildVolumeUpdate } from '../../rules/volumes/operation
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 /** Names the recovery as the activity that interrupts (preempts) running operations on volumes and stacks. */
-const RECOVERY = 'recovery of the managers';
+const RECOVERY_ACTIVITY = 'recovery of the managers';
 
 /**
  * Returns the changes that keep tasks off the volumes until the survey is done. Operations on volumes are ended first,
@@ -28,7 +28,7 @@ export function planVolumeRecheck(view: StoreView, now: Millis): StoreChange[] {
     .sort((a, b) => Number(isBusy(b)) - Number(isBusy(a)))
     .map((volume) =>
       buildVolumeUpdate({
-        ...withPreemption({ view, now }, volume, RECOVERY),
+        ...withPreemption({ view, now }, volume, RECOVERY_ACTIVITY),
         survey: 'after_recovery',
         standby: markStandbyInDoubt(volume),
       }),
@@ -47,7 +47,7 @@ export function planVolumeRecheck(view: StoreView, now: Millis): StoreChange[] {
  */
 function planBackupCancellation(record: StackBackup): StoreChange[] {
   const { operation } = record;
-  if (!operation || operation.cancelled || !stackAllows(record, RECOVERY)) return [];
+  if (!operation || operation.cancelled || !stackAllows(record, RECOVERY_ACTIVITY)) return [];
   return [
     { action: 'update', kind: 'stack_backup', object: { ...record, operation: { ...operation, cancelled: true } } },
   ];

@@ -83,7 +83,7 @@ const genericResource = fields<GenericResource>({
   named_resource_spec: optional(fields<NamedGenericResource>({ kind: shortName, value: shortName })),
   discrete_resource_spec: optional(fields<DiscreteGenericResource>({ kind: shortName, value: nonNegative })),
 });
-const descriptionSize = rule(
+const withinDescriptionSize = rule(
   `${limits.node_description_bytes_max} bytes at most in all`,
   (value: object) => Buffer.byteLength(JSON.stringify(value)) <= limits.node_description_bytes_max,
 );
@@ -101,7 +101,7 @@ const listenAddr = rule('an address with a port', (text: string) => {
 });
 
 /** The result of probing the overlay network path to another node. */
-const path = fields<NetworkPath>({
+const networkPathRule = fields<NetworkPath>({
   node_id: id,
   port,
   encrypted: anything,
@@ -111,10 +111,10 @@ const path = fields<NetworkPath>({
 });
 
 const faultText = textUpTo(TEXT_BYTES_MAX);
-const fault = fields<NodeFault>({ code: shortName, text: faultText, detail: faultText, advice: faultText });
+const nodeFaultRule = fields<NodeFault>({ code: shortName, text: faultText, detail: faultText, advice: faultText });
 
 /** A node's note that a service has run there with a writable volume or folder. */
-const writeRecord = fields<WriteRecord>({
+const writeRecordRule = fields<WriteRecord>({
   service: anything,
   stack: anything,
   target: anything,
@@ -126,8 +126,8 @@ const writeRecord = fields<WriteRecord>({
   in_use: anything,
 });
 
-const description = fields<NodeDescription>({
-  write_records: all(descriptionSize, list(writeRecord, limits.write_records_max)),
+const descriptionRule = fields<NodeDescription>({
+  write_records: combineChecks(withinDescriptionSize, list(writeRecordRule, limits.write_records_max)),
   hostname: shortName,
   platform: optional(fields<Platform>({ architecture: shortName, os: shortName })),
   resources: optional(
@@ -135,22 +135,27 @@ const description = fields<NodeDescription>({
       nano_cpus: nonNegative,
       memory_bytes: nonNegative,
       pids: nonNegative,
-      generic_resources: all(descriptionSize, list(genericResource, Infinity)),
+      generic_resources: combineChecks(withinDescriptionSize, list(genericResource, Infinity)),
     }),
   ),
   engine: optional(
     fields<EngineDescription>({
       engine_version: shortName,
-      labels: descriptionSize,
-      plugins: all(descriptionSize, list(fields<PluginDescription>({ type: shortName, name: shortName }), Infinity)),
+      labels: withinDescriptionSize,
+      plugins: combineChecks(
+        withinDescriptionSize,
+        list(fields<PluginDescription>({ type: shortName, name: shortName }), Infinity),
+      ),
     }),
   ),
-  emulation: optional(fields<Emulation>({ architectures: all(descriptionSize, list(shortName, Infinity)) })),
+  emulation: optional(
+    fields<Emulation>({ architectures: combineChecks(withinDescriptionSize, list(shortName, Infinity)) }),
+  ),
   allowed: list(shortName, limits.node_allowed_max),
   data_path_addr: orEmpty(address),
   host_subnets: list(fields<HostSubnet>({ subnet, device: shortName, kind: anything }), limits.node_subnets_max),
   shortcomings: list(textUpTo(TEXT_BYTES_MAX), limits.node_shortcomings_max),
-  faults: list(fault, limits.node_faults_max),
+  faults: list(nodeFaultRule, limits.node_faults_max),
   tls_info: optional(fields<TlsInfo>({ issuer: orEmpty(digest), roots: list(digest, limits.node_roots_max) })),
   notice: statusText,
   tunnels: anything,
@@ -169,12 +174,15 @@ const description = fields<NodeDescription>({
       detours: list(fields<TunnelDetour>({ node_id: id, addr: address }), limits.tunnel_detours_reported_max),
     }),
   ),
-  docker_api: all(shortName, orEmpty(listenAddr)),
-  page: all(shortName, orEmpty(listenAddr)),
-  listeners: all(descriptionSize, list(fields<OwnListener>({ flag: shortName, address: shortName, port }), Infinity)),
+  docker_api: combineChecks(shortName, orEmpty(listenAddr)),
+  page: combineChecks(shortName, orEmpty(listenAddr)),
+  listeners: combineChecks(
+    withinDescriptionSize,
+    list(fields<OwnListener>({ flag: shortName, address: shortName, port }), Infinity),
+  ),
   data_path_mtu: nonNegative,
   paths: optional(
-    fields<PathStatus>({ broken: list(path, limits.network_paths_reported_max), reaches_nobody: anything }),
+    fields<PathStatus>({ broken: list(networkPathRule, limits.network_paths_reported_max), reaches_nobody: anything }),
   ),
   proxy: optional(
     fields<ProxyStatus>({
@@ -186,7 +194,7 @@ const description = fields<NodeDescription>({
   ),
 });
 
-const status = fields<TaskStatus>({
+const taskStatusRule = fields<TaskStatus>({
   timestamp: orEmpty(time),
   state: oneOf(AGENT_STATES),
   message: anything,
@@ -226,7 +234,7 @@ const status = fields<TaskStatus>({
   final: anything,
 });
 
-const containers = all(
+const attachedContainersRule = combineChecks(
   rule(
     `${limits.node_attached_bytes_max} bytes at most in all`,
     (attached: readonly AttachedContainer[]) =>
@@ -250,23 +258,23 @@ const containers = all(
  * How much of the network state the agent already has from an earlier session. A manager trusts it only as far as it
  * agrees with the store: see networks/node-networks.ts.
  */
-const position = fields<NetworkPosition>({
+const networkPositionRule = fields<NetworkPosition>({
   source: shortName,
   index: nonNegative,
   groups: anything,
   network_ids: anything,
 });
 
-const reportSize = rule(
+const withinReportSize = rule(
   `${limits.network_report_bytes_max} bytes at most in all`,
   (report: NetworkReport) => Buffer.byteLength(JSON.stringify(report)) <= limits.network_report_bytes_max,
 );
 
-const message = fields<AgentMessage>({
+const agentMessageRule = fields<AgentMessage>({
   hello: optional(
     fields<AgentHello>({
-      description: optional(description),
-      network_position: optional(position),
+      description: optional(descriptionRule),
+      network_position: optional(networkPositionRule),
       unpacks_records: anything,
     }),
   ),
@@ -274,22 +282,25 @@ const message = fields<AgentMessage>({
   status_report: optional(
     fields<StatusReport>({
       sequence: nonNegative,
-      updates: list(fields<TaskStatusUpdate>({ task_id: id, status: optional(status) }), limits.status_batch_max),
+      updates: list(
+        fields<TaskStatusUpdate>({ task_id: id, status: optional(taskStatusRule) }),
+        limits.status_batch_max,
+      ),
     }),
   ),
-  description: optional(description),
+  description: optional(descriptionRule),
   network_ack: optional(fields<NetworkAck>({ sequence: nonNegative, err: anything })),
-  attached: optional(fields<AttachedContainers>({ containers })),
+  attached: optional(fields<AttachedContainers>({ containers: attachedContainersRule })),
   network_report: optional(
-    all(
-      reportSize,
+    combineChecks(
+      withinReportSize,
       fields<NetworkReport>({
         check_id: id,
         sequence: nonNegative,
         facts: anything,
         coded_facts: list(fields<NetworkFact>({ code: shortName, values: anything }), Infinity),
         notes: anything,
-        paths: list(path, limits.network_paths_probed_max),
+        paths: list(networkPathRule, limits.network_paths_probed_max),
         err: anything,
         listeners: list(fields<PortListener>({ port: shortName, program: textUpTo(NAME_BYTES_MAX) }), Infinity),
       }),
@@ -303,11 +314,11 @@ const message = fields<AgentMessage>({
   open_requests: optional(fields<OpenRequests>({ task_ids: list(id, limits.session_queue_max) })),
 });
 
-function all<T>(...checks: FieldCheck<T>[]): FieldCheck<T> {
+function combineChecks<T>(...checks: FieldCheck<T>[]): FieldCheck<T> {
   return (value, field) => {
     for (const check of checks) {
-      const fault = check(value, field);
-      if (fault) return fault;
+      const violation = check(value, field);
+      if (violation) return violation;
     }
     return undefined;
   };
@@ -315,7 +326,7 @@ function all<T>(...checks: FieldCheck<T>[]): FieldCheck<T> {
 
 /** Returns the first field with an invalid value, or undefined. */
 export const findInvalidAgentField = (agentMessage: AgentMessage): FieldViolation | undefined =>
-  message(agentMessage, '');
+  agentMessageRule(agentMessage, '');
 
 /** Returns the error that ends the node's session. */
 export const toInvalidFieldError = ({ field, value, expected }: FieldViolation): SwarmError =>

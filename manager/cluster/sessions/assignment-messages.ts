@@ -50,7 +50,7 @@ export function splitAssignments(
 ): AssignmentsMessage[] {
   const messages: AssignmentsMessage[] = [];
   let bytesLeft = 0;
-  const reserve = (bytes: number): AssignmentsMessage => {
+  const reserveRoom = (bytes: number): AssignmentsMessage => {
     if (messages.length === 0 || bytes > bytesLeft) {
       messages.push(createEmptyMessage(kind === 'full' ? 'part' : kind));
       bytesLeft = bytesMax;
@@ -60,10 +60,10 @@ export function splitAssignments(
   };
   const { networks, remove_task_ids, remove_secret_ids, remove_config_ids } = assignments;
   // A full set always mentions networks, even if there are none: the agent confirms them.
-  if (kind === 'full') reserve(0).networks = [];
-  for (const field of networks?.fields ?? []) (reserve(field.length).networks ??= []).push(field);
+  if (kind === 'full') reserveRoom(0).networks = [];
+  for (const field of networks?.fields ?? []) (reserveRoom(field.length).networks ??= []).push(field);
   for (const item of networks?.packed ?? []) {
-    const message = reserve(item.length);
+    const message = reserveRoom(item.length);
     message.networks ??= [];
     (message.packed_records ??= []).push(item);
   }
@@ -76,14 +76,16 @@ export function splitAssignments(
     lastWithNetworks.needs_no_ack = kind === 'increment' && networks.onlyAdds;
   }
 
-  if (assignments.project_versions) reserve(OBJECT_OVERHEAD_BYTES).project_versions = assignments.project_versions;
-  for (const secret of assignments.update_secrets) reserve(estimatePayloadBytes(secret)).update_secrets.push(secret);
-  for (const config of assignments.update_configs) reserve(estimatePayloadBytes(config)).update_configs.push(config);
+  if (assignments.project_versions) reserveRoom(OBJECT_OVERHEAD_BYTES).project_versions = assignments.project_versions;
+  for (const secret of assignments.update_secrets)
+    reserveRoom(estimateSecretOrConfigBytes(secret)).update_secrets.push(secret);
+  for (const config of assignments.update_configs)
+    reserveRoom(estimateSecretOrConfigBytes(config)).update_configs.push(config);
   for (const task of assignments.update_tasks)
-    reserve(getSpecBytes(task.spec) + OBJECT_OVERHEAD_BYTES).update_tasks.push(task);
+    reserveRoom(getSpecBytes(task.spec) + OBJECT_OVERHEAD_BYTES).update_tasks.push(task);
   if (remove_task_ids.length + remove_secret_ids.length + remove_config_ids.length > 0)
-    Object.assign(reserve(0), { remove_task_ids, remove_secret_ids, remove_config_ids });
-  if (kind === 'full') Object.assign(reserve(0), { kind, resumes_networks: networks?.resumes ?? false });
+    Object.assign(reserveRoom(0), { remove_task_ids, remove_secret_ids, remove_config_ids });
+  if (kind === 'full') Object.assign(reserveRoom(0), { kind, resumes_networks: networks?.resumes ?? false });
   return messages;
 }
 
@@ -107,7 +109,7 @@ function getSpecBytes(spec: TaskSpec): number {
 }
 
 /** Labels are not counted: they have a limit, most objects have none, and the message has room to spare. */
-const estimatePayloadBytes = ({ spec }: Secret | Config): number => spec.data.length + OBJECT_OVERHEAD_BYTES;
+const estimateSecretOrConfigBytes = ({ spec }: Secret | Config): number => spec.data.length + OBJECT_OVERHEAD_BYTES;
 
 const createEmptyMessage = (kind: AssignmentsMessage['kind']): AssignmentsMessage => ({
   kind,

@@ -11,12 +11,12 @@ const SLICE_DURATION: Millis = 10;
 const SMALL_ROUND_MAX = 16;
 /** Longer than a message and its confirmation take, so that rounds leave time for other work. */
 const DELAY_PER_SESSION: Millis = 1;
-const DELAY_MAX: Millis = 2_500;
+const ROUND_DELAY_MAX: Millis = 2_500;
 /**
  * If a round and the delay after it see this many commits, the maximum delays grow by `factor`. One rolling update
  * makes far fewer commits.
  */
-const BUSY = { commits: 50, factor: 2 };
+const HEAVY_LOAD = { commits: 50, factor: 2 };
 
 export class DeliveryScheduler<Session> {
   readonly #clock: Clock;
@@ -31,8 +31,8 @@ export class DeliveryScheduler<Session> {
   /**
    * Calls of `startRound` since the last round began, and the factor by which the maximum delay and backoff have grown.
    */
-  #commits = 0;
-  #limitFactor = 1;
+  #commitsSinceRoundStart = 0;
+  #maxDelayFactor = 1;
 
   /** While changes keep coming, each delay is twice as long as the last, up to `backoffFactorMax` times the first. */
   constructor(clock: Clock, deliver: (session: Session) => void, backoffFactorMax = 1) {
@@ -47,9 +47,9 @@ export class DeliveryScheduler<Session> {
   }
   /** Begins a round, unless one is under way or has just ended. */
   startRound(): void {
-    this.#commits++;
+    this.#commitsSinceRoundStart++;
     if (this.#cancelRound || this.#nextRound.size === 0) return;
-    this.#commits = 0;
+    this.#commitsSinceRoundStart = 0;
     [this.#currentRound, this.#nextRound] = [this.#nextRound, this.#currentRound];
     const round = { size: this.#currentRound.size, isOver: false };
     this.#cancelRound = () => (round.isOver = true);
@@ -72,15 +72,19 @@ export class DeliveryScheduler<Session> {
     }
     const startNextRound = (): void => {
       this.#cancelRound = undefined;
-      this.#limitFactor = this.#backoffFactorMax > 1 && this.#commits >= BUSY.commits ? BUSY.factor : 1;
+      this.#maxDelayFactor =
+        this.#backoffFactorMax > 1 && this.#commitsSinceRoundStart >= HEAVY_LOAD.commits ? HEAVY_LOAD.factor : 1;
       this.#backoffFactor =
         this.#nextRound.size > SMALL_ROUND_MAX
-          ? Math.min(2 * this.#backoffFactor, this.#limitFactor * this.#backoffFactorMax)
+          ? Math.min(2 * this.#backoffFactor, this.#maxDelayFactor * this.#backoffFactorMax)
           : 1;
       this.startRound();
     };
     if (round.size <= SMALL_ROUND_MAX) return startNextRound();
-    const rest = Math.min(this.#backoffFactor * round.size * DELAY_PER_SESSION, this.#limitFactor * DELAY_MAX);
-    this.#cancelRound = this.#clock.after(rest, startNextRound);
+    const delay = Math.min(
+      this.#backoffFactor * round.size * DELAY_PER_SESSION,
+      this.#maxDelayFactor * ROUND_DELAY_MAX,
+    );
+    this.#cancelRound = this.#clock.after(delay, startNextRound);
   }
 }

@@ -31,7 +31,7 @@ interface Peer {
 }
 
 /** The ping precedes the end of the grace period by this much, so that the kernel can retransmit it twice. */
-const PING_LEAD: Millis = 1_250;
+const PING_LEAD_TIME: Millis = 1_250;
 /** Extra time to read messages that arrived just as the timer fired. */
 const READ_TIME: Millis = 50;
 /** After a longer stall of this process, its peers may be waiting for an answer, so their silence starts anew. */
@@ -139,4 +139,4 @@ export class HeartbeatMonitor {
   }
 }
 
-const computePingTime = (grace: Millis): Millis => Math.max(grace / 2, grace - PING_LEAD);
+const computePingTime = (grace: Millis): Millis => Math.max(grace / 2, grace - PING_LEAD_TIME);

@@ -19,7 +19,7 @@ const PATH_MAX = 4096;
 /** Above any size that a kernel reports, and low enough that sums stay finite in 32 bits. */
 const amount = rule('a number from 0 to 10^30', (n: number) => n >= 0 && n <= 1e30);
 const optionalAmount = optional(amount);
-const resourceUse = optional(
+const resourceUseRule = optional(
   fields<Use>({
     cpu: optionalAmount,
     memory: optionalAmount,
@@ -29,38 +29,46 @@ const resourceUse = optional(
     written: optionalAmount,
   }),
 );
-const name = rule('a short name', (text: string) => text.length <= limits.status_text_bytes_max);
+const shortName = rule('a short name', (text: string) => text.length <= limits.status_text_bytes_max);
 /** One of the things that take the most space on a disk. */
-const filler = fields<DiskFiller>({ kind: name, name, service: name, bytes: amount, is_unlimited: anything });
-const disk = optional(
-  fields<DiskFill>({ used: amount, total: amount, fillers: list(filler, limits.disk_fillers_max) }),
+const diskConsumerRule = fields<DiskFiller>({
+  kind: shortName,
+  name: shortName,
+  service: shortName,
+  bytes: amount,
+  is_unlimited: anything,
+});
+const diskRule = optional(
+  fields<DiskFill>({ used: amount, total: amount, fillers: list(diskConsumerRule, limits.disk_fillers_max) }),
 );
-const volume = fields<AnonymousVolume>({
-  name,
-  node_id: name,
-  service: name,
-  slot: name,
+const anonymousVolumeRule = fields<AnonymousVolume>({
+  name: shortName,
+  node_id: shortName,
+  service: shortName,
+  slot: shortName,
   target: rule('a path', (text: string) => text.length <= PATH_MAX),
   is_written: anything,
   written_bytes: amount,
-  kept_until: name,
+  kept_until: shortName,
 });
-const anonymous = optional(fields<WrittenVolumes>({ volumes: list(volume, limits.sample_anonymous_volumes_max) }));
+const anonymousVolumesRule = optional(
+  fields<WrittenVolumes>({ volumes: list(anonymousVolumeRule, limits.sample_anonymous_volumes_max) }),
+);
 
 export const usageSampleRules = fields<Sample>({
   age: anything,
   sent_at: anything,
   host: optional(
     fields<HostSample>({
-      use: resourceUse,
+      use: resourceUseRule,
       load: optionalAmount,
       memory_total: optionalAmount,
-      engine_disk: disk,
-      state_disk: disk,
-      anonymous,
+      engine_disk: diskRule,
+      state_disk: diskRule,
+      anonymous: anonymousVolumesRule,
     }),
   ),
-  tasks: list(fields<TaskSample>({ task_id: id, use: resourceUse }), limits.sample_tasks_max),
+  tasks: list(fields<TaskSample>({ task_id: id, use: resourceUseRule }), limits.sample_tasks_max),
   requests: list(
     fields<RequestSample>({
       service_id: id,

@@ -112,20 +112,20 @@ export class SessionServer {
   readonly #monitor: HeartbeatMonitor;
   readonly #networks: NetworkDistributor;
   readonly #feed: AssignmentFeed;
-  /** The cluster's recent node counts. `#size` is the count at the last commit. */
-  readonly #recentSizes: RecentMax;
-  #size = 0;
+  /** The cluster's recent node counts. `#nodeCount` is the count at the last commit. */
+  readonly #recentNodeCounts: RecentMax;
+  #nodeCount = 0;
   #unwatch: Cancel | undefined;
 
   constructor(options: SessionServerOptions) {
     const { store, clock, delay } = options;
     const log = options.log.child({ component: 'sessions' });
-    const shared = { ...options, view: store.view, applied: this.#applied, log };
+    const commonOptions = { ...options, view: store.view, applied: this.#applied, log };
     this.#options = options;
     this.#log = log;
-    this.#recentSizes = new RecentMax(clock, PERIOD_RETENTION);
+    this.#recentNodeCounts = new RecentMax(clock, PERIOD_RETENTION);
     this.#uplink = new Uplink({
-      ...shared,
+      ...commonOptions,
       getHeartbeatPeriod: () => computeHeartbeatPeriod(store.view),
       getAgentWaitTimeout: () => computeConnectTimeout(store.view) + 2 * delay(),
       probeQuorum: async () => {
@@ -138,15 +138,15 @@ export class SessionServer {
       onLost: () => this.#endAll(createNoLinkError(options.leaderAddr())),
     });
     this.#networks = new NetworkDistributor({
-      ...shared,
+      ...commonOptions,
       sendToLeader: (message) => this.#uplink.send(message),
       findSession: (nodeId) => this.#feed.findSession(nodeId),
       scheduleFlush: (session) => this.#feed.scheduleFlush(session),
     });
     this.#feed = new AssignmentFeed({
-      ...shared,
+      ...commonOptions,
       networks: this.#networks,
-      onWelcome: ({ id }, period) => this.#watchWelcomed(getEntry(id), period),
+      onWelcome: ({ id }, period) => this.#watchAfterWelcome(getEntry(id), period),
     });
     const getEntry = (id: string): SessionEntry => must(this.#entries.get(id), 'a session that is watched');
     this.#monitor = new HeartbeatMonitor({
@@ -162,7 +162,7 @@ export class SessionServer {
   start(): void {
     const { store } = this.#options;
     this.#networks.rebuild();
-    this.#size = store.view.nodes.size;
+    this.#nodeCount = store.view.nodes.size;
     this.#applied.advanceTo(store.view.index);
     this.#unwatch = store.watch((commit) => this.#handleCommit(commit));
     this.#uplink.start();
@@ -186,7 +186,7 @@ export class SessionServer {
   /** The longest heartbeat period that an agent of any manager may have, also if the cluster has just shrunk. */
   get longestPeriod(): Millis {
     const { view } = this.#options.store;
-    return computeHeartbeatPeriod(view, Math.max(view.nodes.size, this.#recentSizes.value));
+    return computeHeartbeatPeriod(view, Math.max(view.nodes.size, this.#recentNodeCounts.value));
   }
 
   /** Resolves when `open` need not wait any longer for a leader. */
@@ -265,7 +265,7 @@ export class SessionServer {
     this.#sendToLeader(entry, { agent_message: message });
   }
   /** The agent keeps its earlier period until the welcome arrives, which may wait behind other messages. */
-  #watchWelcomed(entry: SessionEntry, period: Millis): void {
+  #watchAfterWelcome(entry: SessionEntry, period: Millis): void {
     const extra = computeGracePeriod(Math.max(0, (entry.period ?? 0) - period), 0);
     entry.period = period;
     this.#monitor.watch(entry.session.id, computeGracePeriod(period, this.#options.delay()), extra);
@@ -325,8 +325,8 @@ export class SessionServer {
   }
 
   #handleCommit(commit: Commit): void {
-    this.#recentSizes.record(this.#size);
-    this.#size = this.#options.store.view.nodes.size;
+    this.#recentNodeCounts.record(this.#nodeCount);
+    this.#nodeCount = this.#options.store.view.nodes.size;
     if (commit.reset) {
       this.#endAll(swarmError('SESSION_RENEWED', { why: 'its manager has fallen behind the others' }));
       this.#networks.rebuild();

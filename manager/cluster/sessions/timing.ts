@@ -29,7 +29,7 @@ const GRACE_PERIODS = 2.5;
  * The connect timeout grows by one second per this many nodes, since the agents of a lost manager all reconnect at
  * once.
  */
-const NODES_PER_SECOND = 500;
+const NODES_PER_TIMEOUT_SECOND = 500;
 
 /** The agents of a lost manager spread their reconnects over this much time per node of the cluster. */
 const STAGGER_PER_NODE: Millis = 2.5;
@@ -51,9 +51,9 @@ export const MANAGER_LOSS_PERIODS = 3;
 
 /** `nodes` is the size of the cluster, by default its current size. */
 export function computeHeartbeatPeriod(view: StoreView, nodes = view.nodes.size): Millis {
-  const stored = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
-  const scaled = computeMinPeriod(view, nodes);
-  return scaled > PERIOD_DEFAULT ? Math.max(stored, scaled) : stored;
+  const configuredPeriod = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
+  const minPeriod = computeMinPeriod(view, nodes);
+  return minPeriod > PERIOD_DEFAULT ? Math.max(configuredPeriod, minPeriod) : configuredPeriod;
 }
 
 /** Returns the period that the size of the cluster demands. */
@@ -74,7 +74,7 @@ const scaleLegacyPeriod = (nodes: number): Millis =>
 
 /** How long an agent waits for a connection to a manager, before it tries the next one. */
 export const computeConnectTimeout = (view: StoreView): Millis =>
-  1_000 * (1 + Math.floor(view.nodes.size / NODES_PER_SECOND));
+  1_000 * (1 + Math.floor(view.nodes.size / NODES_PER_TIMEOUT_SECOND));
 
 /**
  * The time over which the agents of a lost manager spread their new connections. All at once, their handshakes would

@@ -62,7 +62,7 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
  * run no dump or hook, and must not fail the whole set. Its files are at rest, so they are stored instead. Databases
  * with a WAL archive are exempt, since the archive cannot use such a backup.
  */
-export function toBackupSetPart(view: StoreView, volume: Volume): Volume {
+export function withBackupSetPolicy(view: StoreView, volume: Volume): Volume {
   const { backup } = volume.policy;
   const service = backup && view.services.byName(backup.service);
   if (!backup || !service || !shouldHaveNoTasks(service) || !runsCommands(backup) || getMethodDriver(backup).archiver)

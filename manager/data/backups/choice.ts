@@ -64,9 +64,9 @@ export function findRepository(
   requested: RepositoryName,
 ): RepositoryName {
   const volumeRepositories = all.filter(({ volumeId }) => volumeId === requested.volumeId);
-  const found = volumeRepositories.filter(({ clusterId }) => clusterId.startsWith(requested.clusterId));
-  if (found[0] && found.length === 1) return found[0];
-  if (found.length > 1) throw createAmbiguousError('cluster', requested.clusterId, found.length);
+  const matches = volumeRepositories.filter(({ clusterId }) => clusterId.startsWith(requested.clusterId));
+  if (matches[0] && matches.length === 1) return matches[0];
+  if (matches.length > 1) throw createAmbiguousError('cluster', requested.clusterId, matches.length);
   const suggestion =
     volumeRepositories.length > 0
       ? `. It has some from other clusters: use ${formatShortList(volumeRepositories.map(({ clusterId }) => `--cluster ${clusterId}`))}`
@@ -104,8 +104,8 @@ export function chooseBackup(
   const last = backups.at(-1);
   // The volume's record takes precedence: an older node lists no suspect backups, and clock skew between nodes may sort
   // one before a good backup.
-  const recorded = isNewRepository(volume.backup_status, repository) ? null : volume.backup_status.suspect;
-  const suspect = recorded ?? (last?.suspect ? last : undefined);
+  const recordedSuspect = isNewRepository(volume.backup_status, repository) ? null : volume.backup_status.suspect;
+  const suspect = recordedSuspect ?? (last?.suspect ? last : undefined);
   const [lastGood, listedSuspect] = [good.at(-1), backups.find((each) => each.snapshot === suspect?.snapshot)];
   // If the good and the suspect one are both base backups of the same WAL history (chain), replaying the WAL leads to
   // the same data.
@@ -151,9 +151,9 @@ function findBackup(
   backups: readonly StoredBackup[],
   snapshot: string,
 ): StoredBackup {
-  const found = backups.filter((backup) => backup.snapshot.startsWith(snapshot));
-  if (snapshot !== '' && found.length > 1) throw createAmbiguousError('backup', snapshot, found.length);
-  const backup = found.at(-1);
+  const matches = backups.filter((backup) => backup.snapshot.startsWith(snapshot));
+  if (snapshot !== '' && matches.length > 1) throw createAmbiguousError('backup', snapshot, matches.length);
+  const backup = matches.at(-1);
   if (backup) return backup;
   const what = snapshot === '' ? `complete backup of ${volumeId}` : `backup ${snapshot} of ${volumeId}`;
   throw swarmError('BACKUP_NONE', { target: target.name, what });

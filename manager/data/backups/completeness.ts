@@ -17,19 +17,19 @@ export interface ReplayCompleteness {
 
 export function checkReplayCompleteness(
   backup: StoredBackup,
-  log: FoundWal,
+  foundWal: FoundWal,
   replayed: WalReplayResult,
 ): ReplayCompleteness {
-  const { at } = log.replay;
-  const shortfall = explainShortfall(log, replayed);
+  const { at } = foundWal.replay;
+  const shortfall = explainShortfall(foundWal, replayed);
   // A base backup has everything that was committed before it began. Commits after `leftAt` (when the database began
   // another WAL history) do not count, since a former primary may still archive commits after a failover.
   const replayedUntil = pickLaterTime(
     backup.time,
-    replayed.lastCommit && pickEarlierTime(replayed.lastCommit, log.leftAt),
+    replayed.lastCommit && pickEarlierTime(replayed.lastCommit, foundWal.leftAt),
   );
   if (shortfall !== '') return { moment: replayedUntil, shortfall };
-  const knownUntil = pickLaterTime(replayedUntil, log.until);
+  const knownUntil = pickLaterTime(replayedUntil, foundWal.until);
   if (
     at === '' ||
     replayed.end?.isPastMoment ||
@@ -48,8 +48,11 @@ function explainShortfall({ position, holeAfter }: FoundWal, { missing, end }: W
   if (holeAfter !== '' && !end?.isPastMoment) return `the archive lacks the WAL after the segment ${holeAfter}`;
   if (!end) return '';
   const { reached, lastRecord } = end;
-  const recorded = end.isPastMoment ? '' : position;
-  if (parseWalOffset(reached) > parseWalOffset(lastRecord) && parseWalOffset(reached) >= parseWalOffset(recorded))
+  const recordedPosition = end.isPastMoment ? '' : position;
+  if (
+    parseWalOffset(reached) > parseWalOffset(lastRecord) &&
+    parseWalOffset(reached) >= parseWalOffset(recordedPosition)
+  )
     return '';
-  return `the replay has ended at the WAL position ${reached}, but the archive has recorded ${pickFurtherPosition(lastRecord, recorded)}`;
+  return `the replay has ended at the WAL position ${reached}, but the archive has recorded ${pickFurtherPosition(lastRecord, recordedPosition)}`;
 }

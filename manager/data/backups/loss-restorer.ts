@@ -37,11 +37,11 @@ const RECHECK_INTERVAL: Millis = 30_000;
 export class LossRestorer extends KeyedLoop {
   readonly name = 'loss-restorer';
   /** Since when each node has been down, by node id, in monotonic time. */
-  readonly #goneSince = new Map<string, Millis>();
+  readonly #downSince = new Map<string, Millis>();
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#goneSince.clear();
+    this.#downSince.clear();
   }
 
   protected async reconcile(id: string): Promise<void> {
@@ -59,7 +59,7 @@ export class LossRestorer extends KeyedLoop {
     node: (event) => {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
       const { view } = this.options.store;
-      if (!isNodeGone(view, event.object.id)) this.#goneSince.delete(event.object.id);
+      if (!isNodeGone(view, event.object.id)) this.#downSince.delete(event.object.id);
       for (const volume of view.volumes.values())
         if ([volume.node_id, findStandbyFallback(volume)?.nodeId].includes(event.object.id))
           this.#enqueueVolume(volume);
@@ -106,12 +106,12 @@ export class LossRestorer extends KeyedLoop {
   #computeRemainingGrace(nodeId: string): Millis {
     const { store, clock } = this.options;
     if (store.view.nodes.get(nodeId)?.reboot || mayStillServe(store.view, nodeId)) {
-      this.#goneSince.delete(nodeId);
+      this.#downSince.delete(nodeId);
       return RECHECK_INTERVAL;
     }
     const now = clock.monotonic();
-    const since = this.#goneSince.get(nodeId) ?? now;
-    this.#goneSince.set(nodeId, since);
+    const since = this.#downSince.get(nodeId) ?? now;
+    this.#downSince.set(nodeId, since);
     return since + limits.restore_after_loss_ms - now;
   }
 }

@@ -39,15 +39,17 @@ export function chooseLossAction(
     !(isNodeGone(view, node_id) || isLeftBehind(view, volume))
   )
     return undefined;
-  const best = listFallbacks(volume, view).find(
+  const bestFallback = listFallbacks(volume, view).find(
     ({ kind, asOf }) => kind === 'standby' || kind === 'backup' || asOf === Infinity,
   );
-  if (best?.kind !== 'standby') return 'automatic restore';
-  if (best.asOf === Infinity) return 'failover';
-  const hasFailed = volume.history.some(
-    ({ forced, state, ended_at }) => forced && state === 'failed' && parseTime(ended_at) > best.asOf,
+  if (bestFallback?.kind !== 'standby') return 'automatic restore';
+  if (bestFallback.asOf === Infinity) return 'failover';
+  const hasForcedFailoverFailed = volume.history.some(
+    ({ forced, state, ended_at }) => forced && state === 'failed' && parseTime(ended_at) > bestFallback.asOf,
   );
-  return hasFailed || getClusterLevel(view) < FORCED_FAILOVER_LEVEL ? 'automatic restore' : 'forced failover';
+  return hasForcedFailoverFailed || getClusterLevel(view) < FORCED_FAILOVER_LEVEL
+    ? 'automatic restore'
+    : 'forced failover';
 }
 
 /** Whether the tasks of a node that is down may still have clients. Their data must not be replaced by older data. */

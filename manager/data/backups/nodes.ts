@@ -93,8 +93,8 @@ export function explainUnusableNode(node: Node): string | undefined {
  * Returns why the node is too old for the volume's backup method. It would overlook those backups, and use older ones.
  */
 export function explainUnsupportedMethod({ policy: { backup } }: Volume, node: Node): string | undefined {
-  const [unknown] = knownFeatures.findUsedAbove(getNodeLevel(node), 'BackupPolicy', { method: backup?.method });
-  return unknown && `${getNodeName(node)} runs an older version of swarm-ts, which lacks ${unknown.name}`;
+  const [unknownFeature] = knownFeatures.findUsedAbove(getNodeLevel(node), 'BackupPolicy', { method: backup?.method });
+  return unknownFeature && `${getNodeName(node)} runs an older version of swarm-ts, which lacks ${unknownFeature.name}`;
 }
 
 /** Returns why a task on the true copy would not start again after being stopped, as on a paused node. */
@@ -135,13 +135,13 @@ export function explainUnfitRestoreNode(view: StoreView, volume: Volume, node: N
  */
 export function chooseRestoreTargetNode(view: StoreView, volume: Volume): Node {
   const companions = listCompanionVolumes(view, volume);
-  const fixedNodeId = [volume.node_id, ...companions.map(getFutureNodeId)].find((id) => isNodeUp(view, id));
+  const requiredNodeId = [volume.node_id, ...companions.map(getFutureNodeId)].find((id) => isNodeUp(view, id));
   const group = [volume, ...companions];
   const explainUnfit = (node: Node): string | undefined =>
-    (node.id === fixedNodeId ? [volume] : group)
+    (node.id === requiredNodeId ? [volume] : group)
       .map((each) => explainUnfitRestoreNode(view, each, node))
       .find((why) => why !== undefined);
-  const candidates = [...view.nodes.values()].filter(({ id }) => fixedNodeId === undefined || id === fixedNodeId);
+  const candidates = [...view.nodes.values()].filter(({ id }) => requiredNodeId === undefined || id === requiredNodeId);
   const tasks = group.flatMap((each) => listVolumeClaims(view, each).map(({ task }) => task));
   const isPasswordReserved = group.some((each) => needsReservedPassword(view, each));
   const rank = ({ id }: Node): number[] => [

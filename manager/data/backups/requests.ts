@@ -118,12 +118,12 @@ export class BackupApi {
   async restore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<Volume> {
     const { store, clock, random, callNode } = this.#options;
     const { ref, test, replace, alone } = request;
-    const initial = resolveOrCreateRecord(store.view, ref);
+    const initialVolume = resolveOrCreateRecord(store.view, ref);
     // Reject the request before asking whether to replace data, and before the slow query of the target.
-    const node = chooseRestoreNode(store.view, initial, request);
+    const node = chooseRestoreNode(store.view, initialVolume, request);
     const backup = await this.#completeChoice(
-      initial,
-      parseBackupChoice(store.view, initial, request),
+      initialVolume,
+      parseBackupChoice(store.view, initialVolume, request),
       node.id,
       signal,
     );
@@ -132,12 +132,12 @@ export class BackupApi {
     // confirmed it.
     const mayFail =
       backup.at !== ''
-        ? needsConsent(store.view, initial, request)
-        : initial.backup_status.suspect && backup.snapshot === '';
+        ? needsConsent(store.view, initialVolume, request)
+        : initialVolume.backup_status.suspect && backup.snapshot === '';
     const restore = { kind, automatic: false, node_id: node.id, backup } as const;
     if (mayFail)
       await withResticPool({ view: store.view, callNode, clock, signal }, `search ${ref}`, (pooled) =>
-        searchBackup(pooled, initial, restore),
+        searchBackup(pooled, initialVolume, restore),
       );
     return this.#writeVolume((view) => {
       const volume = resolveOrCreateRecord(view, ref);
@@ -201,16 +201,19 @@ export class BackupApi {
       volume?.in_use && volume.policy.backup?.target === target.spec.name && !findReservingTarget(view, target);
     const { id: nodeId } = chooseNodeToReadTarget(view, isVolumesTarget ? volume.node_id : '');
     const cluster = request.cluster_id || (volume && request.target === '' ? getClusterId(view) : '');
-    const ownName = { target: target.spec, clusterId: cluster, volumeId };
-    const isKnown = volume !== undefined && cluster !== '' && !isNewRepository(volume.backup_status, ownName);
-    const all = isKnown ? [ownName] : await this.#listRepositories(target.spec, nodeId, signal);
-    const queue = all.filter(
+    const ownRepository = { target: target.spec, clusterId: cluster, volumeId };
+    const isRepositoryKnown =
+      volume !== undefined && cluster !== '' && !isNewRepository(volume.backup_status, ownRepository);
+    const allRepositories = isRepositoryKnown
+      ? [ownRepository]
+      : await this.#listRepositories(target.spec, nodeId, signal);
+    const queue = allRepositories.filter(
       (each) => each.clusterId.startsWith(cluster) && (volumeId === '' || each.volumeId === volumeId),
     );
     if (volume && request.target + request.cluster_id === '')
-      queue.push(...listFormerCopyRepositories(view, volume, ownName));
+      queue.push(...listFormerCopyRepositories(view, volume, ownRepository));
     if (queue.length === 0 && volumeId !== '')
-      findRepository(target.spec.name, all, { clusterId: cluster || getClusterId(view), volumeId });
+      findRepository(target.spec.name, allRepositories, { clusterId: cluster || getClusterId(view), volumeId });
     const repositories: BackupRepository[] = [];
     const drainQueue = async (): Promise<void> => {
       for (let name = queue.shift(); name; name = queue.shift())
@@ -231,8 +234,13 @@ export class BackupApi {
       address: getRepositoryAddress(repository),
     };
     try {
-      const found = await this.#options.callNode(nodeId, 'backup-list', { repository, withSuspect: true }, { signal });
-      const backups = found.backups.map(({ snapshot: id, time, kind, bytes, node, suspect = false }) => ({
+      const listing = await this.#options.callNode(
+        nodeId,
+        'backup-list',
+        { repository, withSuspect: true },
+        { signal },
+      );
+      const backups = listing.backups.map(({ snapshot: id, time, kind, bytes, node, suspect = false }) => ({
         id,
         time,
         kind,
@@ -240,13 +248,13 @@ export class BackupApi {
         node,
         suspect,
       }));
-      if (!found.backups.some(({ base }) => base)) return [{ ...location, backups, spans: [], err: '' }];
+      if (!listing.backups.some(({ base }) => base)) return [{ ...location, backups, spans: [], err: '' }];
       // The backups are worth showing, even if their WAL archive cannot be read.
       const log = await this.#listArchiveParts(repository, nodeId, signal).then(
         (parts) => ({ parts, err: '' }),
         (error: unknown) => ({ parts: [], err: `its WAL: ${getErrorMessage(error)}` }),
       );
-      return [{ ...location, backups, spans: listRestorableSpans(found.backups, log.parts), err: log.err }];
+      return [{ ...location, backups, spans: listRestorableSpans(listing.backups, log.parts), err: log.err }];
     } catch (error) {
       signal.throwIfAborted();
       // The target's index still lists the managers' backups after a user has deleted them to free the target for
@@ -311,10 +319,10 @@ const needsConsent = (view: StoreView, volume: Volume, { test, replace }: Restor
 function listFormerCopyRepositories(
   view: StoreView,
   { id, name }: Volume,
-  ownName: ResticRepository,
+  ownRepository: ResticRepository,
 ): ResticRepository[] {
   return [...view.volumes.byName(name)].flatMap((other) => {
-    const repository = { ...ownName, volumeId: other.id };
+    const repository = { ...ownRepository, volumeId: other.id };
     return other.id === id || other.node_id !== '' || isNewRepository(other.backup_status, repository)
       ? []
       : [repository];
@@ -327,8 +335,8 @@ function listFormerCopyRepositories(
  */
 function withDefaultOrigin(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const former = findFormerRecord(view, volume);
-  const mayMeanOwn = requested.snapshot + requested.at !== '' && volume.backup_status.last_good_at !== '';
-  return former && requested.volume_id + requested.cluster_id === '' && !mayMeanOwn
+  const mayMeanOwnBackup = requested.snapshot + requested.at !== '' && volume.backup_status.last_good_at !== '';
+  return former && requested.volume_id + requested.cluster_id === '' && !mayMeanOwnBackup
     ? { ...requested, volume_id: former.id }
     : requested;
 }

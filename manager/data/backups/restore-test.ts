@@ -25,7 +25,7 @@ export const createRestoreTestProcedure = (
 async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): Promise<ProcedureResult> {
   const { operation, view, clock } = run;
   const staged = await stageBackup(run, options);
-  const { backup, shortfall, checked } = staged;
+  const { backup, shortfall, checked: checkSummary } = staged;
   const now = clock.now();
   const node = formatNodeName(view, operation.node_id);
   const summary = `${describeStagedBackup(staged, now)} can be restored: it was tried on ${node}, and the volume is unchanged`;
@@ -39,7 +39,7 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
       ...(testsLatestBackup(view, stored) && { test_failure: '', untested_since: '' }),
     });
   return {
-    message: [summary, shortfall && `It is partial: ${shortfall}`, checked, staged.replayed?.warning]
+    message: [summary, shortfall && `It is partial: ${shortfall}`, checkSummary, staged.replayed?.warning]
       .filter(Boolean)
       .join('. '),
     change: (stored) => (backup.suspect || shortfall !== '' ? stored : withTestPassed(stored)),

@@ -99,16 +99,16 @@ export const withRestoredData =
     const now = formatRfc3339(clock.now());
     // A lost node has what was written since the backup, and its task may still be writing. Even if it has returned
     // meanwhile, nobody has agreed to give that up, so its copy is split.
-    const leaves = operation.replace && !isNodeGone(view, stored.node_id) ? markStale(now) : markSplit('lost');
-    const filled = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
+    const oldCopyState = operation.replace && !isNodeGone(view, stored.node_id) ? markStale(now) : markSplit('lost');
+    const restoredVolume = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
       nodeId: operation.node_id,
       mark,
       setAside,
-      oldCopy: leaves,
-      clones: stored.missing === 'present' ? leaves : markSplit('lost'),
+      oldCopy: oldCopyState,
+      clones: stored.missing === 'present' ? oldCopyState : markSplit('lost'),
       now,
     });
-    return withBackupStatus(withChainEnded(filled, 'it was restored'), {
+    return withBackupStatus(withChainEnded(restoredVolume, 'it was restored'), {
       restored: staged.choice,
       restore_failure: '',
     });

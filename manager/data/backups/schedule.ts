@@ -24,8 +24,9 @@ export const BLOCKED_POLL_INTERVAL: Millis = 10_000;
  * undefined if no leader has processed the schedule yet, or only a leader whose clock was far ahead.
  */
 export function computeNextRunTime(schedule: string, lastRunAt: string, now: Millis): Millis | undefined {
-  const settled = lastRunAt === '' ? undefined : findSettledTime({ schedule, settled: lastRunAt }, schedule, now);
-  return settled === undefined ? undefined : computeNextScheduledTime(schedule, settled);
+  const lastHandledTime =
+    lastRunAt === '' ? undefined : findSettledTime({ schedule, settled: lastRunAt }, schedule, now);
+  return lastHandledTime === undefined ? undefined : computeNextScheduledTime(schedule, lastHandledTime);
 }
 
 /**

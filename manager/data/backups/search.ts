@@ -99,8 +99,9 @@ class WalSearch {
   async run(): Promise<FoundWal> {
     const { volume, request, backups, base } = this.#query;
     const { at, allow_partial } = request.backup;
-    const stored = at === '' ? [] : await this.#listParts();
-    if (at !== '' && spanCovers(computeRestorableSpan(base, stored), at)) return this.#buildResult(stored, '');
+    const storedParts = at === '' ? [] : await this.#listParts();
+    if (at !== '' && spanCovers(computeRestorableSpan(base, storedParts), at))
+      return this.#buildResult(storedParts, '');
     const unflushed = await this.#flushReceiver();
     const parts = await this.#listParts();
     const span = computeRestorableSpan(base, parts);
@@ -168,7 +169,7 @@ class WalSearch {
     const lastNeededIndex = parts.findIndex(({ until }) => parseTime(until) >= parseTime(at));
     const needed = lastNeededIndex < 0 ? parts : parts.slice(0, lastNeededIndex + 1);
     const isCurrentChain = archive?.chain === base.chain;
-    const recorded = [
+    const recordedPositions = [
       ...allParts.filter(({ chain }) => chain === base.chain),
       { position: isCurrentChain ? archive.stored_position : '' },
     ];
@@ -176,7 +177,7 @@ class WalSearch {
     return {
       replay: { parts: needed.map(({ snapshot }) => snapshot), at },
       until: computeArchivedUntil(base, allParts),
-      position: (lastNeededIndex < 0 ? recorded : needed)
+      position: (lastNeededIndex < 0 ? recordedPositions : needed)
         .map(({ position = '' }) => position)
         .reduce(pickFurtherPosition, ''),
       holeAfter: hasHole ? (parts.at(-1)?.last ?? base.first) : '',

@@ -23,7 +23,7 @@ import type { StoreView } from '../../store/types.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun, VolumeChange } from '../volumes/run.js';
 import { flushArchive } from './archive/flush.js';
 import {
-  toBackupSetPart,
+  withBackupSetPolicy,
   canBackUp,
   checkStoppable,
   getMaxPause,
@@ -77,13 +77,13 @@ interface StoredPart {
  * its files instead, which suit no other member.
  */
 function chooseSourcePart(view: StoreView, part: StoredPart, parts: readonly StoredPart[]): StoredPart {
-  const findStore = ({ policy }: StoredPart): string | undefined => {
+  const findClusteredStore = ({ policy }: StoredPart): string | undefined => {
     const service = policy.same_dump ? view.services.byName(policy.service) : undefined;
     return service && getStoreName(service.spec);
   };
-  const store = findStore(part);
+  const store = findClusteredStore(part);
   if (store === undefined) return part;
-  return parts.find((other) => other.policy.method === 'dump' && findStore(other) === store) ?? part;
+  return parts.find((other) => other.policy.method === 'dump' && findClusteredStore(other) === store) ?? part;
 }
 
 const recordPart =
@@ -112,7 +112,7 @@ class SetBackup {
    */
   async execute(policy: StackBackupPolicy): Promise<ProcedureResult> {
     const run = this.#run;
-    const isLive = (volume: Volume): boolean => toBackupSetPart(run.view, volume).policy.backup?.method === 'live';
+    const isLive = (volume: Volume): boolean => withBackupSetPolicy(run.view, volume).policy.backup?.method === 'live';
     const live = run.volumes.filter(isLive);
     const others = run.volumes.filter((volume) => !live.includes(volume));
     const firstBackups = await this.#runFirstPasses('storing the volumes while their tasks run', others);
@@ -138,10 +138,10 @@ class SetBackup {
     return mapConcurrently(volumes, limits.set_copies_max, async (each) => {
       // After a pause or a leader change, the volume's task or node may need a moment to become ready.
       await run.waitUntil(
-        () => canBackUp(run.view, toBackupSetPart(run.view, this.#getLatestRecord(each))),
+        () => canBackUp(run.view, withBackupSetPolicy(run.view, this.#getLatestRecord(each))),
         limits.archive_patience_ms,
       );
-      const volume = toBackupSetPart(run.view, this.#getLatestRecord(each));
+      const volume = withBackupSetPolicy(run.view, this.#getLatestRecord(each));
       const backup = new VolumeBackup(run.forVolume(volume), planBackup(run.view, volume), this.#callNode);
       await withVolumeContext(volume, backup.runFirstPass(this.#signal));
       run.finishPart(volume);
@@ -164,8 +164,10 @@ class SetBackup {
     );
     for (const volume of held) checkStoppable(run.view, volume);
     if (held.length > 0) run.beginParts('storing what has changed, while the writers are stopped', held);
-    const limit = Math.max(...[policy, ...stopping.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause));
-    await run.hold(getMaxPause({ max_pause: limit }), held);
+    const maxPause = Math.max(
+      ...[policy, ...stopping.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause),
+    );
+    await run.hold(getMaxPause({ max_pause: maxPause }), held);
     const moment = formatRfc3339(run.clock.now());
     await Promise.all([
       ...passes.map((pass) => pass.start()),

@@ -83,13 +83,17 @@ function cancelTestForBackup(
   { requested_at }: VolumeOperation,
 ): ScheduleDecision {
   const { now } = context;
-  const ms = limits.restore_test_undisturbed_ms;
-  const until = computeWaitEnd(parseTime(requested_at), ms, now);
+  const guaranteedMs = limits.restore_test_undisturbed_ms;
+  const until = computeWaitEnd(parseTime(requested_at), guaranteedMs, now);
   if (until > now) return { wait: computeWaitDuration(until, now) };
   const { next, wait } = decideScheduledBackup(context, volume, 'urgent backup');
   if (!next || !isBeingBackedUp(next)) return { wait };
   const { state, message } = buildPreemptedResult('urgent backup');
   return {
-    next: withOperationEnded(volume, { state, message: `${message}, since it took more than ${formatWait(ms)}` }, now),
+    next: withOperationEnded(
+      volume,
+      { state, message: `${message}, since it took more than ${formatWait(guaranteedMs)}` },
+      now,
+    ),
   };
 }

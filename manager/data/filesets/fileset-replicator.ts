@@ -55,11 +55,11 @@ export class FilesetReplicator {
 
   start(): void {
     const { store } = this.#options;
-    const isUsed = (): boolean => !this.disk.isEmpty || listNeededFilesets(store.view).length > 0;
+    const hasWork = (): boolean => !this.disk.isEmpty || listNeededFilesets(store.view).length > 0;
     this.#unwatch = store.watch((commit) => {
-      if (commit.reset ? isUsed() : referencesFilesets(commit)) this.scheduleReconcile(DEBOUNCE_MS);
+      if (commit.reset ? hasWork() : referencesFilesets(commit)) this.scheduleReconcile(DEBOUNCE_MS);
     });
-    if (isUsed()) this.scheduleReconcile(DEBOUNCE_MS);
+    if (hasWork()) this.scheduleReconcile(DEBOUNCE_MS);
   }
   async stop(): Promise<void> {
     this.#stopping.abort(swarmError('CANCELLED', { why: 'the manager stops' }));
@@ -103,15 +103,15 @@ export class FilesetReplicator {
    */
   replicate(filesets: readonly FilesetRef[]): Promise<void> {
     const peers = filesets.length > 0 ? this.#listPeerAddresses() : [];
-    const needed = Math.floor((peers.length + 1) / 2);
+    const peersNeeded = Math.floor((peers.length + 1) / 2);
     let [copies, failures] = [0, 0];
     return new Promise((resolve, reject) => {
-      if (needed === 0) resolve();
+      if (peersNeeded === 0) resolve();
       for (const addr of peers) {
         this.#replicateTo(addr, filesets).then(
-          () => ++copies >= needed && resolve(),
+          () => ++copies >= peersNeeded && resolve(),
           (error: unknown) =>
-            ++failures > peers.length - needed &&
+            ++failures > peers.length - peersNeeded &&
             reject(swarmError('FILESET_NOT_REPLICATED', { detail: `${addr}: ${getErrorMessage(error)}` })),
         );
       }

@@ -49,11 +49,11 @@ export function mayReadFileset(view: StoreView, nodeId: string, { stack, digest 
   const restoring = [...view.volumes.values()].filter(
     ({ operation }) => operation?.node_id === nodeId && (operation.kind === 'restore' || operation.kind === 'test'),
   );
-  const loaders = restoring
+  const loaderSpecs = restoring
     .flatMap((volume) => [volume, view.volumes.get(volume.operation?.backup?.volume_id ?? '')])
     .flatMap((volume) => (volume ? [volume.policy.backup?.service ?? '', ...volume.services] : []))
     .flatMap((name) => view.services.byName(name)?.spec ?? []);
-  const setLoaders = restoring.flatMap(({ id, operation }) => {
+  const stackRestoreLoaderSpecs = restoring.flatMap(({ id, operation }) => {
     const record = view.stackBackups.get(operation?.stack ?? '');
     const loader = record?.operation?.volumes.find((volume) => volume.id === id)?.policy.backup?.service;
     return listRestoredSpecs(record).filter(({ name }) => name === loader);
@@ -69,6 +69,8 @@ export function mayReadFileset(view: StoreView, nodeId: string, { stack, digest 
   return [
     ...folderVersions,
     ...tasks.flatMap(({ service_labels, spec }) => listFilesetRefs(service_labels, spec)),
-    ...[...loaders, ...setLoaders].flatMap(({ labels, task_template }) => listFilesetRefs(labels, task_template)),
+    ...[...loaderSpecs, ...stackRestoreLoaderSpecs].flatMap(({ labels, task_template }) =>
+      listFilesetRefs(labels, task_template),
+    ),
   ].some((one) => one.stack === stack && one.digest === digest);
 }

@@ -84,20 +84,25 @@ export class FilesetApi {
     const { manifest, volume } = request;
     const { view } = this.#options.store;
     const desiredFolder = listDesiredFolderVersions(view, fileset.stack).find((folder) => folder.volume === volume);
-    const deployed = desiredFolder?.digest ?? request.deployed_digest;
+    const deployedDigest = desiredFolder?.digest ?? request.deployed_digest;
     const newManifest = manifest.length > 0 ? parseManifest(manifest.toString()) : await this.#findManifest(fileset);
     if (!newManifest) return NO_PREVIEW;
     const oldManifest =
-      deployed === fileset.digest ? undefined : await this.#findManifest({ ...fileset, digest: deployed });
-    const isLost = !oldManifest && ![fileset.digest, ''].includes(deployed);
-    const isFirst =
-      deployed === fileset.digest ? desiredFolder?.is_first === true : !oldManifest || desiredFolder?.is_data === true;
+      deployedDigest === fileset.digest ? undefined : await this.#findManifest({ ...fileset, digest: deployedDigest });
+    const isDeployedFilesetLost = !oldManifest && ![fileset.digest, ''].includes(deployedDigest);
+    const isFirstMerge =
+      deployedDigest === fileset.digest
+        ? desiredFolder?.is_first === true
+        : !oldManifest || desiredFolder?.is_data === true;
     return {
       ...NO_PREVIEW,
-      is_deployed_lost: isLost,
+      is_deployed_lost: isDeployedFilesetLost,
       ...(oldManifest && diffManifests(oldManifest, newManifest)),
       ...(volume !== '' &&
-        (await this.#previewMerge({ name: volume, manifest: serializeManifest(newManifest), isFirst }, signal))),
+        (await this.#previewMerge(
+          { name: volume, manifest: serializeManifest(newManifest), isFirst: isFirstMerge },
+          signal,
+        ))),
       ...(request.with_manifest && { manifest: Buffer.from(serializeManifest(newManifest)) }),
     };
   }
@@ -110,11 +115,11 @@ export class FilesetApi {
     signal: AbortSignal,
   ): Promise<Pick<PreviewFilesetResponse, 'conflicts' | 'deletions' | 'unanswered_nodes'>> {
     const { view } = this.#options.store;
-    const records = [...view.volumes.byName(request.name)].filter(({ has_data }) => has_data);
+    const volumesWithData = [...view.volumes.byName(request.name)].filter(({ has_data }) => has_data);
     const running = [...view.tasks.byVolume(request.name)].filter(
       (task) => isDesiredToRun(task) && hasStarted(task) && !isTerminal(task.status.state),
     );
-    const nodeIds = [...new Set([...records, ...running].map(({ node_id }) => node_id))];
+    const nodeIds = [...new Set([...volumesWithData, ...running].map(({ node_id }) => node_id))];
     const answers = await Promise.all(
       nodeIds.map((id) => this.#queryNode(id, 'project-merge-preview', request, signal)),
     );
@@ -149,14 +154,14 @@ export class FilesetApi {
     );
     const volumes = names.flatMap((name) => {
       const dataNodeIds = listDataNodeIds(name);
-      const found = (dataNodeIds.length > 0 ? dataNodeIds : [...answers.keys()]).flatMap((id) => {
-        const unknown = dataNodeIds.length > 0 ? [{ name, has_data: true, is_seeded: false }] : [];
-        return answers.get(id)?.volumes.filter((one) => one.name === name) ?? unknown;
+      const reports = (dataNodeIds.length > 0 ? dataNodeIds : [...answers.keys()]).flatMap((id) => {
+        const assumedIfNoAnswer = dataNodeIds.length > 0 ? [{ name, has_data: true, is_seeded: false }] : [];
+        return answers.get(id)?.volumes.filter((one) => one.name === name) ?? assumedIfNoAnswer;
       });
-      const withData = found.filter(({ has_data }) => has_data);
-      const deciding = withData.length > 0 ? withData : found;
-      if (deciding.length === 0) return [];
-      return { name, has_data: withData.length > 0, is_seeded: deciding.every(({ is_seeded }) => is_seeded) };
+      const withData = reports.filter(({ has_data }) => has_data);
+      const decidingReports = withData.length > 0 ? withData : reports;
+      if (decidingReports.length === 0) return [];
+      return { name, has_data: withData.length > 0, is_seeded: decidingReports.every(({ is_seeded }) => is_seeded) };
     });
     const written = listNodeWrites(view, 'byStack', [stack]).filter(({ is_project_folder }) => is_project_folder);
     return {
@@ -189,11 +194,11 @@ export class FilesetApi {
     const { store, callNode, clock } = this.#options;
     const node = store.view.nodes.get(nodeId);
     if (!node || !canBeSurveyed(node)) return undefined;
-    const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+    const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
     try {
       return await runWithTimeout(
         clock,
-        { ms: limits.volume_survey_ms, createTimeoutError: late, signal: callerSignal },
+        { ms: limits.volume_survey_ms, createTimeoutError, signal: callerSignal },
         (signal) => callNode(nodeId, name, request, { signal }),
       );
     } catch (error) {
@@ -205,15 +210,15 @@ export class FilesetApi {
 
 function diffManifests(
   oldManifest: FilesetManifest,
-  after: FilesetManifest,
+  newManifest: FilesetManifest,
 ): Pick<PreviewFilesetResponse, 'added' | 'changed' | 'removed'> {
-  const paths = listChangedPaths(oldManifest, after);
+  const paths = listChangedPaths(oldManifest, newManifest);
   // A folder that is added or removed together with its files is not listed itself.
   const parents = new Set(paths.map(getParentPath));
-  const shown = paths.filter((path) => !parents.has(path) || (oldManifest.has(path) && after.has(path)));
+  const shown = paths.filter((path) => !parents.has(path) || (oldManifest.has(path) && newManifest.has(path)));
   return {
     added: shown.filter((path) => !oldManifest.has(path)),
-    changed: shown.filter((path) => oldManifest.has(path) && after.has(path)),
-    removed: shown.filter((path) => !after.has(path)),
+    changed: shown.filter((path) => oldManifest.has(path) && newManifest.has(path)),
+    removed: shown.filter((path) => !newManifest.has(path)),
   };
 }

@@ -26,15 +26,15 @@ export async function measureHostFolder(
   signal: AbortSignal,
 ): Promise<HostFolder> {
   const path = parseHostPath(request.path);
-  const holders = await findNodesWithData(options, path, signal);
-  const [holder] = holders;
-  const empty = { node_id: '', is_file: false, bytes: 0, free_bytes: 0, obstacle: '' };
-  if (!holder) return empty;
-  const obstacle = explainConversionObstacle(listNames(holders), holder.finding);
-  if (obstacle !== undefined) return { ...empty, obstacle };
-  const { id } = holder.node;
+  const dataNodes = await findNodesWithData(options, path, signal);
+  const [dataNode] = dataNodes;
+  const emptyResult = { node_id: '', is_file: false, bytes: 0, free_bytes: 0, obstacle: '' };
+  if (!dataNode) return emptyResult;
+  const obstacle = explainConversionObstacle(listNames(dataNodes), dataNode.finding);
+  if (obstacle !== undefined) return { ...emptyResult, obstacle };
+  const { id } = dataNode.node;
   const { isFile, bytes, freeBytes } = await options.callNode(id, 'folder-measure', { path }, { signal });
-  return { ...empty, node_id: id, is_file: isFile, bytes, free_bytes: freeBytes };
+  return { ...emptyResult, node_id: id, is_file: isFile, bytes, free_bytes: freeBytes };
 }
 
 interface NodeFinding {
@@ -60,9 +60,9 @@ async function findNodesWithData(options: MeasureOptions, path: string, signal: 
   const deadline = clock.monotonic() + limits.conversion_answer_ms;
   await query([...store.view.nodes.values()], limits.host_path_answer_ms);
   for (;;) {
-    const holders = selectNodesWithData([...answers.values()], path);
-    const unanswered = holders.filter(({ finding }) => finding.content === 'unknown');
-    if (unanswered.length === 0) return holders;
+    const dataNodes = selectNodesWithData([...answers.values()], path);
+    const unanswered = dataNodes.filter(({ finding }) => finding.content === 'unknown');
+    if (unanswered.length === 0) return dataNodes;
     if (clock.monotonic() >= deadline) {
       const why = `swarmd on ${formatShortList(listNames(unanswered))} has not said within ${formatMillis(limits.conversion_answer_ms)} what is there. It is down or overloaded, or cannot see the files of its host`;
       throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });

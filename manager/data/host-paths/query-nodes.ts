@@ -57,14 +57,12 @@ async function queryNode(
   callerSignal: AbortSignal,
 ): Promise<HostPathState[]> {
   const found: HostPathState[] = [];
-  const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+  const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
   try {
     for (let offset = 0; offset < paths.length && canReportPaths(node); offset += limits.host_paths_asked_max) {
       const request = { paths: paths.slice(offset, offset + limits.host_paths_asked_max) };
-      const answer = await runWithTimeout(
-        clock,
-        { ms: timeout, createTimeoutError: late, signal: callerSignal },
-        (signal) => raceWithAbort(callNode(node.id, 'host-paths', request, { signal }), signal),
+      const answer = await runWithTimeout(clock, { ms: timeout, createTimeoutError, signal: callerSignal }, (signal) =>
+        raceWithAbort(callNode(node.id, 'host-paths', request, { signal }), signal),
       );
       found.push(...request.paths.map((_, index) => sanitizeFinding(answer.found[index])));
     }

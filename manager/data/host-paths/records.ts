@@ -10,7 +10,7 @@ import {
   computeMinQueryVersion,
   findHostPathEntry,
   isMissingOrEmpty,
-  isSettled,
+  isKnownNonEmpty,
 } from '../../../model/host-paths/entries.js';
 import { getTaskReason } from '../../../model/reasons.js';
 import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
@@ -53,13 +53,15 @@ export class HostPathUsage {
       const { path } = bind;
       if (isDesiredToRun(task)) this.#addNeed(task, path);
       if (!bind.writes || !hasStarted(task)) continue;
-      const isBound = service !== undefined && mustFollowData(service.spec, bind, task);
+      const isPinnedToData = service !== undefined && mustFollowData(service.spec, bind, task);
       // An older task must not bring back a record that was dropped.
-      const isRelevant = isBound ? findLastWriter(this.#view, service, path) === task : !isTerminal(task.status.state);
+      const isRelevant = isPinnedToData
+        ? findLastWriter(this.#view, service, path) === task
+        : !isTerminal(task.status.state);
       if (!isRelevant) continue;
-      const name = isBound || isDesiredToRun(task) ? service?.spec.name : undefined;
+      const name = isPinnedToData || isDesiredToRun(task) ? service?.spec.name : undefined;
       getOrCreate(this.#writes, task.node_id, () => []).push({ path, service: name });
-      if (isBound) getOrCreate(this.#dataNodes, path, () => new Map()).set(task.service_name, task.node_id);
+      if (isPinnedToData) getOrCreate(this.#dataNodes, path, () => new Map()).set(task.service_name, task.node_id);
     }
   }
 
@@ -81,13 +83,16 @@ export class HostPathUsage {
       const isNew = service !== undefined && !entry.services.includes(service);
       entries.set(path, { ...entry, written: true, services: isNew ? [...entry.services, service] : entry.services });
     }
-    const all = [...entries.values()].map((entry) => ({ ...entry, services: this.#listPathServices(node, entry) }));
+    const allEntries = [...entries.values()].map((entry) => ({
+      ...entry,
+      services: this.#listPathServices(node, entry),
+    }));
     const hasService = ({ services }: HostPath): boolean => services.some((name) => this.#view.services.byName(name));
-    const unused = all.filter(
+    const unused = allEntries.filter(
       (entry) => !needs.has(entry.path) && entry.written && (!isMissingOrEmpty(entry) || hasService(entry)),
     );
     unused.sort((a, b) => Number(hasService(b)) - Number(hasService(a)));
-    return [...all.filter(({ path }) => needs.has(path)), ...unused.slice(0, limits.host_paths_unused_max)].sort(
+    return [...allEntries.filter(({ path }) => needs.has(path)), ...unused.slice(0, limits.host_paths_unused_max)].sort(
       (a, b) => (a.path < b.path ? -1 : 1),
     );
   }
@@ -110,11 +115,11 @@ export class HostPathUsage {
    * removed ones.
    */
   #listPathServices({ id }: Node, { path, services }: HostPath): string[] {
-    const here = services.filter((name) => (this.#dataNodes.get(path)?.get(name) ?? id) === id);
-    const forgotten = here
+    const servicesOnNode = services.filter((name) => (this.#dataNodes.get(path)?.get(name) ?? id) === id);
+    const forgotten = servicesOnNode
       .filter((name) => !this.#view.services.byName(name))
       .slice(0, -limits.volume_former_services_max);
-    return here.filter((name) => !forgotten.includes(name));
+    return servicesOnNode.filter((name) => !forgotten.includes(name));
   }
 }
 
@@ -147,6 +152,8 @@ export function applyAnswer(node: Node, path: string, answer: HostPathState, spe
   const last = findHostPathEntry(node, path) ?? createBlankEntry(path);
   const assumed: Partial<HostPathState> = last.written && isMissingOrEmpty(last) ? { content: 'files' } : {};
   const entry = { ...last, ...(answer.content === 'unknown' ? assumed : answer) };
-  const asked_after = isSettled(entry) ? 0 : Math.max(last.asked_after, computeMinQueryVersion(node, specVersion));
+  const asked_after = isKnownNonEmpty(entry)
+    ? 0
+    : Math.max(last.asked_after, computeMinQueryVersion(node, specVersion));
   return { ...entry, asked_after };
 }

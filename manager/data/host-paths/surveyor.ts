@@ -27,7 +27,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
   /** Nodes whose answers may be out of date. */
   readonly #staleNodeIds = new Set<string>();
   /** Whether any task or node entry had a host path in the last run. In most clusters, none has. */
-  #isInUse = false;
+  #hasHostPaths = false;
   /** When to poll the paths that tasks are waiting for, and the delay until the poll after that. */
   #poll = { at: 0, pause: 0 };
   /** When to ask again about the paths that tasks have written to, or whose content is unknown. */
@@ -42,13 +42,13 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
       if (event.action !== 'update' || event.old.feature_level !== event.object.feature_level) this.enqueueAll();
     },
     node: (event) => {
-      if (!this.#isInUse) return;
+      if (!this.#hasHostPaths) return;
       const old = event.action === 'update' ? event.old : undefined;
       if (!old || hasRestarted(old, event.object)) this.#markStale(event.object.id);
       else if (old.spec_version?.index !== event.object.spec_version?.index) this.enqueue(ONLY_KEY);
     },
-    service: () => this.#isInUse && this.#pollSoon(),
-    stack_revision: () => this.#isInUse && this.#pollSoon(),
+    service: () => this.#hasHostPaths && this.#pollSoon(),
+    stack_revision: () => this.#hasHostPaths && this.#pollSoon(),
     task: (event) => {
       const task = event.object;
       if (listHostBinds(task).length === 0) return;
@@ -72,7 +72,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
     const { store, clock } = this.options;
     const { view } = store;
     if (!tracksHostPaths(view.cluster())) return;
-    this.#isInUse = true; // events during the run may matter
+    this.#hasHostPaths = true; // events during the run may matter
     const usage = new HostPathUsage(view);
     await runInSlices(
       forEachInSteps([...view.tasks.values()], (task) => usage.add(task)),
@@ -83,8 +83,8 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
     const queries = await this.#buildQueries(nodes, usage);
     await this.#storeEntries(usage, nodes, await queryHostPaths(this.options, queries, this.jobs.signal));
 
-    this.#isInUse = needs.length > 0 || [...view.nodes.values()].some(({ host_paths }) => host_paths.length > 0);
-    if (!this.#isInUse) return;
+    this.#hasHostPaths = needs.length > 0 || [...view.nodes.values()].some(({ host_paths }) => host_paths.length > 0);
+    if (!this.#hasHostPaths) return;
     const next = Math.min(this.#recheckAt, needs.some(({ isAwaited }) => isAwaited) ? this.#poll.at : Infinity);
     this.enqueueAfter(ONLY_KEY, Math.max(0, next - clock.monotonic()));
   }

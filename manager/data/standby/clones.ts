@@ -47,7 +47,7 @@ export function withStreamingProof(view: StoreView, volume: Volume, isStreaming:
 }
 
 export const isUnproven = (volume: Volume, id: string): boolean =>
-  getStandbyStatus(volume).unproven.includes(id) && listClonesWithData(volume).some(([filled]) => filled === id);
+  getStandbyStatus(volume).unproven.includes(id) && listClonesWithData(volume).some(([cloneId]) => cloneId === id);
 
 /** Records the clone in the volume's list of outdated (stale) copies, which only a user deletes. */
 export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now }: StoreMoment): Volume =>

@@ -93,7 +93,7 @@ export class StandbyObserver {
     signal: AbortSignal,
   ): Promise<StandbyObservation['failure']> {
     const [{ view }, now] = [this.#options.store, this.#options.clock.monotonic()];
-    const { id, node_id, phase, last_clone: clone } = getStandbyStatus(volume);
+    const { id, node_id, phase, last_clone: lastStreamedClone } = getStandbyStatus(volume);
     // While the primary requires a synchronous standby (`rule`), commits wait for this reconciliation, so do nothing
     // slow.
     if (!examination || examination.replica || examination.rule || phase !== 'async' || !isNodeUp(view, node_id))
@@ -103,10 +103,10 @@ export class StandbyObserver {
     const tasks = listStandbyTasks(view, id, node_id);
     const failed = tasks.filter(
       ({ status, updated_at }) =>
-        ['failed', 'rejected'].includes(status.state) && updated_at >= (clone?.complete_until ?? ''),
+        ['failed', 'rejected'].includes(status.state) && updated_at >= (lastStreamedClone?.complete_until ?? ''),
     );
     // Creating the first clone may take any amount of time, so it never counts as stalled.
-    const stalledMs = clone?.id === id ? now - stall.since : 0;
+    const stalledMs = lastStreamedClone?.id === id ? now - stall.since : 0;
     const task = failed.at(-1) ?? (stalledMs >= limits.standby_trouble_ms ? tasks.at(-1) : undefined);
     if (!task) return undefined;
     if (now - stall.readAt >= limits.standby_interval_ms)
@@ -122,11 +122,11 @@ export class StandbyObserver {
   async #readLogError(task: Task, stopping: AbortSignal): Promise<string> {
     const { lines, clock, store, log } = this.#options;
     if (!lines || areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';
-    const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+    const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
     try {
       const parts = await runWithTimeout(
         clock,
-        { ms: limits.standby_interval_ms, createTimeoutError: late, signal: stopping },
+        { ms: limits.standby_interval_ms, createTimeoutError, signal: stopping },
         (signal) => collectItems(lines.read(task, LOG_QUERY, signal)),
       );
       return extractLastErrors(parts.flat().map(({ data }) => data.toString()));

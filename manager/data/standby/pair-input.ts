@@ -58,20 +58,21 @@ export function gatherPairInput(
 ): StandbyPairInput {
   const { found: examination } = observation;
   /** A forced failover promotes the last clone that has streamed, although it may lack commits. */
-  const clone = isForcingFailover(volume) ? getStandbyStatus(volume).last_clone : null;
+  const forcedClone = isForcingFailover(volume) ? getStandbyStatus(volume).last_clone : null;
   const { view, unusedId } = context;
   const isStandbyDesired = shouldHaveStandby(volume) && explainStandbyObstacle(view, volume, examination) === '';
   // The copy of the latest primary, unless its node has lost it. Its mark (an id stored beside its files) contains an
   // epoch that rises with each new primary. After the managers were restored, a survey has asked all nodes for their
   // copies, and has made the one with the highest epoch the true copy.
-  const latest = volume.missing === 'present' ? [{ node: volume.node_id, epoch: parseMarkEpoch(volume.mark) }] : [];
+  const latestCopies =
+    volume.missing === 'present' ? [{ node: volume.node_id, epoch: parseMarkEpoch(volume.mark) }] : [];
   return {
     desired: isStandbyDesired ? (isPromoting(volume) ? 'switchover' : 'standby') : 'no standby',
     primary: examination ?? classifyPrimaryAbsence(view, volume),
     standby: assessStandby(volume, observation, context),
-    forced: clone ? { id: clone.id, node: clone.node_id, clone: clone.name } : undefined,
+    forced: forcedClone ? { id: forcedClone.id, node: forcedClone.node_id, clone: forcedClone.name } : undefined,
     freeNode: getStandbyStatus(volume).id === '' ? chooseStandbyNode(view, volume, observation)?.id : undefined,
-    copies: volume.survey === 'done' ? latest : undefined,
+    copies: volume.survey === 'done' ? latestCopies : undefined,
     unusedId,
   };
 }

@@ -54,12 +54,14 @@ export function assessStandby(
   const [node, service] = [view.nodes.get(node_id), findPrimaryService(view, volume)];
   if (!node || !service || node.spec.availability === 'drain' || !fitsPlacement(node, service)) return 'unfit';
   if (observation.found?.hasGap) return 'unfit';
-  const isOverdue = node.status.state === 'down' && computeNodeReturnDeadline(node, now) === undefined;
+  const isNodeDownTooLong = node.status.state === 'down' && computeNodeReturnDeadline(node, now) === undefined;
   const isBlocked = !isAwayForReboot(node) && explainTakeoverObstacle(view, volume, node_id) !== undefined;
   const replacementNode =
-    isOverdue || isBlocked || observation.failure?.isLasting ? chooseStandbyNode(view, volume, observation) : undefined;
+    isNodeDownTooLong || isBlocked || observation.failure?.isLasting
+      ? chooseStandbyNode(view, volume, observation)
+      : undefined;
   // A fault that all nodes have must not cause the database to be cloned again and again.
-  if (replacementNode && (isOverdue || !Object.hasOwn(failed_nodes, replacementNode.id))) return 'unfit';
+  if (replacementNode && (isNodeDownTooLong || !Object.hasOwn(failed_nodes, replacementNode.id))) return 'unfit';
   if (!findStandbyTask(view, volume) || isAwayForReboot(node)) return 'down';
   return isBlocked ? 'blocked' : 'up';
 }

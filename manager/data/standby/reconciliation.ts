@@ -206,7 +206,7 @@ export class StandbyReconciliation {
   }
 
   async #recordWait(wait: StandbyWaitReason, observation: StandbyObservation): Promise<NextRun> {
-    const [volume, view, { found }] = [this.#volume, this.#view, observation];
+    const [volume, view, { found: examination }] = [this.#volume, this.#view, observation];
     // Until an examination has shown that the primary still has its earlier WAL, it may have gone back in time, behind
     // a former standby.
 
@@ -222,7 +222,7 @@ export class StandbyReconciliation {
       return withNote(withHistory, note, now);
     });
     if (wait === 'standby catches up' || isPromoting(volume)) return limits.standby_look_ms;
-    return found || note.trouble === 'cannot_take_over' ? limits.standby_interval_ms : 'on change';
+    return examination || note.trouble === 'cannot_take_over' ? limits.standby_interval_ms : 'on change';
   }
 
   /**
@@ -272,7 +272,7 @@ export class StandbyReconciliation {
     const { name, mark } = this.#volume;
     switch (call.kind) {
       case 'require':
-        await this.#checkMarks();
+        await this.#checkStandbyFolderReachable();
         return { answer: await server.requireStandby(this.#createExec(limits.standby_call_ms), call.rule) };
       case 'release':
         return { answer: await server.releaseStandby(this.#createExec(limits.archive_command_ms), call.rule) };
@@ -290,7 +290,7 @@ export class StandbyReconciliation {
    * Throws unless the standby's node can reach the volume's folder. Otherwise it could store no epoch, and rename no
    * folder.
    */
-  async #checkMarks(): Promise<void> {
+  async #checkStandbyFolderReachable(): Promise<void> {
     const { id, node_id: nodeId } = getStandbyStatus(this.#volume);
     const names = [formatCloneVolumeName(id, nodeId)];
     const { found } = await this.#call(nodeId, 'volume-survey', { names, unread: names }, limits.standby_interval_ms);
@@ -347,8 +347,8 @@ export class StandbyReconciliation {
     ms: Millis,
   ): Promise<NodeCallResult<Name>> {
     const { clock, callNode } = this.#options;
-    const late = (): SwarmError => createStandbyError('a node has not answered in time');
-    return runWithTimeout(clock, { ms, createTimeoutError: late, signal: this.#signal }, (signal) =>
+    const createTimeoutError = (): SwarmError => createStandbyError('a node has not answered in time');
+    return runWithTimeout(clock, { ms, createTimeoutError, signal: this.#signal }, (signal) =>
       callNode(nodeId, name, request, { signal }),
     );
   }

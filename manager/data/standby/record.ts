@@ -125,15 +125,17 @@ export function withPair(stored: Volume, pair: StandbyPair, context: StandbyCont
   if (previousPhase === 'in_doubt' && pair.phase.is === 'reclaiming')
     return withPairFields(withDoubtResolved(context.view, stored), pair);
   const isReclaimed = previousPhase === 'reclaiming' && pair.phase.is === 'async';
-  const isRefused = previousPhase === 'promoting' && pair.phase.is === 'leaving';
-  const updatedVolume = isRefused ? withStandby(stored, { last_clone: null }) : withSyncTime(stored, context.now);
+  const isPromotionRefused = previousPhase === 'promoting' && pair.phase.is === 'leaving';
+  const updatedVolume = isPromotionRefused
+    ? withStandby(stored, { last_clone: null })
+    : withSyncTime(stored, context.now);
   const volume = withPairFields(
     isReclaimed ? { ...updatedVolume, mark: withEpoch(stored.mark, pair.epoch) } : updatedVolume,
     pair,
   );
   if (decideServerAction(pair, pair.primary) === 'stop') return withPromotionHold(volume, context);
-  if (!isPromoting(volume) || (isForcingFailover(volume) && !isRefused)) return volume;
-  const message = isRefused
+  if (!isPromoting(volume) || (isForcingFailover(volume) && !isPromotionRefused)) return volume;
+  const message = isPromotionRefused
     ? 'its standby no longer has the copy that the managers knew'
     : 'its standby is no longer in sync, so the primary stays';
   return withOperationEnded(volume, { state: 'failed', message }, context.now);
@@ -146,8 +148,8 @@ export function withPair(stored: Volume, pair: StandbyPair, context: StandbyCont
  */
 function withDoubtResolved(view: StoreView, volume: Volume): Volume {
   const { epoch, history, followed_task } = getStandbyStatus(volume);
-  const followed = view.tasks.get(followed_task);
-  const hasRestarted = !followed || !isRunningAsDesired(followed, view);
+  const lastStreamedTask = view.tasks.get(followed_task);
+  const hasRestarted = !lastStreamedTask || !isRunningAsDesired(lastStreamedTask, view);
   if (parseMarkEpoch(volume.mark) === epoch && history !== '' && !hasRestarted) return volume;
   return withStandby(volume, { unproven: listClones(volume).map(([id]) => id) });
 }
@@ -183,26 +185,26 @@ function withPromotedStandby(
   const isPlanned = stored.operation?.promotion === 'switchover' && isNodeUp(view, stored.node_id);
   const { id, node_id, last_clone } = getStandbyStatus(stored);
   const isForced = isForcingFailover(stored);
-  const leaves = isPlanned ? markStale(formatRfc3339(now)) : markSplit(isForced ? 'ahead' : 'failed_over');
+  const oldCopyState = isPlanned ? markStale(formatRfc3339(now)) : markSplit(isForced ? 'ahead' : 'failed_over');
   // Another clone may be further ahead than the lagging one that was promoted.
   const clones: CloneDisposition = isForced ? markSplit('lost') : 'redundant';
-  const succession = {
+  const trueCopyChange = {
     nodeId: primary,
     mark: getPromotedMark(stored, epoch),
-    oldCopy: leaves,
+    oldCopy: oldCopyState,
     clones,
     setAside,
     now: formatRfc3339(now),
   };
-  const filled = withFilledCopy(withStandby(stored, { id: '' }), succession);
+  const promotedVolume = withFilledCopy(withStandby(stored, { id: '' }), trueCopyChange);
   // The promotion has emptied the standby's volume.
-  const left = { ...getStandbyStatus(filled).left, [id]: node_id };
+  const left = { ...getStandbyStatus(promotedVolume).left, [id]: node_id };
   const loss =
     isForced && last_clone ? `, which may lack the commits after ${truncateToSecond(last_clone.complete_until)}` : '';
   const [from, to] = [formatNodeName(view, stored.node_id), formatNodeName(view, primary)];
-  const message = `${isPlanned ? 'switched' : 'failed'} over to the standby on ${to}${loss}. The copy on ${from} is ${leaves.state}`;
+  const message = `${isPlanned ? 'switched' : 'failed'} over to the standby on ${to}${loss}. The copy on ${from} is ${oldCopyState.state}`;
   const counter = isPlanned ? 'switchovers' : 'failovers';
-  const volume = withStandby(filled, { left, history: '', [counter]: getStandbyStatus(stored)[counter] + 1 });
+  const volume = withStandby(promotedVolume, { left, history: '', [counter]: getStandbyStatus(stored)[counter] + 1 });
   return isPromoting(volume) ? withOperationEnded(volume, { state: 'succeeded', message }, now) : volume;
 }
 

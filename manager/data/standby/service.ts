@@ -46,15 +46,15 @@ export function findStandbyPassword(view: StoreView, id: string): string | undef
 /** Returns the next step in removing the volume's former standbys: first a service, and then its password. */
 export function buildStandbyRemoval(view: StoreView, volumeId: string): StoreChange[] {
   const volume = view.volumes.get(volumeId);
-  const needed = formatStandbyName(volume?.standby?.id ?? '');
+  const currentStandbyName = formatStandbyName(volume?.standby?.id ?? '');
   const isObsolete = (object: Service | Secret): boolean =>
-    findStandbyVolumeId(object) === volumeId && object.spec.name !== needed;
+    findStandbyVolumeId(object) === volumeId && object.spec.name !== currentStandbyName;
   const service = [...view.services.values()].find(isObsolete);
   if (service) return [{ action: 'remove', kind: 'service', object: service }];
   return [...view.secrets.values()].filter(isObsolete).map((object) => ({ action: 'remove', kind: 'secret', object }));
 }
 
-interface StandbySource {
+interface StandbyServiceInput {
   volume: Volume;
   primary: Task;
   port: number;
@@ -66,7 +66,7 @@ interface StandbySource {
  */
 export function buildStandbyServiceChanges(
   view: StoreView,
-  source: StandbySource,
+  source: StandbyServiceInput,
   now: Millis,
   random: Random,
 ): StoreChange[] {
@@ -98,14 +98,14 @@ export function buildStandbyServiceChanges(
   });
 }
 
-function buildStandbySpec({ volume, primary, port }: StandbySource, secret: Secret): ServiceSpec {
+function buildStandbySpec({ volume, primary, port }: StandbyServiceInput, secret: Secret): ServiceSpec {
   const { id, node_id } = getStandbyStatus(volume);
   const { container_spec: container, resources } = primary.spec;
   const { image, pull_options, never_pull, user, groups, shm_size, ulimits, configs } = container;
-  const plan = { id, host: `tasks.${primary.service_name}`, port, passwordFile: `/run/secrets/${PASSWORD_FILE}` };
+  const connection = { id, host: `tasks.${primary.service_name}`, port, passwordFile: `/run/secrets/${PASSWORD_FILE}` };
   const file = { name: PASSWORD_FILE, uid: '0', gid: '0', mode: 0o444 };
   const { source = '', target = '' } = findDataMount(primary, volume) ?? {};
-  const program = buildStandbyProgram(container, plan);
+  const program = buildStandbyProgram(container, connection);
   const spec = toValidatedSpec({
     name: formatStandbyName(id),
     mode: { replicated: { replicas: 1 } },

@@ -43,8 +43,9 @@ export class StandbyLoop extends KeyedLoop<StandbyReconcileOptions> {
     const volume = store.view.volumes.get(id);
     if (!volume || !needsReconciliation(volume)) return void this.#reconciliations.delete(id);
     const controller = new AbortController();
-    const last = this.#reconciliations.get(id)?.observer;
-    const observer = last?.generation === volume.generation ? last : new StandbyObserver(this.options, volume);
+    const lastObserver = this.#reconciliations.get(id)?.observer;
+    const observer =
+      lastObserver?.generation === volume.generation ? lastObserver : new StandbyObserver(this.options, volume);
     this.#reconciliations.set(id, { controller, observer });
     const next = await this.jobs.run(
       (signal) => new StandbyReconciliation(this.options, volume, observer, signal).run(),
@@ -80,8 +81,8 @@ export class StandbyLoop extends KeyedLoop<StandbyReconcileOptions> {
     },
     task: ({ object: task }) => {
       if (this.#reconciliations.size === 0) return;
-      const used = listVolumesUsedByTask(task, this.options.store.view).map(({ id }) => id);
-      for (const id of [...used, task.service_labels[STANDBY_LABEL] ?? ''])
+      const usedVolumeIds = listVolumesUsedByTask(task, this.options.store.view).map(({ id }) => id);
+      for (const id of [...usedVolumeIds, task.service_labels[STANDBY_LABEL] ?? ''])
         if (this.#reconciliations.has(id)) this.enqueue(id);
     },
   };

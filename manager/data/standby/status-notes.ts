@@ -36,8 +36,8 @@ export function describeStandbyWait(
   const obstacle =
     explainStandbyObstacle(view, volume, observation.found) || explainMissingNode(view, volume, wait, observation);
   if (obstacle) return { trouble: 'impossible', waits_for: obstacle };
-  const blocked = view.nodes.get(node_id)?.reboot ? undefined : explainTakeoverObstacle(view, volume, node_id);
-  if (blocked) return { trouble: 'cannot_take_over', waits_for: blocked };
+  const takeoverObstacle = view.nodes.get(node_id)?.reboot ? undefined : explainTakeoverObstacle(view, volume, node_id);
+  if (takeoverObstacle) return { trouble: 'cannot_take_over', waits_for: takeoverObstacle };
   if (observation.failure)
     return {
       trouble: 'failing',
@@ -72,13 +72,17 @@ function explainMissingNode(
  * Stores the standby's lag, its lasting failure, and which copy of the data (clone) is streaming from the primary
  * (`replica`).
  */
-export function withObservation(view: StoreView, volume: Volume, { found, failure }: StandbyObservation): Volume {
+export function withObservation(
+  view: StoreView,
+  volume: Volume,
+  { found: examination, failure }: StandbyObservation,
+): Volume {
   const { node_id, failed_nodes } = getStandbyStatus(volume);
-  const examined = found ? withStreamingProof(view, volume, found.replica !== undefined) : volume;
-  return withStandby(withClone(view, examined, found?.replica?.clone), {
+  const examined = examination ? withStreamingProof(view, volume, examination.replica !== undefined) : volume;
+  return withStandby(withClone(view, examined, examination?.replica?.clone), {
     // Rounded to MiB, since an exact figure would cause a raft write in each reconciliation.
-    lag_bytes: Math.floor((found?.lagBytes ?? 0) / 2 ** 20) * 2 ** 20,
-    ...(found?.data && { logical_slots: found.logicalSlots }),
+    lag_bytes: Math.floor((examination?.lagBytes ?? 0) / 2 ** 20) * 2 ** 20,
+    ...(examination?.data && { logical_slots: examination.logicalSlots }),
     ...(failure?.isLasting && { failed_nodes: { ...failed_nodes, [node_id]: failure.error } }),
   });
 }

@@ -1,7 +1,7 @@
 /**
  * Asks a node about its volumes (a "survey"). For a node that is too old for that call, falls back to its engine's API.
  */
-import { hasDriver, type EngineVolume } from '../../../engine/archives/volume-folder.js';
+import { usesCustomDriver, type EngineVolume } from '../../../engine/archives/volume-folder.js';
 import type { Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -59,16 +59,16 @@ export function createSurveyFunction(
     try {
       for (const name of names) {
         const volume = await engine.find<EngineVolume>(`/volumes/${encodeURIComponent(name)}`, { signal });
-        if (volume) found.set(name, { shared: hasDriver(volume), empty: false, modified: 0 });
+        if (volume) found.set(name, { shared: usesCustomDriver(volume), empty: false, modified: 0 });
       }
     } finally {
       close();
     }
     return { nodeId, found };
   };
-  const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+  const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
   return (nodeId, query, callerSignal) =>
-    runWithTimeout(clock, { ms: limits.volume_survey_ms, createTimeoutError: late, signal: callerSignal }, (signal) =>
+    runWithTimeout(clock, { ms: limits.volume_survey_ms, createTimeoutError, signal: callerSignal }, (signal) =>
       surveyNode(options, nodeId, query, signal).catch((error: unknown) => {
         if (hasCode(error, 'NODE_TOO_OLD')) return surveyEngine(nodeId, query, signal);
         throw error;

@@ -76,17 +76,20 @@ export function applyCopyChoice(view: StoreView, stored: Volume, choice: CopyCho
   const time = formatRfc3339(now);
   // Two records must not claim the same data.
   const competitor = findCompetingRecord(view, stored, nodeId);
-  const unused = isAmongReplicas(view, stored, nodeId)
+  const unusedRecords = isAmongReplicas(view, stored, nodeId)
     ? listOtherRecords(view, stored).filter((other) => isUnusedCopy(view, other))
     : [];
-  const cleared = withPreemption({ view, now }, stored, getChoiceRequestKind(stored, nodeId));
-  const gathered = unused.reduce((each, other) => withMergedCopies(each, other, markStale(time), time), cleared);
-  const next = withChosenCopy(view, withReplicatedServices(view, gathered, nodeId), choice, now);
+  const withoutOperation = withPreemption({ view, now }, stored, getChoiceRequestKind(stored, nodeId));
+  const withUnusedMerged = unusedRecords.reduce(
+    (each, other) => withMergedCopies(each, other, markStale(time), time),
+    withoutOperation,
+  );
+  const next = withChosenCopy(view, withReplicatedServices(view, withUnusedMerged, nodeId), choice, now);
   const origin = competitor ?? view.volumes.get(findCopyOnNode(stored, nodeId)?.former_id ?? '');
   return [
     nodeId === stored.node_id ? next : withOriginBackups(view, origin, next, stored),
     ...(competitor ? [withoutTrueCopy(competitor, time)] : []),
-    ...unused.map((other) => ({ ...withoutTrueCopy(other, time), copies: [] })),
+    ...unusedRecords.map((other) => ({ ...withoutTrueCopy(other, time), copies: [] })),
   ];
 }
 
@@ -125,10 +128,10 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
     const stopTime = tasks.length > 0 ? computeMaxStopTime(tasks) + limits.volume_stop_ms : 0;
     return markStale(formatRfc3339(now + stopTime));
   };
-  const returned = findCopyOnNode(volume, nodeId);
+  const chosenCopy = findCopyOnNode(volume, nodeId);
   // A host that has joined again as a new node has left no copy on its former node.
   const hasOldCopy =
-    view.nodes.get(volume.node_id) !== undefined && !(returned && isReturnedTrueCopy(volume, returned));
+    view.nodes.get(volume.node_id) !== undefined && !(chosenCopy && isReturnedTrueCopy(volume, chosenCopy));
   const time = formatRfc3339(now);
   // Choosing another node cannot refer to a standby's volume, so it does not give that volume up either.
   const staysUndecided = (copy: VolumeCopy): boolean => isClone(copy) && !confirmsTrueCopy(volume, nodeId);
@@ -145,9 +148,9 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
     return nodeId === ''
       ? { ...settled, missing: 'present' }
       : { ...withNextGeneration(settled, clones, time), mark, missing: 'present' };
-  const succession = { ...choice, oldCopy: abandonCopy(volume.node_id), clones, now: time };
+  const trueCopyChange = { ...choice, oldCopy: abandonCopy(volume.node_id), clones, now: time };
   return {
-    ...withTrueCopy({ ...settled, has_data: volume.has_data && hasOldCopy }, succession),
+    ...withTrueCopy({ ...settled, has_data: volume.has_data && hasOldCopy }, trueCopyChange),
     has_data: nodeId !== '',
   };
 }

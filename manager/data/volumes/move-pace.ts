@@ -49,7 +49,7 @@ export class MovePacer {
   }
 
   #estimateTime(weight: number): Millis {
-    const done = this.#weights.reduce((sum, each) => sum + each, 0);
-    return (weight * this.#totalMs) / Math.max(done, MEASURABLE_BYTES);
+    const copiedWeight = this.#weights.reduce((sum, each) => sum + each, 0);
+    return (weight * this.#totalMs) / Math.max(copiedWeight, MEASURABLE_BYTES);
   }
 }

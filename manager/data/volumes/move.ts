@@ -60,9 +60,9 @@ class VolumeMove {
   async execute(): Promise<ProcedureResult> {
     const run = this.#run;
     await this.#prepareImages();
-    const expected = await this.#copyWhileRunning();
+    const expectedPause = await this.#copyWhileRunning();
     await this.#prepareImages(); // a deploy may have changed the images
-    const limit = this.#computePauseLimit(expected);
+    const limit = this.#computePauseLimit(expectedPause);
     run.report({ step: `stopping its tasks, for at most ${formatWait(limit)}` });
     await run.hold(limit, run.volumes, this.#quorumGate);
     await this.#copy(await this.#scan(true), true, `copying the rest to ${this.#nodeName}`);
@@ -81,14 +81,14 @@ class VolumeMove {
          * The volumes of a database's standbys (`clones`) have nothing that the moved data lacks, and its archived WAL
          * history (chain) continues.
          */
-        const succession = {
+        const trueCopyChange = {
           nodeId: this.#nodeId,
           ...adopted.get(volume.id),
           oldCopy: markStale(now),
           clones: 'redundant',
           now,
         } as const;
-        return withSameChain(volume, withFilledCopy(this.#withoutStaleCopy(volume), succession));
+        return withSameChain(volume, withFilledCopy(this.#withoutStaleCopy(volume), trueCopyChange));
       },
     };
   }
@@ -104,12 +104,12 @@ class VolumeMove {
       const changes = await this.#scan(false);
       const scanned = clock.monotonic();
       if (pacer.passes > 0) {
-        const expected = pacer.estimatePause(changes, scanned - began);
-        this.#run.report({ expected_pause: millisToNanos(Math.round(expected)) });
+        const expectedPause = pacer.estimatePause(changes, scanned - began);
+        this.#run.report({ expected_pause: millisToNanos(Math.round(expectedPause)) });
         if (!pacer.isAnotherPassUseful(changes)) {
           // The tasks keep writing during a wait, so the estimate must be made again.
           if (await this.#quorumGate.wait()) continue;
-          return expected;
+          return expectedPause;
         }
       } else if (changes.bytes > free) {
         const details = { needed: formatBytes(changes.bytes), node: this.#nodeName, free: formatBytes(free) };
@@ -151,14 +151,14 @@ class VolumeMove {
    * Returns how long the tasks may be stopped. Throws MOVE_PAUSE_TOO_LONG, since tasks should not stop for a pass that
    * will be too slow.
    */
-  #computePauseLimit(expected: Millis): Millis {
+  #computePauseLimit(expectedPause: Millis): Millis {
     const requested = nanosToMillis(this.#run.operation.max_pause);
-    if (requested > 0 && expected > requested)
-      throw swarmError('MOVE_PAUSE_TOO_LONG', { expected: formatWait(expected), limit: formatWait(requested) });
+    if (requested > 0 && expectedPause > requested)
+      throw swarmError('MOVE_PAUSE_TOO_LONG', { expected: formatWait(expectedPause), limit: formatWait(requested) });
     const grace = computeMaxStopTime(this.#replan().slots.map(({ task }) => task));
     return (
       requested ||
-      grace + Math.max(limits.move_pause_least_ms, 1000 * Math.ceil((PAUSE_SAFETY_FACTOR * expected) / 1000))
+      grace + Math.max(limits.move_pause_least_ms, 1000 * Math.ceil((PAUSE_SAFETY_FACTOR * expectedPause) / 1000))
     );
   }
 

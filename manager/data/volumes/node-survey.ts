@@ -78,9 +78,9 @@ export function listMarkRequests(
     const currentMark = found.get(name)?.mark;
     if (listCopiesToUnmark(volume).some((copy) => copy.node_id === nodeId && copy.mark === currentMark) && currentMark)
       return [{ name, mark: '', replaces: currentMark }];
-    const isSettled = has_data && missing === 'present' && survey === 'done' && hasBoundServices(volume);
+    const isTrueCopyConfirmed = has_data && missing === 'present' && survey === 'done' && hasBoundServices(volume);
     const lacksMark = node_id === nodeId && mark === '' && currentMark === '';
-    return isSettled && lacksMark ? [{ name, mark: newMark(), replaces: '' }] : [];
+    return isTrueCopyConfirmed && lacksMark ? [{ name, mark: newMark(), replaces: '' }] : [];
   });
 }
 
@@ -107,20 +107,22 @@ export function buildAnswerWrites(
   if (records.some(({ survey, awaited_nodes }) => survey === 'after_recovery' || awaited_nodes.length > 0)) return [];
   const isKnownOnNode = (volume: Volume): boolean =>
     volume.node_id === nodeId || volume.copies.some(({ node_id }) => node_id === nodeId);
-  const concerned = records.filter((volume) => isKnownOnNode(volume) || found.has(name));
+  const affectedRecords = records.filter((volume) => isKnownOnNode(volume) || found.has(name));
   const isCurrent = (volume: Volume): boolean =>
     volume.survey === 'done' &&
     volumeAllows(view, volume, 'survey') &&
     isUnchangedSinceQuery(volume, asked.get(volume.id), nodeId);
-  if (!concerned.every(isCurrent)) return undefined;
+  if (!affectedRecords.every(isCurrent)) return undefined;
   const mark = found.get(name)?.mark ?? '';
   const owner = findOwningRecord(view, records, nodeId, mark);
-  const changes = concerned.flatMap((volume) => {
+  const changes = affectedRecords.flatMap((volume) => {
     if (!isKnownOnNode(volume) && volume !== owner) return [];
     const next = applySurveyAnswer(view, volume, answer, now);
     // Only a survey of all nodes may give a record its first true copy, so request one.
-    const isFirst = volume.node_id === '' && !findCopyOnNode(volume, nodeId) && findCopyOnNode(next, nodeId);
-    return isSameMessage(volume, next) ? [] : [buildVolumeUpdate(isFirst ? { ...volume, survey: 'due' } : next)];
+    const isFirstCopyFound = volume.node_id === '' && !findCopyOnNode(volume, nodeId) && findCopyOnNode(next, nodeId);
+    return isSameMessage(volume, next)
+      ? []
+      : [buildVolumeUpdate(isFirstCopyFound ? { ...volume, survey: 'due' } : next)];
   });
   return owner || mark === '' ? changes : [...changes, ...createRecordForCopy(view, name, answer)];
 }
@@ -132,11 +134,11 @@ function findOwningRecord(
   nodeId: string,
   mark: string,
 ): Volume | undefined {
-  const followed = records.filter(hasBoundServices);
+  const boundRecords = records.filter(hasBoundServices);
   return (
-    followed.find((volume) => mark !== '' && volume.mark === mark) ??
-    followed.find((volume) => suitsAnyService(view, volume, nodeId)) ??
-    followed[0]
+    boundRecords.find((volume) => mark !== '' && volume.mark === mark) ??
+    boundRecords.find((volume) => suitsAnyService(view, volume, nodeId)) ??
+    boundRecords[0]
   );
 }
 

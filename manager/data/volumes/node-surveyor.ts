@@ -49,27 +49,27 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
    * When each node last scanned the files of its stale (replaced) copies, by the monotonic clock. Without an entry, a
    * scan is due.
    */
-  readonly #readAt = new Map<string, Millis>();
+  readonly #scannedAt = new Map<string, Millis>();
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#readAt.clear();
+    this.#scannedAt.clear();
   }
 
   /** Surveys the node soon, including the files of its stale copies. */
   survey(nodeId: string): void {
-    this.#readAt.delete(nodeId);
+    this.#scannedAt.delete(nodeId);
     this.enqueue(nodeId);
   }
 
   protected async reconcile(nodeId: string): Promise<void> {
     const { store, clock, log } = this.options;
     const node = store.view.nodes.get(nodeId);
-    if (!node || !canBeSurveyed(node) || !isSurveyNeeded(store.view)) return void this.#readAt.delete(nodeId);
-    const reads = clock.monotonic() - (this.#readAt.get(nodeId) ?? -Infinity) >= limits.volume_recheck_ms;
-    if (reads) this.#readAt.set(nodeId, clock.monotonic());
+    if (!node || !canBeSurveyed(node) || !isSurveyNeeded(store.view)) return void this.#scannedAt.delete(nodeId);
+    const scansStaleCopies = clock.monotonic() - (this.#scannedAt.get(nodeId) ?? -Infinity) >= limits.volume_recheck_ms;
+    if (scansStaleCopies) this.#scannedAt.set(nodeId, clock.monotonic());
     try {
-      if (!(await this.#surveyAndApply(nodeId, reads))) this.#retryLater(nodeId);
+      if (!(await this.#surveyAndApply(nodeId, scansStaleCopies))) this.#retryLater(nodeId);
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
       if (this.jobs.signal.aborted) return;
@@ -77,19 +77,21 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
       this.#retryLater(nodeId);
     }
     // Check idle true copies more often: no container keeps anybody from removing them, and no task would notice.
-    const isWatched = [...store.view.volumes.values()].some((volume) => isIdleTrueCopyOn(store.view, volume, nodeId));
-    this.enqueueAfter(nodeId, isWatched ? limits.volume_watch_ms : limits.volume_recheck_ms);
+    const hasIdleTrueCopy = [...store.view.volumes.values()].some((volume) =>
+      isIdleTrueCopyOn(store.view, volume, nodeId),
+    );
+    this.enqueueAfter(nodeId, hasIdleTrueCopy ? limits.volume_watch_ms : limits.volume_recheck_ms);
   }
   #retryLater(nodeId: string): void {
-    this.#readAt.delete(nodeId);
+    this.#scannedAt.delete(nodeId);
     this.enqueueAfter(nodeId, RETRY_DELAY_MS);
   }
 
   /** Returns false if a record has changed meanwhile, so that the answer says nothing about it. */
-  async #surveyAndApply(nodeId: string, reads: boolean): Promise<boolean> {
+  async #surveyAndApply(nodeId: string, scansStaleCopies: boolean): Promise<boolean> {
     const { store, clock, ask } = this.options;
     const queried = new Map([...store.view.volumes.values()].map((volume) => [volume.id, volume]));
-    const query = buildSurveyQuery([...queried.values()], nodeId, { reads });
+    const query = buildSurveyQuery([...queried.values()], nodeId, { reads: scansStaleCopies });
     const answer = await this.#updateMarks(await ask(nodeId, query, this.jobs.signal), [...queried.values()]);
     const outdated = new Set<string>();
     for (const name of new Set([...[...queried.values()].map((volume) => volume.name), ...answer.found.keys()])) {

@@ -41,7 +41,7 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
-    if (this.#endPreemptedOperation(id).length > 0) await store.update(() => this.#endPreemptedOperation(id));
+    if (this.#buildPreemptionWrites(id).length > 0) await store.update(() => this.#buildPreemptionWrites(id));
     const stored = store.view.volumes.get(id);
     const operation = stored?.operation;
     const currentRun = this.#runs.get(id);
@@ -74,7 +74,7 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
   };
 
   /** Returns the writes that end an operation on all its volumes after it was preempted on one of them. */
-  #endPreemptedOperation(id: string): StoreChange[] {
+  #buildPreemptionWrites(id: string): StoreChange[] {
     const {
       store: { view },
       clock,

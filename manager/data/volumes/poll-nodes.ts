@@ -29,8 +29,8 @@ export async function pollNodes<Name extends NodeCallName>(
     .filter((node) => canBeSurveyed(node) && (among?.has(node.id) ?? true))
     .sort((a, b) => a.created_at.localeCompare(b.created_at))
     .slice(0, limits.findings_nodes_max);
-  const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
-  const answers = await runWithTimeout(clock, { ms, createTimeoutError: late, signal }, (deadlineSignal) =>
+  const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+  const answers = await runWithTimeout(clock, { ms, createTimeoutError, signal }, (deadlineSignal) =>
     Promise.all(
       nodes.map(async (node) => {
         try {

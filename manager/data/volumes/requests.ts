@@ -174,9 +174,9 @@ export class VolumeApi {
       const volume = this.#getRecord(initial.id);
       const now = formatRfc3339(this.#clock.now());
       if (volume.node_id === nodeId) {
-        const cleared = withPreemption({ view, now: this.#clock.now() }, volume, 'replacement of the data');
+        const withoutOperation = withPreemption({ view, now: this.#clock.now() }, volume, 'replacement of the data');
         const replaced = withNextGeneration(
-          cleared,
+          withoutOperation,
           volume.missing === 'present' ? markStale(now) : markSplit('lost'),
           now,
         );
@@ -189,12 +189,16 @@ export class VolumeApi {
           }),
         ];
       }
-      const noted = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark, undated: true });
-      const isFirst =
+      const withNotedCopy = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark, undated: true });
+      const becomesTrueCopy =
         !volume.has_data &&
         volumeAllows(view, volume, 'change of records') &&
         listTasksOnTrueCopy(view, volume).length === 0;
-      return [buildVolumeUpdate(isFirst ? withTrueCopy(noted, { nodeId, oldCopy: markStale(now), now }) : noted)];
+      return [
+        buildVolumeUpdate(
+          becomesTrueCopy ? withTrueCopy(withNotedCopy, { nodeId, oldCopy: markStale(now), now }) : withNotedCopy,
+        ),
+      ];
     });
   }
 
@@ -254,9 +258,11 @@ export class VolumeApi {
     let volume = this.get(ref);
     await this.#store.update((view) => {
       volume = resolveVolume(view, ref);
-      const parts = listOperationVolumes(view, volume);
-      if (parts.length === 0) throw swarmError('VOLUME_IDLE', { name: volume.name });
-      return parts.map((each) => buildVolumeUpdate(withPreemption({ view, now: this.#clock.now() }, each, 'cancel')));
+      const operationVolumes = listOperationVolumes(view, volume);
+      if (operationVolumes.length === 0) throw swarmError('VOLUME_IDLE', { name: volume.name });
+      return operationVolumes.map((each) =>
+        buildVolumeUpdate(withPreemption({ view, now: this.#clock.now() }, each, 'cancel')),
+      );
     });
     return this.#store.view.volumes.get(volume.id) ?? volume;
   }

@@ -72,8 +72,8 @@ export function applySurveyAnswer(
    * `creator` is the stack that the volume belongs to. It is taken from the true copy's label, or from any copy while
    * there is no true copy.
    */
-  const isDecisive = [nodeId, ''].includes(stored.node_id) && getClusterLevel(view) >= OWNERS_LEVEL;
-  const volume = { ...stored, copies, creator: (isDecisive && finding?.stack) || stored.creator };
+  const maySetCreator = [nodeId, ''].includes(stored.node_id) && getClusterLevel(view) >= OWNERS_LEVEL;
+  const volume = { ...stored, copies, creator: (maySetCreator && finding?.stack) || stored.creator };
   if (nodeId === volume.node_id) return applyTrueCopyFinding(view, volume, finding, now);
   if (!finding || !isUnknownCopy(view, volume, nodeId, finding)) return volume;
   return withCopy(volume, { node_id: nodeId, mark: finding.mark ?? '', since: now, ...markSplit('found') });
@@ -99,9 +99,10 @@ function updateCopy(
   if (!finding || (finding.empty && (finding.mark === '' || copy.state === 'split'))) return undefined;
   // A store that was restored from a backup may not know that this copy has been the true copy since.
   const isMarkedAgain = Boolean(finding.mark) && finding.mark !== copy.mark;
-  const isWatched = survey === 'after_recovery' ? copy.cause !== 'found' : copy.state === 'stale';
+  const isCheckedForWrites = survey === 'after_recovery' ? copy.cause !== 'found' : copy.state === 'stale';
   const updatedCopy = { ...copy, mark: finding.mark ?? copy.mark };
-  if (!isWatched && !(survey === 'after_recovery' && isMarkedAgain)) return finding.mark === '' ? updatedCopy : copy;
+  if (!isCheckedForWrites && !(survey === 'after_recovery' && isMarkedAgain))
+    return finding.mark === '' ? updatedCopy : copy;
   if (!isMarkedAgain && !isWrittenLate(copy, finding)) return updatedCopy;
   return { ...updatedCopy, ...markSplit('written'), since: now, settled_at: now };
 }
@@ -118,10 +119,10 @@ function applyTrueCopyFinding(
   const mark = finding?.mark && parseMarkEpoch(finding.mark) > parseMarkEpoch(volume.mark) ? finding.mark : volume.mark;
   if (finding?.shared && missing === 'present' && mark === '') return { ...volume, has_driver: true };
   // Without marks, nothing proves that a volume that has reappeared is the one that was missing.
-  const isProven = mark !== '' && finding?.mark === mark;
-  if (finding && !finding.shared && (isProven || (missing === 'present' && isSameCopy(finding, mark)))) {
+  const hasMatchingMark = mark !== '' && finding?.mark === mark;
+  if (finding && !finding.shared && (hasMatchingMark || (missing === 'present' && isSameCopy(finding, mark)))) {
     // The node may have started a task that the managers have never heard of.
-    const hasData = has_data || ((isProven || isPerNodeVolume(volume)) && !finding.empty);
+    const hasData = has_data || ((hasMatchingMark || isPerNodeVolume(volume)) && !finding.empty);
     return { ...volume, has_driver: false, missing: 'present', has_data: hasData, mark: mark || (finding.mark ?? '') };
   }
   const isGone = !finding || finding.empty;

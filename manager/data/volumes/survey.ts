@@ -43,8 +43,8 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   if (stored.generation === 0 && !stored.in_use && stored.survey === 'done') return { ...stored, history: [] };
   const volume = answers.reduce((each, answer) => applySurveyAnswer(view, each, answer, now), stored);
   const recoveredAt = view.cluster()?.recovered_at ?? '';
-  const hasWaited = stored.survey === 'after_recovery' || stored.awaited_nodes.length > 0;
-  const newCopies = volume.copies.filter((copy) => isNewlyFound(copy, hasWaited ? recoveredAt : now));
+  const spansSeveralRounds = stored.survey === 'after_recovery' || stored.awaited_nodes.length > 0;
+  const newCopies = volume.copies.filter((copy) => isNewlyFound(copy, spansSeveralRounds ? recoveredAt : now));
   const awaited_nodes = listAwaitedNodes(view, volume, newCopies, round);
   if (awaited_nodes.length > 0) return { ...volume, awaited_nodes };
   const done: Volume = { ...volume, survey: 'done', awaited_nodes };
@@ -70,10 +70,10 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   // A copy loses its mark when it is replaced. Among the marked copies, the true one has the highest epoch, or else has
   // changed last. The recorded true copy only competes if its node still has it.
   const trueCopyModified = (volume.missing === 'present' ? getFinding(volume.node_id)?.modified : undefined) ?? -1;
-  const isLater = ({ mark, modified }: CandidateCopy): boolean =>
+  const isNewerThanTrueCopy = ({ mark, modified }: CandidateCopy): boolean =>
     (mark !== '' || volume.mark === '') &&
     (parseMarkEpoch(mark) - parseMarkEpoch(volume.mark) || modified - trueCopyModified) > 0;
-  return withNewestAsTrueCopy(done, candidates.filter(isLater), now);
+  return withNewestAsTrueCopy(done, candidates.filter(isNewerThanTrueCopy), now);
 }
 
 /** Whether a survey since `time` has discovered the copy, or has found that it was written to. */
@@ -91,16 +91,16 @@ function listAwaitedNodes(
   round: SurveyRound,
 ): string[] {
   /** Services depend on this volume's data, and their `x-on-loss` does not let them start on an empty volume. */
-  const isStrict = hasBoundServices(volume) && resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
+  const mustWaitForData = hasBoundServices(volume) && resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
   // The cluster lists the nodes that have not reported their volumes since the managers were last restored. Another
   // loop (node-surveyor.ts) may take a node off that list without updating this volume, so the volume's own list counts
   // too.
-  const listed = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
-  const unsurveyed = [...listed, ...newCopies.map(({ node_id }) => node_id)];
+  const listedNodeIds = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
+  const unsurveyed = [...listedNodeIds, ...newCopies.map(({ node_id }) => node_id)];
   const isNeeded = ({ id, status, description }: Node): boolean => {
     if (description?.tunnels === false && status.state === 'ready') return false; // too old to answer
-    if (volume.survey !== 'after_recovery') return isStrict && volume.node_id === '' && unsurveyed.includes(id);
-    return isStrict || (status.state !== 'down' && !round.isLate);
+    if (volume.survey !== 'after_recovery') return mustWaitForData && volume.node_id === '' && unsurveyed.includes(id);
+    return mustWaitForData || (status.state !== 'down' && !round.isLate);
   };
   if (volume.survey === 'done' || volume.has_driver) return [];
   const answered = new Set(round.answers.map(({ nodeId }) => nodeId));
@@ -117,6 +117,8 @@ function withNewestAsTrueCopy(volume: Volume, candidates: readonly CandidateCopy
   const [newest] = candidates.toSorted(
     (a, b) => parseMarkEpoch(b.mark) - parseMarkEpoch(a.mark) || b.modified - a.modified,
   );
-  const leaves = markSplit(parseMarkEpoch(newest?.mark) > parseMarkEpoch(volume.mark) ? 'failed_over' : 'guessed');
-  return newest ? withTrueCopy(volume, { nodeId: newest.nodeId, oldCopy: leaves, now }) : volume;
+  const oldCopyState = markSplit(
+    parseMarkEpoch(newest?.mark) > parseMarkEpoch(volume.mark) ? 'failed_over' : 'guessed',
+  );
+  return newest ? withTrueCopy(volume, { nodeId: newest.nodeId, oldCopy: oldCopyState, now }) : volume;
 }

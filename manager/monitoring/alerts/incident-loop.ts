@@ -30,8 +30,8 @@ import type { Watches } from '../../store/watches.js';
 import { planIncidentChanges } from './incidents.js';
 import type { ProblemTracker } from './problem-tracker.js';
 
-const KEY = 'cluster';
-const CHECKS_PER_DELAY = 6;
+const WORK_QUEUE_KEY = 'cluster';
+const CHECKS_PER_ALERT_DELAY = 6;
 const CHECK_INTERVAL = { least: 500, most: 5_000 };
 
 /**
@@ -51,9 +51,9 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
     this.options.seen.reset();
   }
   protected enqueueAll(): void {
-    this.enqueue(KEY);
+    this.enqueue(WORK_QUEUE_KEY);
   }
-  protected readonly watches: Watches = { cluster: () => this.enqueue(KEY) };
+  protected readonly watches: Watches = { cluster: () => this.enqueue(WORK_QUEUE_KEY) };
 
   protected async reconcile(): Promise<void> {
     const { store, clock, measured, seen } = this.options;
@@ -63,17 +63,21 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
     const timeUntilSettled = this.#leaderSince + settle - clock.monotonic();
     // For the time `settle` after an election, nodes are still reconnecting. So a new leader only checks whether open
     // incidents have ended.
-    if (timeUntilSettled > 0 && store.view.incidents.size === 0) return this.enqueueAfter(KEY, timeUntilSettled);
+    if (timeUntilSettled > 0 && store.view.incidents.size === 0)
+      return this.enqueueAfter(WORK_QUEUE_KEY, timeUntilSettled);
     seen.countFrom(this.#leaderSince + settle);
-    this.enqueueAfter(KEY, Math.min(Math.max(delay / CHECKS_PER_DELAY, CHECK_INTERVAL.least), CHECK_INTERVAL.most));
+    this.enqueueAfter(
+      WORK_QUEUE_KEY,
+      Math.min(Math.max(delay / CHECKS_PER_ALERT_DELAY, CHECK_INTERVAL.least), CHECK_INTERVAL.most),
+    );
     const { findSince: sinceOf, wasExplained } = seen;
-    const facts: HealthContext = {
+    const healthContext: HealthContext = {
       ...{ view: store.view, now: clock.now(), times, measured, findSince: sinceOf, wasExplained },
       explainUnmovable: (volume) => explainUnmovable({ view: store.view, now: clock.now() }, volume),
     };
     try {
-      const traced = await runInSlices(this.#findProblems(facts), clock);
-      await store.update((view) => this.#decide(traced, { ...facts, view }));
+      const tracedProblems = await runInSlices(this.#findProblems(healthContext), clock);
+      await store.update((view) => this.#decide(tracedProblems, { ...healthContext, view }));
     } catch (error) {
       if (error instanceof SwarmError && isTransient(error)) throw error;
       // A rule that throws on a stored object would otherwise crash each leader in turn. No alert is worth that.
@@ -85,25 +89,25 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
    * Runs the health rules, and traces each problem to its cause, such as a node that is down. Remembers the problems
    * that such an external cause explains, so that they are not later blamed on the service's last change.
    */
-  *#findProblems(facts: HealthContext): PausableWork<TracedProblem[]> {
-    const found = yield* runHealthRules(facts);
+  *#findProblems(healthContext: HealthContext): PausableWork<TracedProblem[]> {
+    const ruleResults = yield* runHealthRules(healthContext);
     // A service has not recovered until its new tasks run.
-    const starting = [...found.services.values()]
+    const starting = [...ruleResults.services.values()]
       .filter(({ slots }) => slots.some(({ state }) => state === 'starting'))
       .map(({ service: { id } }) => toSubjectKey({ kind: 'service', id }, 'tasks'));
-    const incidentKeys = [...facts.view.incidents.values()].flatMap(({ problems }) => problems);
-    this.options.seen.record(this.options.clock.monotonic(), found.problems, incidentKeys, new Set(starting));
-    const traced = yield* traceProblems(found, facts);
+    const incidentKeys = [...healthContext.view.incidents.values()].flatMap(({ problems }) => problems);
+    this.options.seen.record(this.options.clock.monotonic(), ruleResults.problems, incidentKeys, new Set(starting));
+    const tracedProblems = yield* traceProblems(ruleResults, healthContext);
     this.options.seen.recordExplained(
-      traced.filter(hasLastingExternalCause).map(({ subject }) => getChangeKey(subject, facts)),
+      tracedProblems.filter(hasLastingExternalCause).map(({ subject }) => getChangeKey(subject, healthContext)),
     );
-    return traced;
+    return tracedProblems;
   }
 
-  #decide(traced: readonly TracedProblem[], facts: HealthContext & { view: StoreView }): StoreChange[] {
+  #decide(tracedProblems: readonly TracedProblem[], healthContext: HealthContext & { view: StoreView }): StoreChange[] {
     const { random, seen } = this.options;
-    return planIncidentChanges(groupProblemsByCause(traced, facts), {
-      ...facts,
+    return planIncidentChanges(groupProblemsByCause(tracedProblems, healthContext), {
+      ...healthContext,
       seen,
       newId: () => generateId(random),
     });

@@ -44,16 +44,16 @@ export interface IncidentContext extends HealthContext {
 /** Returns the changes for one transaction. A notice is in the same transaction as the change of its incident. */
 export function planIncidentChanges(groups: readonly ProblemGroup[], context: IncidentContext): StoreChange[] {
   const { view, now } = context;
-  const steps: StoreChange[][] = [];
+  const changesByIncident: StoreChange[][] = [];
   let capacityLeft = limits.incidents_max - view.incidents.size;
   for (const group of groups) {
-    if (steps.length === limits.incident_changes_max || (!group.incident && capacityLeft <= 0)) break;
-    const step = planIncident(group, context);
-    if (step.length === 0) continue;
-    steps.push(step);
+    if (changesByIncident.length === limits.incident_changes_max || (!group.incident && capacityLeft <= 0)) break;
+    const incidentChanges = planIncident(group, context);
+    if (incidentChanges.length === 0) continue;
+    changesByIncident.push(incidentChanges);
     if (!group.incident) capacityLeft--;
   }
-  const changes = steps.flat();
+  const changes = changesByIncident.flat();
   const surplus = view.notices.size + changes.filter(({ kind }) => kind === 'notice').length - limits.notices_max;
   const oldest = surplus > 0 ? [...view.notices.values()].sort((a, b) => a.created_at.localeCompare(b.created_at)) : [];
   const expired = [...view.silences.values()].filter(({ until }) => parseTime(until) <= now);
@@ -68,8 +68,10 @@ export function planIncidentChanges(groups: readonly ProblemGroup[], context: In
 function planIncident({ incident: old, problems: allProblems }: ProblemGroup, context: IncidentContext): StoreChange[] {
   const { seen, times } = context;
   const problems = allProblems.filter((problem) => !areAlertsDisabled(problem, context));
-  const due = problems.filter((problem) => seen.getActiveDuration(problem) >= getAlertDelay(problem, context));
-  if (!old && due.length === 0) return [];
+  const overdueProblems = problems.filter(
+    (problem) => seen.getActiveDuration(problem) >= getAlertDelay(problem, context),
+  );
+  if (!old && overdueProblems.length === 0) return [];
   const recentKeys = (old?.problems ?? []).filter((key) => seen.getAbsentDuration(key) < times.calm);
   const keys = union(
     recentKeys,
@@ -79,30 +81,30 @@ function planIncident({ incident: old, problems: allProblems }: ProblemGroup, co
 
   const silences = listActiveSilences(context);
   const isUnsilenced = (problem: TracedProblem): boolean => !isSilenced(problem, silences, context);
-  const alertable = due.filter(isUnsilenced);
+  const alertable = overdueProblems.filter(isUnsilenced);
   // Somebody who has ignored a warning must learn that it has become critical.
   const isWorse = old?.severity === 'warning' && alertable.some(({ rule }) => rule.severity === 'critical');
   const notifiedIds = old?.channel_ids ?? [];
   const idsToNotify = selectChannels(alertable, context).filter((id) => isWorse || !notifiedIds.includes(id));
-  const afterwards = findResolutionNote(problems) ?? old?.afterwards ?? '';
+  const resolutionNote = findResolutionNote(problems) ?? old?.afterwards ?? '';
   const needsNotice = !old || isWorse || idsToNotify.length > 0;
   if (!needsNotice) {
-    const isUnchanged = afterwards === old.afterwards && keys.join() === old.problems.join();
+    const isUnchanged = resolutionNote === old.afterwards && keys.join() === old.problems.join();
     if (isUnchanged && computeEndTime(old, problems, context) === old.until) return [];
   }
 
-  const story = needsNotice
+  const summary = needsNotice
     ? summarizeProblems(alertable.length > 0 ? problems.filter(isUnsilenced) : problems, context)
     : undefined;
   const changed = makeIncident({
     ...(old ?? { id: context.newId() }),
-    ...(story && describeIncident(story, old, context)),
+    ...(summary && describeIncident(summary, old, context)),
     // Later problems add no cause. Otherwise a long-lasting incident would hide everything else that happens to their
     // services.
     causes: old?.causes ?? union(problems.map(({ cause }) => cause)),
     problems: keys,
     channel_ids: union(notifiedIds, idsToNotify),
-    afterwards,
+    afterwards: resolutionNote,
   });
   const incident = { ...changed, until: computeEndTime(changed, problems, context) };
   return [
@@ -115,16 +117,20 @@ function planIncident({ incident: old, problems: allProblems }: ProblemGroup, co
  * Returns the incident's descriptive fields. `lead` is the main problem, and `titled` are the problems that the title
  * names.
  */
-function describeIncident(story: ProblemSummary, old: Incident | undefined, facts: HealthContext): Partial<Incident> {
-  const { lead, severity, title, titled } = story;
+function describeIncident(
+  summary: ProblemSummary,
+  old: Incident | undefined,
+  context: HealthContext,
+): Partial<Incident> {
+  const { lead, severity, title, titled } = summary;
   return {
     rule: lead.rule.code,
-    labels: buildSubjectLabels(lead.subject, facts),
+    labels: buildSubjectLabels(lead.subject, context),
     titled: union(titled.map(({ key }) => key)).slice(0, limits.incident_problems_max),
     severity: old?.severity === 'critical' ? 'critical' : severity,
-    since: formatRfc3339(findSummaryStart(story, old)),
+    since: formatRfc3339(findSummaryStart(summary, old)),
     title: truncateToBytes(title, limits.notice_title_bytes_max),
-    text: formatAlertText(story),
+    text: formatAlertText(summary),
   };
 }
 
@@ -183,9 +189,9 @@ function createNotices(
  * Returns how long the problem must last before it is alerted: its services' own setting, or the cluster's alert delay
  * times the rule's factor `waits`.
  */
-function getAlertDelay(problem: HealthProblem, facts: HealthContext): Millis {
-  const defaultDelay = problem.rule.waits * facts.times.delay;
-  const serviceDelays = listProblemServices(problem, facts).map(
+function getAlertDelay(problem: HealthProblem, context: HealthContext): Millis {
+  const defaultDelay = problem.rule.waits * context.times.delay;
+  const serviceDelays = listProblemServices(problem, context).map(
     ({ spec }) => parseAlertSettings(spec).after ?? defaultDelay,
   );
   return serviceDelays.length > 0 ? Math.min(...serviceDelays) : defaultDelay;

@@ -15,7 +15,7 @@ import type { HistoryDb, OpenHistoryDb } from '../../../lib/history/sealed-db.js
 
 /** After a crash, an outage seems to begin up to this much too early. */
 export const CONTACT_SAVE_INTERVAL: Millis = 10_000;
-const KEY = 'last';
+const LAST_CONTACT_KEY = 'last';
 
 export interface LeaderContactOptions {
   openDb: OpenHistoryDb;
@@ -52,7 +52,7 @@ export class LeaderContactTracker {
 
   start(): void {
     this.#lastContactBeforeStart = this.#db
-      .get(KEY)
+      .get(LAST_CONTACT_KEY)
       .then((time) => time && parseTime(Buffer.from(time).toString()), this.#ignoreUnavailable);
     this.#unwatch = this.#options.group.onLeader((leader) => this.#handleLeader(leader));
   }
@@ -91,14 +91,15 @@ export class LeaderContactTracker {
       if (!hadLeader) this.#saveContactTime();
     } else if (!hadLeader) {
       const to = clock.now();
-      const lost = this.#lostAt === undefined ? this.#lastContactBeforeStart : to - (clock.monotonic() - this.#lostAt);
-      this.#leaderlessPeriod = Promise.resolve(lost).then((from) => (from === undefined ? undefined : { from, to }));
+      const lostAt =
+        this.#lostAt === undefined ? this.#lastContactBeforeStart : to - (clock.monotonic() - this.#lostAt);
+      this.#leaderlessPeriod = Promise.resolve(lostAt).then((from) => (from === undefined ? undefined : { from, to }));
     }
   }
 
   #saveContactTime(): void {
     const { clock } = this.#options;
-    this.#db.write([[KEY, Buffer.from(formatRfc3339(clock.now()))]]).catch(this.#ignoreUnavailable);
+    this.#db.write([[LAST_CONTACT_KEY, Buffer.from(formatRfc3339(clock.now()))]]).catch(this.#ignoreUnavailable);
     this.#cancelSave?.();
     if (this.#hasLeader) this.#cancelSave = clock.after(CONTACT_SAVE_INTERVAL, () => this.#saveContactTime());
   }

@@ -25,7 +25,7 @@ import type { Watches } from '../../store/watches.js';
 import { acceptsNotices } from '../channels/queue.js';
 import { CONTACT_SAVE_INTERVAL, type LeaderContactTracker, type LeaderlessPeriod } from './leader-contact.js';
 
-const KEY = 'cluster';
+const WORK_QUEUE_KEY = 'cluster';
 /**
  * Longer than an election, and than a restart of the only manager, even if that manager crashed just before it would
  * have saved its last contact with a leader.
@@ -50,7 +50,7 @@ export class OutageLoop extends KeyedLoop<
   }
   protected enqueueAll(): void {
     for (const notice of this.options.store.view.notices.values()) this.#recordAllClear(notice);
-    this.enqueue(KEY);
+    this.enqueue(WORK_QUEUE_KEY);
   }
   protected readonly watches: Watches = { notice: ({ object }) => this.#recordAllClear(object) };
   #recordAllClear({ rule, channel_ids, created_at }: Notice): void {
@@ -64,7 +64,7 @@ export class OutageLoop extends KeyedLoop<
     contact.clearLeaderlessPeriod();
     if (store.view.cluster()?.last_outage?.is_told !== false) return;
     const timeLeft = this.#leaderSince + NOTIFY_DELAY - clock.monotonic();
-    if (timeLeft > 0) return this.enqueueAfter(KEY, timeLeft);
+    if (timeLeft > 0) return this.enqueueAfter(WORK_QUEUE_KEY, timeLeft);
     await store.update((view) => this.#planNotification(view));
   }
 

@@ -16,7 +16,7 @@ import type { Store, StoreView } from '../../store/types.js';
 
 type Target = Pick<Silence, 'scope' | 'name'>;
 
-const CLUSTER: Target = { scope: 'cluster', name: '' };
+const WHOLE_CLUSTER: Target = { scope: 'cluster', name: '' };
 const getSilenceId = ({ scope, name }: Target): string => (scope === 'cluster' ? scope : `${scope}/${name}`);
 
 export class SilenceApi {
@@ -36,7 +36,7 @@ export class SilenceApi {
   async set({ target: ref, duration, comment }: SetSilenceRequest, author = ''): Promise<Silence> {
     validateSilence(duration, comment);
     const target =
-      ref === '' ? CLUSTER : resolveTarget('service, stack or node', ref, listSilenceTargets(this.#store.view));
+      ref === '' ? WHOLE_CLUSTER : resolveTarget('service, stack or node', ref, listSilenceTargets(this.#store.view));
     const until = formatRfc3339(this.#clock.now() + nanosToMillis(duration));
     const silence = makeSilence({ id: getSilenceId(target), ...target, until, comment, author });
     await this.#store.update(
@@ -54,7 +54,7 @@ export class SilenceApi {
 
   /** Looks `ref` up among the silences, since the silenced object may be gone by now. */
   async end(ref: string, author = ''): Promise<Silence> {
-    const ended = resolveTarget('silence of', ref || getSilenceId(CLUSTER), this.list());
+    const ended = resolveTarget('silence of', ref || getSilenceId(WHOLE_CLUSTER), this.list());
     await this.#store.update(
       ({ silences }) => {
         const object = silences.get(ended.id);

@@ -14,9 +14,9 @@ export class ChannelBackoff {
   readonly #backoff: Backoff;
 
   constructor({ kind }: AlertChannelSpec, random: Random) {
-    const { minInterval: gap, periodic: regularly } = CHANNEL_KINDS[kind];
-    this.#minInterval = gap;
-    this.#backoff = new Backoff({ first: 4_000, most: regularly ? PERIODIC_INTERVAL_MS : 300_000, random });
+    const { minInterval, periodic } = CHANNEL_KINDS[kind];
+    this.#minInterval = minInterval;
+    this.#backoff = new Backoff({ first: 4_000, most: periodic ? PERIODIC_INTERVAL_MS : 300_000, random });
   }
 
   nextDelay(outcome: DeliveryResult): Millis {

@@ -61,7 +61,7 @@ export class AlertDeliveryLoop extends KeyedLoop<Options> {
    * that the URL will never work again.
    */
   protected async reconcile(key: string): Promise<void> {
-    if (key === SWEEP_KEY) return this.#sweep();
+    if (key === SWEEP_KEY) return this.#dropUndeliverableNotices();
     const { store, clock } = this.options;
     await this.#storeAttempt(key);
     const channel = store.view.alertChannels.get(key);
@@ -82,7 +82,7 @@ export class AlertDeliveryLoop extends KeyedLoop<Options> {
     this.#send(channel, state, periodic);
   }
 
-  async #sweep(): Promise<void> {
+  async #dropUndeliverableNotices(): Promise<void> {
     const { store, clock } = this.options;
     await store.update((view) => planNoticeSweep(view, clock.now()), { loop: this.name });
     for (const notice of store.view.notices.values())

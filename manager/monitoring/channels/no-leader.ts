@@ -137,7 +137,7 @@ export class NoLeaderAlerter {
     }
   }
 
-  #buildNotice({ since }: Outage, silent: readonly string[]): Notice {
+  #buildNotice({ since }: Outage, unreachableIds: readonly string[]): Notice {
     const { store, group } = this.#options;
     const getNameOrId = (id: string): string => {
       const node = store.view.nodes.get(id);
@@ -147,7 +147,9 @@ export class NoLeaderAlerter {
     const id = `no-leader-${store.view.index}`; // the same on managers that have the same state
     const text = [
       `The manager ${self} has had no leader since ${formatRfc3339(since).slice(11, 19)} UTC.`,
-      ...(silent.length > 0 ? [`It gets no answer from ${silent.map(getNameOrId).sort().join(', ')}.`] : []),
+      ...(unreachableIds.length > 0
+        ? [`It gets no answer from ${unreachableIds.map(getNameOrId).sort().join(', ')}.`]
+        : []),
       'Without a leader, containers keep running, but no task is replaced and nothing can be changed.',
       `Run "swarm node ls" on ${self} to see what to do.`,
     ].join(' ');
@@ -162,14 +164,14 @@ export class NoLeaderAlerter {
     // Waits for the new leader to record the outage, which may have begun before this manager was started.
     if (getClusterLevel(store.view) >= OUTAGES_LEVEL) await this.#sleep(STORE_RETRY_MS, this.#stopping.signal);
     const outage = store.view.cluster()?.last_outage;
-    const span =
+    const durationText =
       outage && outage.to > notice.since ? `. ${capitalize(describeOutage(outage))}` : `, after about ${minutes} min`;
     const object = makeNotice({
       ...notice,
       id: `${notice.id}-over`,
       kind: 'resolved',
       title: `Over: ${notice.title}`,
-      text: `The swarm has a leader again${span}.`,
+      text: `The swarm has a leader again${durationText}.`,
       channel_ids: [...notifiedIds],
     });
     for (let delay = 0; await this.#sleep(delay, this.#stopping.signal); delay = STORE_RETRY_MS) {

@@ -30,11 +30,11 @@ export type LogSelector = ServicesSelector | { taskId: string };
 type ServicesSelector = { serviceId: string } | { stack: StackSelector };
 
 export class LogBroker {
-  readonly #source: LogSearchDependencies;
+  readonly #dependencies: LogSearchDependencies;
   readonly #readers = new LogReaderRegistry();
 
-  constructor(source: LogSearchDependencies) {
-    this.#source = source;
+  constructor(dependencies: LogSearchDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /**
@@ -49,7 +49,7 @@ export class LogBroker {
     clients: LogClientClass = 'administrators',
   ): Promise<void> {
     return this.#readers.serve({ sink, signal, clients }, (reader) =>
-      new MergedLogStream(this.#source, { selector, options, ...reader }).run(),
+      new MergedLogStream(this.#dependencies, { selector, options, ...reader }).run(),
     );
   }
 
@@ -64,7 +64,7 @@ export class LogBroker {
     clients: LogClientClass = 'administrators',
   ): Promise<void> {
     return this.#readers.serve({ sink, signal, clients }, (reader) =>
-      new LogSearchRun(this.#source, parseSearchRequest(request), reader).run(),
+      new LogSearchRun(this.#dependencies, parseSearchRequest(request), reader).run(),
     );
   }
 
@@ -81,7 +81,7 @@ interface LogSubscription extends LogReader<ServiceLogsResponseInput> {
 
 /** The log streams of one reader. */
 class MergedLogStream {
-  readonly #source: LogReadDependencies;
+  readonly #dependencies: LogReadDependencies;
   readonly #subscription: LogSubscription;
   /** Tasks whose lines were requested. */
   readonly #requestedTaskIds = new Set<string>();
@@ -92,8 +92,8 @@ class MergedLogStream {
   #openStreams = 0;
   #end: (error?: Error) => void = () => undefined;
 
-  constructor(source: LogReadDependencies, subscription: LogSubscription) {
-    this.#source = source;
+  constructor(dependencies: LogReadDependencies, subscription: LogSubscription) {
+    this.#dependencies = dependencies;
     this.#subscription = subscription;
   }
 
@@ -103,9 +103,9 @@ class MergedLogStream {
       this.#end = (error) => (error ? reject(error) : resolve());
     });
     signal.addEventListener('abort', () => this.#end(), { once: true });
-    const unwatch = this.#source.store.watch((commit) => {
+    const unwatch = this.#dependencies.store.watch((commit) => {
       // `tail` only applies to existing lines: the reader gets all lines of a task that starts later (`tail: -1`).
-      if (options.follow && affectsSelection(commit, selector, this.#source.store.view))
+      if (options.follow && affectsSelection(commit, selector, this.#dependencies.store.view))
         this.#readNewTasks({ ...options, tail: -1 });
     });
     this.#readNewTasks(options);
@@ -118,7 +118,7 @@ class MergedLogStream {
 
   /** Starts to read the selected tasks that are not being read yet. */
   #readNewTasks(options: LogOptions): void {
-    const { view } = this.#source.store;
+    const { view } = this.#dependencies.store;
     for (const task of listSelectedTasks(view, this.#subscription.selector)) {
       if (this.#requestedTaskIds.has(task.id) || !mayHaveLines(task)) continue;
       this.#requestedTaskIds.add(task.id);
@@ -137,7 +137,7 @@ class MergedLogStream {
 
   #endIfDone(): void {
     const { selector, options } = this.#subscription;
-    const { view } = this.#source.store;
+    const { view } = this.#dependencies.store;
     const mayGetMoreTasks =
       'taskId' in selector
         ? view.tasks.get(selector.taskId) !== undefined && !this.#requestedTaskIds.has(selector.taskId)
@@ -154,7 +154,7 @@ class MergedLogStream {
   /** With follow, waits for a node that is unreachable, and then continues after the last line. */
   async #readToEnd(task: Task, options: LogOptions): Promise<void> {
     const { signal } = this.#subscription;
-    const { store, clock } = this.#source;
+    const { store, clock } = this.#dependencies;
     const lastSeen = { at: '' };
     for (;;) {
       // For a container that has not started yet, the engine ends the stream at once.
@@ -194,8 +194,8 @@ class MergedLogStream {
     const query = resumeAfter === '' ? options : { ...options, since: resumeAfter, tail: -1 };
     const { signal } = this.#subscription;
     const batches = query.follow
-      ? this.#source.lines.read(task, query, signal)
-      : readExistingLines(this.#source, task, query, signal);
+      ? this.#dependencies.lines.read(task, query, signal)
+      : readExistingLines(this.#dependencies, task, query, signal);
     for await (const lines of batches) {
       this.#unreachableNodeIds.delete(task.node_id);
       const newLines = lines.filter(({ timestamp }) => resumeAfter === '' || timestamp > resumeAfter); // `since` is inclusive

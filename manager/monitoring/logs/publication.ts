@@ -16,7 +16,7 @@ import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.js';
 
 const TIMESTAMP_BYTES = 64; // RFC 3339 with nanoseconds needs about thirty
-const line = fields<LogLine>({
+const lineRule = fields<LogLine>({
   task_id: id,
   node_id: anything, // the manager knows the node by its certificate
   timestamp: plainText(TIMESTAMP_BYTES),
@@ -26,19 +26,19 @@ const line = fields<LogLine>({
     ({ length }) => length <= limits.log_published_line_bytes_max,
   ),
 });
-const size: FieldCheck<LogPublication['lines']> = rule(
+const totalSizeRule: FieldCheck<LogPublication['lines']> = rule(
   `${limits.log_publication_bytes_max} bytes at most`,
   (lines) => lines.reduce((sum, { data }) => sum + data.length, 0) <= limits.log_publication_bytes_max,
 );
-const publication = fields<LogPublication>({
+const publicationRule = fields<LogPublication>({
   subscription_id: id,
-  lines: (lines, field) => size(lines, field) ?? list(line, Infinity)(lines, field),
+  lines: (lines, field) => totalSizeRule(lines, field) ?? list(lineRule, Infinity)(lines, field),
   ended_task_ids: list(id, Infinity),
   err: anything,
 });
 
 /** Throws INVALID_FIELD. */
 export function checkPublication(published: LogPublication): void {
-  const fault = publication(published, '');
+  const fault = publicationRule(published, '');
   if (fault) throw swarmError('INVALID_FIELD', { ...fault, value: formatForDisplay(fault.value) });
 }

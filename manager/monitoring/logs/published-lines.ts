@@ -31,7 +31,7 @@ interface PublishStream {
   endCall: (error?: Error) => void;
 }
 
-const ERR_BYTES = limits.status_text_bytes_max;
+const ERROR_TEXT_BYTES_MAX = limits.status_text_bytes_max;
 
 interface PendingRequest {
   nodeId: string;
@@ -81,7 +81,10 @@ export class PublishedLineReader implements TaskLogReader {
         const { lines, err, ended_task_ids: ended } = validatePublication(next.value, taskId);
         if (lines.length > 0) yield lines;
         if (err !== '')
-          throw swarmError('ENGINE_REFUSED', { action: 'its node says', detail: truncateToBytes(err, ERR_BYTES) });
+          throw swarmError('ENGINE_REFUSED', {
+            action: 'its node says',
+            detail: truncateToBytes(err, ERROR_TEXT_BYTES_MAX),
+          });
         isComplete = ended.includes(taskId);
         if (isComplete) return;
       }

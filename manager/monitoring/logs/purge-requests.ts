@@ -60,7 +60,7 @@ async function purgeOnNode(
   purges: LogPurge[],
   signal: AbortSignal,
 ): Promise<MissingLogs[]> {
-  const limit = {
+  const timeoutOptions = {
     signal,
     ms: limits.log_purge_wait_ms,
     createTimeoutError: () => createNodeAwayError(store.view, node.id, 'no answer'),
@@ -68,7 +68,7 @@ async function purgeOnNode(
   try {
     const unreachableError = findNodeAwayError(store.view, node.id);
     if (unreachableError) throw unreachableError;
-    await runWithTimeout(clock, limit, (callSignal) =>
+    await runWithTimeout(clock, timeoutOptions, (callSignal) =>
       callNode(node.id, 'logs-purge', { purges }, { signal: callSignal }),
     );
     return [];

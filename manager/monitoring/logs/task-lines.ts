@@ -27,10 +27,10 @@ export interface LogReadDependencies {
 }
 
 /** Without follow, a node that sends nothing for this long is skipped. */
-const SILENCE_MAX: Millis = 30_000;
-const NOT_FOUND = 404;
+const IDLE_TIMEOUT: Millis = 30_000;
+const HTTP_NOT_FOUND = 404;
 /** The node cannot reach its engine. */
-const UNAVAILABLE = 503;
+const HTTP_UNAVAILABLE = 503;
 
 /** Reads a task's lines from its engine, over a connection to its node. */
 export class EngineLogReader implements TaskLogReader {
@@ -51,10 +51,10 @@ export class EngineLogReader implements TaskLogReader {
       yield* readLogs(engine, container, options, signal);
     } catch (error) {
       if (error instanceof EngineFailure) {
-        const isGone = error.statusCode === NOT_FOUND;
+        const isGone = error.statusCode === HTTP_NOT_FOUND;
         if (isGone && !this.#shouldHaveContainer(task)) return;
         if (isGone) throw swarmError('LOG_REMOVED', {});
-        if (error.statusCode !== UNAVAILABLE)
+        if (error.statusCode !== HTTP_UNAVAILABLE)
           throw swarmError('ENGINE_REFUSED', { action: 'reading logs failed', detail: error.message });
       }
       if (error instanceof SwarmError) throw error;
@@ -86,7 +86,7 @@ export async function* readExistingLines(
   const batches = lines.read(task, options, AbortSignal.any([signal, timeout.signal]))[Symbol.asyncIterator]();
   try {
     for (;;) {
-      const cancel = clock.after(SILENCE_MAX, onTimeout);
+      const cancel = clock.after(IDLE_TIMEOUT, onTimeout);
       const next = await batches.next().finally(cancel);
       timeout.signal.throwIfAborted();
       if (next.done) return;

@@ -19,7 +19,7 @@ import type { Watches } from '../../store/watches.js';
 import type { TaskLogReader } from '../logs/task-lines.js';
 import { getTaskSubjectFields } from './derive/entry-draft.js';
 
-const QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
+const LOG_QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
 
 interface Line {
   stamp: LogStamp;
@@ -59,8 +59,8 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
     try {
       const lines = await this.jobs.runWithTimeout(limits.last_lines_within_ms, (signal) => this.#read(task, signal));
       // The container still has the lines that a user has deleted (purged).
-      const purged = findPurgeCutoff(store.view.cluster()?.log_purges ?? [], task.service_name);
-      const log_lines = takeLastLines(lines.filter(({ stamp }) => stamp >= purged).map(({ text }) => text));
+      const purgeCutoff = findPurgeCutoff(store.view.cluster()?.log_purges ?? [], task.service_name);
+      const log_lines = takeLastLines(lines.filter(({ stamp }) => stamp >= purgeCutoff).map(({ text }) => text));
       if (log_lines.length === 0) return;
       await writeNotes(store, { type: 'task.last_lines', ...getTaskSubjectFields(store.view, task), log_lines });
     } catch (error) {
@@ -77,7 +77,7 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
 
   async #read(task: Task, signal: AbortSignal): Promise<Line[]> {
     let lastLines: Line[] = [];
-    for await (const part of this.options.lines.read(task, QUERY, signal)) {
+    for await (const part of this.options.lines.read(task, LOG_QUERY, signal)) {
       const batch = part.map(({ timestamp, data }) => ({
         stamp: parseLogStamp(timestamp) ?? FIRST_STAMP,
         text: truncateToBytes(data.toString(), limits.last_lines_bytes_max / 4),

@@ -138,9 +138,9 @@ export class TimelinePartition {
     return true;
   }
 
-  async #remove(count: number, knownAfter: (through: string) => CommitSpan[]): Promise<void> {
+  async #remove(count: number, computeKnownSpans: (through: string) => CommitSpan[]): Promise<void> {
     const last = this.pages.heads[count - 1];
-    if (last) await this.pages.deleteOldest(count, [this.#setKnown(knownAfter(getPositionAfterKey(last.last)))]);
+    if (last) await this.pages.deleteOldest(count, [this.#setKnown(computeKnownSpans(getPositionAfterKey(last.last)))]);
   }
 
   /**

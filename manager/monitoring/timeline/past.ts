@@ -45,20 +45,21 @@ export async function* readPastEntries(options: PastReadOptions): Batches {
  * batch is in the order of keys.
  */
 async function* readFolded(options: PastReadOptions, direction: Direction): Batches {
-  const finishMinute = (minute: TimelineEntry[]): TimelineEntry[] => {
-    const entries = toOrdered(minute, direction);
+  const finishMinute = (minuteEntries: TimelineEntry[]): TimelineEntry[] => {
+    const entries = toOrdered(minuteEntries, direction);
     return options.query.events ? entries : foldRepeats(entries);
   };
-  const minute: TimelineEntry[] = [];
+  const minuteEntries: TimelineEntry[] = [];
   for await (const batch of mergeSources(listSources(options, direction), direction)) {
     const done: TimelineEntry[][] = [];
     for (const entry of batch) {
-      if (minute[0] && getMinute(minute[0]) !== getMinute(entry)) done.push(finishMinute(minute.splice(0)));
-      minute.push(entry);
+      if (minuteEntries[0] && getMinute(minuteEntries[0]) !== getMinute(entry))
+        done.push(finishMinute(minuteEntries.splice(0)));
+      minuteEntries.push(entry);
     }
     yield toOrdered(done, direction).flat();
   }
-  yield finishMinute(minute);
+  yield finishMinute(minuteEntries);
 }
 
 const toOrdered = <Item>(items: readonly Item[], direction: Direction): Item[] =>
@@ -78,10 +79,9 @@ function listSources({ contents, query, through, now, signal }: PastReadOptions,
       if (mayPageMatch(query, head)) yield selectMatching(await read(head, query.subjects));
     }
   }
-  const inMemory = [
-    ...contents.flatMap(({ unwritten: waiting }) => waiting),
-    ...buildGapEntries(contents, through, now),
-  ].sort(compareByKey);
+  const inMemory = [...contents.flatMap(({ unwritten }) => unwritten), ...buildGapEntries(contents, through, now)].sort(
+    compareByKey,
+  );
   return [...contents.map(readPages), [selectMatching(inMemory)].values()];
 }
 
@@ -118,18 +118,18 @@ function buildGapEntries(contents: readonly BudgetSnapshot[], through: TimelineP
   );
   if (holes.length === 0) return [];
   const timedKeys = contents
-    .flatMap(({ heads, unwritten: waiting }) => [
+    .flatMap(({ heads, unwritten }) => [
       ...heads.flatMap(({ first, last, earliest, latest }) => [
         { key: first, time: earliest },
         { key: last, time: latest },
       ]),
-      ...waiting,
+      ...unwritten,
     ])
     .sort(compareByKey);
-  const buildGap = ({ after, through }: CommitSpan, only: string): TimelineEntry => {
+  const buildGap = ({ after, through }: CommitSpan, onlyBudget: string): TimelineEntry => {
     const end = timedKeys.find(({ key }) => key > through)?.time ?? now;
     const start = timedKeys.findLast(({ key }) => key <= after)?.time;
-    const facts = { ...(only && { only }), ...(start === undefined && { beginning: 'true' }) };
+    const facts = { ...(onlyBudget && { only: onlyBudget }), ...(start === undefined && { beginning: 'true' }) };
     return makeTimelineEntry({ key: buildGapKey(after), type: 'gap', time: start ?? end, last_time: end, facts });
   };
   // Both budgets miss the same commits, unless one was shrunk to free disk space. The gap then names that budget

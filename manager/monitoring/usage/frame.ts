@@ -18,17 +18,23 @@ export class UsageFrame {
   readonly #values: Float32Array;
 
   /** `previous`: the node's last frame. */
-  constructor(slot: number, host: HostSample | null, uses: ReadonlyMap<Task, Use>, previous: UsageFrame | undefined) {
+  constructor(
+    slot: number,
+    host: HostSample | null,
+    usageByTask: ReadonlyMap<Task, Use>,
+    previous: UsageFrame | undefined,
+  ) {
     this.slot = slot;
     this.host = host;
-    const tasks = [...uses.keys()];
+    const tasks = [...usageByTask.keys()];
     const previousTasks = previous ? previous.#tasks : [];
     const hasSameTasks =
       previousTasks.length === tasks.length && tasks.every(({ id }, i) => id === previousTasks[i]?.id);
     this.#tasks = hasSameTasks ? previousTasks : tasks.map(({ id, service_id }) => ({ id, service_id }));
     this.#values = new Float32Array(tasks.length * MEASURES.length);
     let offset = 0;
-    for (const use of uses.values()) for (const measure of MEASURES) this.#values[offset++] = use[measure] ?? NaN;
+    for (const use of usageByTask.values())
+      for (const measure of MEASURES) this.#values[offset++] = use[measure] ?? NaN;
   }
 
   findTaskUsage(taskId: string): Use | undefined {

@@ -73,8 +73,8 @@ export class MinuteAggregator {
   }
 
   addRequests(serviceId: string, periods: readonly TalliesByVersion[]): void {
-    const toRates = (sides: TalliesByVersion, count: number): RequestTally =>
-      scaleTally(combineVersions(sides), 1000 / (count * SAMPLE_INTERVAL));
+    const toRates = (tallies: TalliesByVersion, count: number): RequestTally =>
+      scaleTally(combineVersions(tallies), 1000 / (count * SAMPLE_INTERVAL));
     const mean = toRates(sumByVersion(periods), periods.length);
     this.#requests.set(serviceId, { mean, periods: periods.map((period) => toRates(period, 1)) });
   }

@@ -91,8 +91,8 @@ export class RecentRequests implements CanaryRequestStats, RouteResponseStats {
   /** Returns the periods of each service that has some in this time. */
   *listBetween(from: Millis, until: Millis): Iterable<[serviceId: string, RequestPeriod[]]> {
     for (const [id, { periods }] of this.#services) {
-      const found = periods.listBetween(from, until);
-      if (found.length > 0) yield [id, found];
+      const periodsInRange = periods.listBetween(from, until);
+      if (periodsInRange.length > 0) yield [id, periodsInRange];
     }
   }
   /** Returns the totals since this manager became the leader. Undefined: no proxy has reported the service. */
@@ -132,22 +132,22 @@ export class RecentRequests implements CanaryRequestStats, RouteResponseStats {
     }
   }
 
-  #add(service: Service, { at, slot }: SampleTime, samples: readonly RequestSample[]): void {
+  #add(service: Service, { at, slot: periodNumber }: SampleTime, samples: readonly RequestSample[]): void {
     const entry = this.#services.get(service.id) ?? { periods: new RequestPeriods(), total: NO_TALLIES };
     this.#services.set(service.id, entry);
-    const sides = sumByVersion(
+    const tallies = sumByVersion(
       samples.map((sample) => ({ ...NO_TALLIES, [sample.canary ? 'canary' : 'stable']: toRequestTally(sample) })),
     );
     const span = { from: at - 1000 * samples.reduce((most, { seconds }) => Math.max(most, seconds), 0), until: at };
-    addSpread(entry.periods, slot, span, sides);
+    spreadOverPeriods(entry.periods, periodNumber, span, tallies);
     // Agents resend recent samples to a new leader, and the previous leader has already counted those.
-    if (this.#clock.now() - at <= this.#getTimeAsLeader()) entry.total = addByVersion(entry.total, sides);
+    if (this.#clock.now() - at <= this.#getTimeAsLeader()) entry.total = addByVersion(entry.total, tallies);
 
     const began = service.update_status?.started_at ?? '';
     const isDuringTrial = isAwaitingPromotion(service) && span.from >= parseTime(began);
     if (!isDuringTrial || !samples.some(({ canary }) => canary)) return;
     if (entry.canaryTrial?.began !== began) entry.canaryTrial = { began, periods: new RequestPeriods() };
-    entry.canaryTrial.periods.add(slot, sides, span);
+    entry.canaryTrial.periods.add(periodNumber, tallies, span);
   }
 
   #getTimeAsLeader(): Millis {
@@ -159,16 +159,16 @@ export class RecentRequests implements CanaryRequestStats, RouteResponseStats {
  * Spreads a sample over all periods that it covers. A node that has missed a measurement reports several periods at
  * once, which must not look like a peak.
  */
-function addSpread(
+function spreadOverPeriods(
   periods: RequestPeriods,
-  slot: number,
+  periodNumber: number,
   span: RequestTimeSpan,
   { stable, canary }: TalliesByVersion,
 ): void {
   const count = Math.max(1, Math.round((span.until - span.from) / SAMPLE_INTERVAL));
   const part = { stable: scaleTally(stable, 1 / count), canary: scaleTally(canary, 1 / count) };
-  for (let back = 0; back < Math.min(count, SAMPLE_RETENTION / SAMPLE_INTERVAL); back++)
-    periods.add(slot - back, part, span);
+  for (let periodsBack = 0; periodsBack < Math.min(count, SAMPLE_RETENTION / SAMPLE_INTERVAL); periodsBack++)
+    periods.add(periodNumber - periodsBack, part, span);
 }
 
 /**
@@ -183,19 +183,19 @@ class RequestPeriods {
     return this.#sums.size === 0;
   }
 
-  add(slot: number, sides: TalliesByVersion, span: RequestTimeSpan): void {
-    const sum = this.#sums.get(slot);
+  add(periodNumber: number, tallies: TalliesByVersion, span: RequestTimeSpan): void {
+    const sum = this.#sums.get(periodNumber);
     // A node without requests does not widen `span`, the time that the counts cover.
-    if (!sum || combineVersions(sum).requests === 0) this.#sums.set(slot, { ...sides, ...span });
-    else if (combineVersions(sides).requests > 0)
-      this.#sums.set(slot, { ...addByVersion(sum, sides), ...unionSpans(sum, span) });
+    if (!sum || combineVersions(sum).requests === 0) this.#sums.set(periodNumber, { ...tallies, ...span });
+    else if (combineVersions(tallies).requests > 0)
+      this.#sums.set(periodNumber, { ...addByVersion(sum, tallies), ...unionSpans(sum, span) });
   }
 
   /** Oldest first. */
   listBetween(from: Millis, until: Millis): TimedPeriod[] {
     const periods: TimedPeriod[] = [];
-    for (const [slot, sum] of this.#sums) {
-      const at = slot * SAMPLE_INTERVAL;
+    for (const [periodNumber, sum] of this.#sums) {
+      const at = periodNumber * SAMPLE_INTERVAL;
       if (at >= from && at < until) periods.push({ at, ...sum });
     }
     return periods.sort((a, b) => a.at - b.at);
@@ -203,7 +203,8 @@ class RequestPeriods {
 
   /** Forgets what is further from `now` than `span`, also in the future: the clock may have been set back. */
   prune(now: Millis, span: Millis): void {
-    for (const slot of this.#sums.keys()) if (Math.abs(slot * SAMPLE_INTERVAL - now) > span) this.#sums.delete(slot);
+    for (const periodNumber of this.#sums.keys())
+      if (Math.abs(periodNumber * SAMPLE_INTERVAL - now) > span) this.#sums.delete(periodNumber);
   }
 }
 

@@ -83,12 +83,12 @@ export class RecentUsage implements LeaderLoop {
     const previous = samples.frames.at(-1);
     const slot = assignSlot(at, previous && { slot: previous.slot, at: samples.at });
     if (previous && slot <= previous.slot) return;
-    const uses = new Map<Task, Use>();
+    const usageByTask = new Map<Task, Use>();
     for (const { task_id, use } of tasks) {
       const task = this.#view.tasks.get(task_id);
-      if (use && task?.node_id === nodeId) uses.set(task, use);
+      if (use && task?.node_id === nodeId) usageByTask.set(task, use);
     }
-    samples.frames.push(new UsageFrame(slot, host, uses, previous));
+    samples.frames.push(new UsageFrame(slot, host, usageByTask, previous));
     samples.at = at;
     this.#nodes.set(nodeId, samples);
     this.requests.addSamples(nodeId, { at, slot }, requests);
@@ -161,9 +161,9 @@ export class RecentUsage implements LeaderLoop {
       sums.add(nodeId, this.#listFrames(nodeId, at, at + MINUTE));
       await sleep(this.#clock, 0, signal); // all nodes in one turn would hold up the leader
     }
-    const routed = this.requests.listBetween(at, at + MINUTE);
+    const requestPeriods = this.requests.listBetween(at, at + MINUTE);
     await runInSlices(
-      forEachInSteps(routed, ([id, periods]) => sums.addRequests(id, periods)),
+      forEachInSteps(requestPeriods, ([id, periods]) => sums.addRequests(id, periods)),
       this.#clock,
       signal,
     );

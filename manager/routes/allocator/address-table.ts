@@ -144,13 +144,13 @@ export function findPoolSubnet({ spec, state }: Pick<Network, 'spec' | 'state'>)
   return spec.ingress || spec.ipam?.configs.some((config) => config.subnet === subnet) ? undefined : subnet;
 }
 
-const NOTHING: readonly Assignment[] = [];
+const NO_ASSIGNMENTS: readonly Assignment[] = [];
 
 const listTaskAssignments = (task: Task): readonly Assignment[] =>
-  holdsAddresses(task) ? toAssignments(task.networks) : NOTHING;
+  holdsAddresses(task) ? toAssignments(task.networks) : NO_ASSIGNMENTS;
 const listNodeAssignments = (node: Node): readonly Assignment[] => toAssignments(node.attachments);
 const listServiceAssignments = ({ endpoint }: Service): readonly Assignment[] =>
-  endpoint?.virtual_ips.map(({ network_id, addr }) => [network_id, addr] as const) ?? NOTHING;
+  endpoint?.virtual_ips.map(({ network_id, addr }) => [network_id, addr] as const) ?? NO_ASSIGNMENTS;
 const toAssignments = (attachments: Task['networks']): readonly Assignment[] =>
   attachments.flatMap(({ network_id, addresses }) => addresses.map((address) => [network_id, address] as const));
 
@@ -161,9 +161,9 @@ function getBeforeAndAfter<T>(
 ): [readonly Assignment[], readonly Assignment[]] {
   switch (event.action) {
     case 'create':
-      return [NOTHING, listAssignments(event.object)];
+      return [NO_ASSIGNMENTS, listAssignments(event.object)];
     case 'remove':
-      return [listAssignments(event.object), NOTHING];
+      return [listAssignments(event.object), NO_ASSIGNMENTS];
     case 'update':
       return [listAssignments(event.old), listAssignments(event.object)];
   }

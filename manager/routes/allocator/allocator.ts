@@ -31,7 +31,7 @@ import { supportsExtensions } from './nodes.js';
 import { needsAddresses } from './tasks.js';
 import { ANY_CHANGE, getAddressResource, MESH_ADDRESSES, FREE_PORT, FREE_SUBNET } from './wait-list.js';
 
-const KEY = 'what is due';
+const WORK_QUEUE_KEY = 'what is due';
 
 export class Allocator extends KeyedLoop {
   readonly name = 'allocator';
@@ -104,16 +104,16 @@ export class Allocator extends KeyedLoop {
       services: toIds(view.services.values()),
       tasks: toIds([...view.tasks.values()].filter(needsAddresses)),
     });
-    this.enqueue(KEY);
+    this.enqueue(WORK_QUEUE_KEY);
   }
   #enqueueIfDue(): void {
-    if (!this.#queue.isEmpty) this.enqueue(KEY);
+    if (!this.#queue.isEmpty) this.enqueue(WORK_QUEUE_KEY);
   }
 
   protected readonly watches: Watches = {
     cluster: () => {
       this.#queue.wake(FREE_SUBNET); // its address pools may have changed
-      this.enqueue(KEY); // it may lack the ingress network
+      this.enqueue(WORK_QUEUE_KEY); // it may lack the ingress network
     },
     network: (event) => this.#handleEvent(event, () => this.#handleNetworkEvent(event)),
     node: (event) => this.#handleEvent(event, () => this.#handleNodeEvent(event)),

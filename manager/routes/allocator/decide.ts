@@ -117,18 +117,18 @@ class AllocationPass implements AllocationResult {
    * transaction.
    */
   checkServices(ids: readonly string[]): void {
-    const search = new PortSearch(this.#view);
-    const others: StoreChange[] = [];
+    const portSearch = new PortSearch(this.#view);
+    const laterChanges: StoreChange[] = [];
     for (const service of ids.flatMap((id) => this.#view.services.get(id) ?? [])) {
-      const { endpoint, shortages } = allocateEndpoint(service, this.#view, this.#draft, search);
+      const { endpoint, shortages } = allocateEndpoint(service, this.#view, this.#draft, portSearch);
       this.#shortages.set(service.id, shortages[0]?.message ?? '');
       if (shortages.length > 0)
-        this.blocked.push({ kind: 'services', id: service.id, awaited: shortages.map(({ resource: of }) => of) });
+        this.blocked.push({ kind: 'services', id: service.id, awaited: shortages.map(({ resource }) => resource) });
       if (isSameMessage(endpoint, service.endpoint)) continue;
-      const changes = releasesResources(service.endpoint, endpoint) ? this.changes : others;
+      const changes = releasesResources(service.endpoint, endpoint) ? this.changes : laterChanges;
       changes.push({ action: 'update', kind: 'service', object: { ...service, endpoint } });
     }
-    this.changes.push(...others);
+    this.changes.push(...laterChanges);
   }
 
   checkTasks(ids: readonly string[], now: Millis): void {

@@ -16,17 +16,18 @@ export const isClosedExtension = ({ spec, pending_delete }: Network): boolean =>
 /** A search that visits each address of a pool once. */
 class PoolCursor {
   readonly taken = new Set<number>();
-  readonly #free: Iterator<number, undefined>;
-  #found: number | undefined;
+  readonly #freeOffsets: Iterator<number, undefined>;
+  #nextFreeOffset: number | undefined;
 
   constructor(pool: SubnetAddressPool) {
-    this.#free = pool.listFreeOffsets();
+    this.#freeOffsets = pool.listFreeOffsets();
   }
   /** Returns the same address until it is taken. */
   find(): number | undefined {
-    this.#found ??= this.#free.next().value;
-    while (this.#found !== undefined && this.taken.has(this.#found)) this.#found = this.#free.next().value;
-    return this.#found;
+    this.#nextFreeOffset ??= this.#freeOffsets.next().value;
+    while (this.#nextFreeOffset !== undefined && this.taken.has(this.#nextFreeOffset))
+      this.#nextFreeOffset = this.#freeOffsets.next().value;
+    return this.#nextFreeOffset;
   }
 }
 
@@ -42,7 +43,7 @@ export class AddressDraft {
    * none left.
    */
   take(networkIds: readonly string[]): { addresses: string[][] } | { exhausted: string } {
-    const found: { pool: SubnetAddressPool; offset: number }[][] = [];
+    const offsetsByNetwork: { pool: SubnetAddressPool; offset: number }[][] = [];
     for (const networkId of networkIds) {
       const inNetwork = [];
       for (const pool of this.#table.getPools(networkId)) {
@@ -50,10 +51,10 @@ export class AddressDraft {
         if (offset === undefined) return { exhausted: networkId };
         inNetwork.push({ pool, offset });
       }
-      found.push(inNetwork);
+      offsetsByNetwork.push(inNetwork);
     }
-    for (const { pool, offset } of found.flat()) this.#ensureCursor(pool).taken.add(offset);
-    return { addresses: found.map((picks) => picks.map(({ pool, offset }) => pool.formatAddress(offset))) };
+    for (const { pool, offset } of offsetsByNetwork.flat()) this.#ensureCursor(pool).taken.add(offset);
+    return { addresses: offsetsByNetwork.map((picks) => picks.map(({ pool, offset }) => pool.formatAddress(offset))) };
   }
   hasRange(networkId: string): boolean {
     const [pool] = this.#table.getPools(networkId);

@@ -26,8 +26,8 @@ export function planNewCluster(
 ): StoreChange[] {
   const object: Cluster = { ...cluster, ingress_made: true };
   const network = buildIngressNetwork(generateId(random), ipv6);
-  const others = founder && { taken: [], requested: [], ...founder };
-  const state = others ? allocateNetworkState(network, cluster, others, { lastVni: 0, lastSubnet: '' }) : null;
+  const exclusions = founder && { taken: [], requested: [], ...founder };
+  const state = exclusions ? allocateNetworkState(network, cluster, exclusions, { lastVni: 0, lastSubnet: '' }) : null;
   return [{ action: 'create', kind: 'cluster', object }, toCreateChange({ ...network, state })];
 }
 

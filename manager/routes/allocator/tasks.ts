@@ -54,8 +54,8 @@ export function allocateTask(
     return toWaiting([], 'not prepared ahead, since half of the addresses of a network are in use');
   const taken = draft.take(attachments.map(({ target }) => target));
   if ('exhausted' in taken) {
-    const { resource: of, message } = draft.describeShortage(must(view.networks.get(taken.exhausted), 'a network'));
-    return toWaiting([of], message);
+    const { resource, message } = draft.describeShortage(must(view.networks.get(taken.exhausted), 'a network'));
+    return toWaiting([resource], message);
   }
   const networks = attachments.map(({ target, aliases, driver_opts }, index) => ({
     network_id: target,

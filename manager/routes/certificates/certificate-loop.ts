@@ -24,7 +24,7 @@ import { withNextAdviceTime, withAdvice, withIssued } from './issued.js';
 import { findIssuerConfig, type IssuerConfig } from './issuer-config.js';
 import { generateIssuerKeys, generateKeyPem, signWithInternalIssuer } from './issuers.js';
 import { planCertificateStep, type IssuanceContext, type CertificateStep } from './next-step.js';
-import { OrderDriver, withNewOrder } from './order.js';
+import { AcmeOrderRunner, withNewOrder } from './order.js';
 import {
   findOngoingOutage,
   computePollDelay,
@@ -192,7 +192,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     const { clock } = this.options;
     const { signal } = this.jobs;
     const authority = await this.#getAuthority(step.config);
-    const record = await new OrderDriver(step, step.order, {
+    const record = await new AcmeOrderRunner(step, step.order, {
       authority,
       dnsChallenges: this.#dnsChallenges,
       clock,

@@ -14,13 +14,13 @@ import { withExpense } from './rate-limits.js';
 const ADVICE_INTERVAL: Millis = 12 * HOUR;
 
 export function toIssuedCertificate(
-  site: SitePem,
+  parsed: SitePem,
   { key, issuer_id, profile }: Pick<IssuedCertificate, 'key' | 'issuer_id' | 'profile'>,
 ): IssuedCertificate {
-  const times = { not_before: formatRfc3339(site.notBefore), not_after: formatRfc3339(site.notAfter) };
-  const renew_at = formatRfc3339(computeRenewalTime(site));
+  const times = { not_before: formatRfc3339(parsed.notBefore), not_after: formatRfc3339(parsed.notAfter) };
+  const renew_at = formatRfc3339(computeRenewalTime(parsed));
   return {
-    chain: site.chain,
+    chain: parsed.chain,
     key,
     issuer_id,
     profile,
@@ -36,8 +36,8 @@ export function toIssuedCertificate(
  * Keeps a user's own certificate after its route has switched to an issuer. No issuer has signed it, so it is due for
  * renewal at once.
  */
-export const adoptUserCertificate = (site: SitePem): IssuedCertificate =>
-  toIssuedCertificate(site, { key: site.pem.slice(site.chain.length), issuer_id: '', profile: '' });
+export const adoptUserCertificate = (parsed: SitePem): IssuedCertificate =>
+  toIssuedCertificate(parsed, { key: parsed.pem.slice(parsed.chain.length), issuer_id: '', profile: '' });
 
 /**
  * Adds the id by which advice is requested (RFC 9773, section 4.1): the id of the issuer's key, and the serial number

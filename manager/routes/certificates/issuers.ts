@@ -48,7 +48,7 @@ export async function signWithInternalIssuer(
   const root = { certificatePem: issuer.root, keyPem: issuer.key };
   const names = { name: host.slice(0, COMMON_NAME_MAX), hosts: [host] };
   const chain = await issueApiTlsCertificate(root, csr, names, { now, lifetime: INTERNAL_LIFETIME }, random);
-  const site = readSitePem(Buffer.from(chain + key));
-  assert(!('fault' in site), 'the cluster can read its own certificate');
-  return toIssuedCertificate(site, { key, issuer_id: issuer.id, profile: '' });
+  const parsed = readSitePem(Buffer.from(chain + key));
+  assert(!('fault' in parsed), 'the cluster can read its own certificate');
+  return toIssuedCertificate(parsed, { key, issuer_id: issuer.id, profile: '' });
 }

@@ -16,11 +16,11 @@ import type { IssuedCertificate, Issuer, SiteCertificate } from '../../../proto/
 import { adoptUserCertificate } from './issued.js';
 import { isInternalIssuer, type IssuerConfig } from './issuer-config.js';
 import {
-  findLongestHold,
+  findLongestRateLimitDelay,
   getLastValidationTime,
   getRetryTime,
   VALIDATION_LIMIT,
-  type IssuanceHold,
+  type IssuanceDelay,
 } from './rate-limits.js';
 import { CLEAR_DIGEST, type SelfCheck } from './self-check.js';
 
@@ -167,31 +167,31 @@ function planWhenDue(context: IssuanceContext, { lastCheck }: HostObservations, 
 
   if (lastCheck?.thumbprint !== issuer.thumbprint || now >= lastCheck.staleAt) return { do: 'look', ...context };
   const { check, staleAt } = lastCheck;
-  const hold = listHolds(context, lastCheck).find(({ until }) => now < until);
-  if (!hold) return order ? { do: 'continue', ...context, order } : { do: 'begin', ...context, check };
-  const obstacle = [check.obstacle, hold.why].filter(Boolean).join('; ');
+  const delay = listDelays(context, lastCheck).find(({ until }) => now < until);
+  if (!delay) return order ? { do: 'continue', ...context, order } : { do: 'begin', ...context, check };
+  const obstacle = [check.obstacle, delay.why].filter(Boolean).join('; ');
   const updated = { ...record, obstacle, node_addresses: check.nodeAddresses };
-  return isDeepStrictEqual(updated, record) ? wait(Math.min(hold.until, staleAt)) : { do: 'store', record: updated };
+  return isDeepStrictEqual(updated, record) ? wait(Math.min(delay.until, staleAt)) : { do: 'store', record: updated };
 }
 
 /**
  * Returns the reasons that may delay a validation after a self-check, each with its end. The check's verdict is
  * `blocked` if a validation will fail, and `doubtful` if it probably will. A fully successful check has CLEAR_DIGEST.
  */
-function listHolds({ record, config, issuer }: IssuanceContext, { check, since }: TimedSelfCheck): IssuanceHold[] {
+function listDelays({ record, config, issuer }: IssuanceContext, { check, since }: TimedSelfCheck): IssuanceDelay[] {
   if (check.verdict === 'blocked') return [{ until: Infinity, why: '' }];
-  const holds: IssuanceHold[] = [];
+  const delays: IssuanceDelay[] = [];
   // Some routers answer by themselves to requests from inside their network, so even a doubtful name is tried now and
   // then.
   if (check.verdict === 'doubtful')
-    holds.push({ until: Math.max(since + HOUR, getLastValidationTime(record, issuer) + DAY), why: '' });
-  if (record.order) return holds;
+    delays.push({ until: Math.max(since + HOUR, getLastValidationTime(record, issuer) + DAY), why: '' });
+  if (record.order) return delays;
   const { setback } = record;
   // After a failure of DNS-01, HTTP-01 waits for the backoff. Otherwise the two would alternate without any delay.
   const mayRetryEarly =
     check.proofName !== undefined ||
     (!setback?.by_dns && (check.digest === CLEAR_DIGEST || (setback?.count ?? 0) < EARLY_RETRIES_MAX));
   const hasChanged = mayRetryEarly && check.digest !== setback?.sight;
-  if (!hasChanged) holds.push({ until: getRetryTime(setback, config.digest), why: '' });
-  return [...holds, findLongestHold(record, issuer)];
+  if (!hasChanged) delays.push({ until: getRetryTime(setback, config.digest), why: '' });
+  return [...delays, findLongestRateLimitDelay(record, issuer)];
 }

@@ -63,7 +63,7 @@ export function withNewOrder(
   };
 }
 
-export class OrderDriver {
+export class AcmeOrderRunner {
   readonly #context: IssuanceContext;
   readonly #order: CertificateOrder;
   readonly #authority: AcmeAuthority;
@@ -193,14 +193,14 @@ export class OrderDriver {
   #acceptCertificate(chain: string): SiteCertificate {
     const { record } = this.#context;
     const now = this.#clock.now();
-    const site = readSitePem(Buffer.from(`${chain}\n${this.#order.key}`));
+    const parsed = readSitePem(Buffer.from(`${chain}\n${this.#order.key}`));
     const unusable = (why: string) =>
       this.#withFailure({ problem: `the answer of the authority cannot be used: ${why}` });
-    if ('fault' in site) return unusable(site.why);
-    if (!certificateCoversHost(site.leaf, record.host)) return unusable('its certificate is for another name');
-    if (now >= site.notAfter) return unusable("its certificate has expired. Check the leader's clock");
-    const issued = { ...toIssuedCertificate(site, this.#order), by_dns: this.#order.proof_name !== '' };
-    return withIssued(record, withRenewalId(issued, site, now), now);
+    if ('fault' in parsed) return unusable(parsed.why);
+    if (!certificateCoversHost(parsed.leaf, record.host)) return unusable('its certificate is for another name');
+    if (now >= parsed.notAfter) return unusable("its certificate has expired. Check the leader's clock");
+    const issued = { ...toIssuedCertificate(parsed, this.#order), by_dns: this.#order.proof_name !== '' };
+    return withIssued(record, withRenewalId(issued, parsed, now), now);
   }
 
   #withPollTime(at: Millis | undefined, orderFields?: Partial<CertificateOrder>): SiteCertificate | undefined {

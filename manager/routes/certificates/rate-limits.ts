@@ -24,7 +24,7 @@ const ISSUANCE_LIMIT: RateLimit = { count: 5, within: 7 * DAY };
 const ORDER_LIMIT: RateLimit = { count: 300, within: 3 * HOUR };
 const ORDER_COST = ORDER_LIMIT.within / ORDER_LIMIT.count;
 
-export interface IssuanceHold {
+export interface IssuanceDelay {
   until: Millis;
   why: string;
 }
@@ -33,7 +33,7 @@ const parseTimeOrZero = (text: string | undefined): Millis => (text ? parseTime(
 const listExpenseTimes = ({ id }: Pick<Issuer, 'id'>, expenses: readonly Expense[]): Millis[] =>
   expenses.filter(({ issuer_id }) => issuer_id === id).map(({ at }) => parseTime(at));
 
-function computeFreeTime(times: readonly Millis[], { count, within }: RateLimit): Millis {
+function computeLimitEnd(times: readonly Millis[], { count, within }: RateLimit): Millis {
   const oldest = times.at(-count);
   return oldest === undefined ? 0 : oldest + within;
 }
@@ -42,19 +42,19 @@ export const getLastValidationTime = (record: SiteCertificate, issuer: Issuer): 
   listExpenseTimes(issuer, record.validations).at(-1) ?? 0;
 
 /** Returns the limit that holds back a new order longest. Its time may have passed. */
-export function findLongestHold(record: SiteCertificate, issuer: Issuer): IssuanceHold {
+export function findLongestRateLimitDelay(record: SiteCertificate, issuer: Issuer): IssuanceDelay {
   const { issued, validations } = record;
   const issuances = listExpenseTimes(issuer, record.issuances);
   const isRenewal = issued?.issuer_id === issuer.id;
   // Private authorities may give certificates for a day. The weekly limit must not let these expire.
   const regularRenewalAt = isRenewal ? (issuances.at(-1) ?? 0) + getLifetime(parseValidity(issued)) / 3 : Infinity;
-  const holds: [IssuanceHold, ...IssuanceHold[]] = [
+  const delays: [IssuanceDelay, ...IssuanceDelay[]] = [
     {
-      until: computeFreeTime(listExpenseTimes(issuer, validations), VALIDATION_LIMIT),
+      until: computeLimitEnd(listExpenseTimes(issuer, validations), VALIDATION_LIMIT),
       why: `it waits, since ${VALIDATION_LIMIT.count} validations have failed within an hour`,
     },
     {
-      until: Math.min(computeFreeTime(issuances, ISSUANCE_LIMIT), regularRenewalAt),
+      until: Math.min(computeLimitEnd(issuances, ISSUANCE_LIMIT), regularRenewalAt),
       why: `it waits, since it got ${ISSUANCE_LIMIT.count} certificates within a week`,
     },
     {
@@ -62,7 +62,7 @@ export function findLongestHold(record: SiteCertificate, issuer: Issuer): Issuan
       why: `it waits for its turn, since the authority allows ${ORDER_LIMIT.count} new orders in 3 hours`,
     },
   ];
-  return holds.reduce((longest, hold) => (hold.until > longest.until ? hold : longest));
+  return delays.reduce((longest, delay) => (delay.until > longest.until ? delay : longest));
 }
 
 export const withOrderCounted = (issuer: Issuer, now: Millis): Issuer => ({
@@ -73,11 +73,11 @@ export const withOrderCounted = (issuer: Issuer, now: Millis): Issuer => ({
 /** Adds an expense. Keeps as many for each issuer as any limit counts. */
 export function withExpense(expenses: readonly Expense[], issuerId: string, now: Millis): Expense[] {
   const recent = expenses.filter(({ at }) => parseTime(at) > now - ISSUANCE_LIMIT.within);
-  const ofIssuer = [
+  const issuerExpenses = [
     ...recent.filter(({ issuer_id }) => issuer_id === issuerId),
     { issuer_id: issuerId, at: formatRfc3339(now) },
   ];
-  return [...recent.filter(({ issuer_id }) => issuer_id !== issuerId), ...ofIssuer.slice(-ISSUANCE_LIMIT.count)];
+  return [...recent.filter(({ issuer_id }) => issuer_id !== issuerId), ...issuerExpenses.slice(-ISSUANCE_LIMIT.count)];
 }
 
 /** Returns the delay between two checks of something that has not changed for the time `waited`. */

@@ -12,7 +12,7 @@ import { computeShortDigest } from '../outbound/digest.js';
 import type { ChallengeProbeResult, ChallengeProbe } from './probe.js';
 
 /** How many addresses of a name are probed, and how many proxies. */
-const PROBED_MAX = 8;
+const PROBED_ADDRESSES_MAX = 8;
 export const CLEAR_DIGEST = 'clear';
 
 export interface SelfCheck {
@@ -55,10 +55,10 @@ const hasServingProxy = (node: Node): boolean => runsProxy(node) && node.descrip
 const hasRightAnswer = ({ answer }: AddressResult): boolean => answer.is === 'right';
 const findNodeByAddress = (address: string, nodes: readonly Node[]): Node | undefined => {
   // A host that has joined again is also listed as the node that it was before.
-  const found = nodes.filter((node) =>
+  const matchingNodes = nodes.filter((node) =>
     [node.status.addr, node.description?.data_path_addr, ...listPublicAddresses(node)].includes(address),
   );
-  return found.find(isUp) ?? found[0];
+  return matchingNodes.find(isUp) ?? matchingNodes[0];
 };
 
 export const matchNodeAddresses = (addresses: readonly string[], nodes: readonly Node[]): NodeAddress[] =>
@@ -88,7 +88,7 @@ export async function runSelfCheck(
 
   const probeAll = (targets: readonly string[]): Promise<AddressResult[]> =>
     Promise.all(
-      targets.slice(0, PROBED_MAX).map(async (address) => {
+      targets.slice(0, PROBED_ADDRESSES_MAX).map(async (address) => {
         return {
           address,
           node: findNodeByAddress(address, nodes),

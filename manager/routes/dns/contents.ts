@@ -27,14 +27,14 @@ export class ZoneContents {
   readonly #zone: string;
   readonly #owner: string;
   readonly #records: Map<string, DnsRecord[]>;
-  readonly #marks: Map<string, OwnershipMark[]>;
+  readonly #ownershipMarks: Map<string, OwnershipMark[]>;
 
   /** `owner`: the id of this cluster. */
   constructor(zone: string, owner: string, records: readonly DnsRecord[]) {
     this.#zone = zone;
     this.#owner = owner;
     this.#records = groupBy(records, ({ name }) => name);
-    this.#marks = groupBy(
+    this.#ownershipMarks = groupBy(
       records.flatMap((record) => parseMark(record) ?? []),
       ({ name }) => name,
     );
@@ -42,7 +42,7 @@ export class ZoneContents {
 
   /** Returns the names that have a mark of this cluster. */
   listMarkedNames(): string[] {
-    return [...this.#marks].flatMap(([name, marks]) =>
+    return [...this.#ownershipMarks].flatMap(([name, marks]) =>
       marks.some(({ owner }) => owner === this.#owner) ? [name] : [],
     );
   }
@@ -63,7 +63,7 @@ export class ZoneContents {
   }
 
   #classifyRecords(name: string): Pick<NameRecords, 'own' | 'ownMarks' | 'foreign'> {
-    const marks = this.#marks.get(name) ?? [];
+    const marks = this.#ownershipMarks.get(name) ?? [];
     const ownMarks = marks.filter(({ owner }) => owner === this.#owner);
     const addressRecords = (this.#records.get(name) ?? []).filter(
       (item) => isAddressRecord(item) || item.type === 'CNAME',

@@ -32,7 +32,7 @@ export interface NamePlan extends RecordChange {
 }
 
 const NO_CHANGE: RecordChange = { remove: [], add: [] };
-const UNCOVERED_WARNING =
+const CLOUDFLARE_DEPTH_WARNING =
   "Cloudflare's free certificate covers only one level of subdomains, so HTTPS needs an advanced certificate there, or the proxy turned off";
 
 /**
@@ -53,51 +53,58 @@ export function listNamesToPlan({ desiredStates, contents }: ZonePlanInput): str
  */
 export function planName(input: ZonePlanInput, name: string): NamePlan {
   const { zone, desiredStates, contents } = input;
-  const found = contents.getNameRecords(name);
+  const nameRecords = contents.getNameRecords(name);
   const desired = desiredStates.get(name);
-  if (desired === undefined || desired === 'unmanaged') return planUnwanted(input, name, found, desired);
+  if (desired === undefined || desired === 'unmanaged') return planUnwanted(input, name, nameRecords, desired);
   const toPlan = (state: DnsName['state'], detail: string, change = NO_CHANGE): NamePlan => ({
     name,
     outcome: { name, state, detail, unused_since: '' },
     ...change,
   });
-  if (found.delegation !== undefined) return toPlan('failed', `other name servers answer for ${found.delegation}`);
-  const conflicting = [...found.foreign, ...found.hidden];
+  if (nameRecords.delegation !== undefined)
+    return toPlan('failed', `other name servers answer for ${nameRecords.delegation}`);
+  const conflicting = [...nameRecords.foreign, ...nameRecords.hidden];
   const isTakenOver = zone.takeovers.some((item) => item.name === name && haveSameKeys(item.records, conflicting));
-  const isOurs = found.own.length > 0 || (found.ownMarks.length > 0 && found.foreign.length === 0);
+  const isOurs = nameRecords.own.length > 0 || (nameRecords.ownMarks.length > 0 && nameRecords.foreign.length === 0);
   if (!isTakenOver && !isOurs) {
     // Whoever has replaced all of our records has taken the name back.
     if (conflicting.length > 0)
-      return toPlan('foreign', describeForeignRecords(conflicting, name), { remove: found.ownMarks, add: [] });
+      return toPlan('foreign', describeForeignRecords(conflicting, name), { remove: nameRecords.ownMarks, add: [] });
     if (desired === 'forbidden') return toPlan('forbidden', 'only the role deploy asks for it');
   }
   if (listPublishedAddresses(zone.status.addresses).length === 0) return toPlan('waiting', 'no proxy serves yet');
-  const others =
-    isTakenOver || found.foreign.length === 0 ? '' : `it also has ${describeForeignRecords(found.foreign, name)}`;
-  const uncovered = isProxied(zone, found) && getDepthInZone(zone, name) > 1 ? UNCOVERED_WARNING : '';
+  const foreignRecordsNote =
+    isTakenOver || nameRecords.foreign.length === 0
+      ? ''
+      : `it also has ${describeForeignRecords(nameRecords.foreign, name)}`;
+  const certificateWarning =
+    isProxied(zone, nameRecords) && getDepthInZone(zone, name) > 1 ? CLOUDFLARE_DEPTH_WARNING : '';
   return toPlan(
     'kept',
-    [others, uncovered].filter(Boolean).join('; '),
-    buildRecordChange(input, name, found, isTakenOver),
+    [foreignRecordsNote, certificateWarning].filter(Boolean).join('; '),
+    buildRecordChange(input, name, nameRecords, isTakenOver),
   );
 }
 
 function planUnwanted(
   input: ZonePlanInput,
   name: string,
-  found: NameRecords,
+  nameRecords: NameRecords,
   desired: DesiredNameState | undefined,
 ): NamePlan {
   const { zone, now } = input;
   const release = (remove: DnsRecord[]): NamePlan => ({ name, outcome: undefined, remove, add: [] });
   // A change of the settings must not take a site offline.
-  if (desired === 'unmanaged' || zone.spec.keeps === 'nothing' || found.own.length === 0)
-    return release(found.ownMarks);
+  if (desired === 'unmanaged' || zone.spec.keeps === 'nothing' || nameRecords.own.length === 0)
+    return release(nameRecords.ownMarks);
   const unused_since = zone.status.names.find((item) => item.name === name)?.unused_since || formatRfc3339(now);
-  if (now >= parseTime(unused_since) + limits.dns_unused_ms) return release([...found.own, ...found.ownMarks]);
+  if (now >= parseTime(unused_since) + limits.dns_unused_ms)
+    return release([...nameRecords.own, ...nameRecords.ownMarks]);
   const outcome: DnsName = { name, state: 'unused', detail: 'no route has it, so its records go soon', unused_since };
   const change =
-    listPublishedAddresses(zone.status.addresses).length > 0 ? buildRecordChange(input, name, found, false) : NO_CHANGE;
+    listPublishedAddresses(zone.status.addresses).length > 0
+      ? buildRecordChange(input, name, nameRecords, false)
+      : NO_CHANGE;
   return { name, outcome, ...change };
 }
 
@@ -114,20 +121,22 @@ const getDepthInZone = (zone: DnsZone, name: string): number =>
 function buildRecordChange(
   { zone, owner }: ZonePlanInput,
   name: string,
-  found: NameRecords,
+  nameRecords: NameRecords,
   isTakenOver: boolean,
 ): RecordChange {
-  const proxied = isProxied(zone, found);
-  const staying = isTakenOver ? [] : found.foreign.filter(isAddressRecord).map(({ value }) => value);
-  const addresses = listPublishedAddresses(zone.status.addresses).filter((address) => !staying.includes(address));
+  const proxied = isProxied(zone, nameRecords);
+  const foreignAddresses = isTakenOver ? [] : nameRecords.foreign.filter(isAddressRecord).map(({ value }) => value);
+  const addresses = listPublishedAddresses(zone.status.addresses).filter(
+    (address) => !foreignAddresses.includes(address),
+  );
   const { ttl } = zone.spec;
   const records = addresses.map((value) => ({ name, type: value.includes(':') ? 'AAAA' : 'A', value, ttl, proxied }));
   const [current, desired] = [
-    [...found.own, ...found.ownMarks],
+    [...nameRecords.own, ...nameRecords.ownMarks],
     [...records, buildMarkRecord(name, owner, addresses)],
   ];
   return {
-    remove: [...(isTakenOver ? found.foreign : []), ...subtractRecords(current, desired)],
+    remove: [...(isTakenOver ? nameRecords.foreign : []), ...subtractRecords(current, desired)],
     add: subtractRecords(desired, current),
   };
 }
@@ -138,8 +147,8 @@ const isSameRecord = (a: DnsRecord, b: DnsRecord): boolean =>
   a.proxied === b.proxied &&
   (a.ttl === b.ttl || a.proxied || a.type === 'TXT');
 
-const subtractRecords = (all: readonly DnsRecord[], others: readonly DnsRecord[]): DnsRecord[] =>
-  all.filter((item) => !others.some((other) => isSameRecord(item, other)));
+const subtractRecords = (all: readonly DnsRecord[], foreignRecordsNote: readonly DnsRecord[]): DnsRecord[] =>
+  all.filter((item) => !foreignRecordsNote.some((other) => isSameRecord(item, other)));
 
 const haveSameKeys = (a: readonly DnsRecord[], b: readonly DnsRecord[]): boolean =>
   a.map(toDnsRecordKey).sort().join('\n') === b.map(toDnsRecordKey).sort().join('\n');

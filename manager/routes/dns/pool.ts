@@ -37,8 +37,8 @@ export function computeNextPool(previous: Pool, health: ReadonlyMap<string, Addr
   const eligible = unpublished.filter((entry) => computeRepublishTime(entry) <= now);
   // An address that flaps is better than none.
   for (const entry of eligible.length > 0 || published.some(isWorking) ? eligible : unpublished) {
-    const family = published.filter(({ address }) => address.includes(':') === entry.address.includes(':'));
-    if (family.length >= limits.dns_addresses_max) continue;
+    const sameFamily = published.filter(({ address }) => address.includes(':') === entry.address.includes(':'));
+    if (sameFamily.length >= limits.dns_addresses_max) continue;
     published.push(entry);
     pool.set(entry.address, { ...entry, is_published: true, cached_until: '' });
   }

@@ -102,11 +102,11 @@ export class DnsRecordLoop extends KeyedLoop<Options> {
     const nextPoolCheck = getNextPoolCheckTime(addresses, clock.now()) - clock.now() + clock.monotonic();
 
     const state = await this.#ensureProviderState(zone);
-    const subject = [zone.spec, zone.takeovers, desiredStates, listPublishedAddresses(addresses)];
-    const isDue = clock.monotonic() >= state.dueAt || !isDeepStrictEqual(subject, state.subject);
+    const roundInputs = [zone.spec, zone.takeovers, desiredStates, listPublishedAddresses(addresses)];
+    const isDue = clock.monotonic() >= state.dueAt || !isDeepStrictEqual(roundInputs, state.subject);
     if (isDue && clock.monotonic() >= state.notBefore) {
       const delay = await this.#runRound(zone, desiredStates, state);
-      Object.assign(state, { subject, dueAt: clock.monotonic() + delay });
+      Object.assign(state, { subject: roundInputs, dueAt: clock.monotonic() + delay });
     }
     this.enqueueAfter(
       id,

@@ -45,12 +45,12 @@ export async function runRound(
     const unused_since = previous?.unused_since ?? '';
     return { name, state: detail ? 'failed' : 'waiting', detail: detail ?? 'other names come first', unused_since };
   };
-  const excess = allNames.slice(limits.dns_names_max, limits.dns_names_max + 1).map((name): DnsName => {
+  const overLimitStatus = allNames.slice(limits.dns_names_max, limits.dns_names_max + 1).map((name): DnsName => {
     const more = allNames.length - limits.dns_names_max - 1;
     const detail = `a zone keeps at most ${limits.dns_names_max} names${more > 0 ? `; ${more} more are left out` : ''}`;
     return { name, state: 'failed', detail, unused_since: '' };
   });
-  const names = [...plans.flatMap((plan) => getNameStatus(plan) ?? []), ...excess]
+  const names = [...plans.flatMap((plan) => getNameStatus(plan) ?? []), ...overLimitStatus]
     .map((entry) => ({ ...entry, detail: truncateToBytes(entry.detail, limits.dns_detail_bytes_max) }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const unchangedRecords = plans

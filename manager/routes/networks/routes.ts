@@ -31,16 +31,18 @@ export function* listRoutes(view: StoreView, now: Millis): PausableWork<RouteLis
   const routes: RouteState[] = [];
   const certificates = new Map<string, CertificateReport | null>();
   const inMaintenance = getMaintenanceHosts(view.cluster());
-  const tooOld = [...view.nodes.values()]
+  const outdatedProxyNodes = [...view.nodes.values()]
     .filter((node) => runsProxy(node) && !supportsRouteRules(node))
     .map(getNodeName);
-  const names = [...view.dnsZones.values()].flatMap(({ status }) => status.names);
-  const advice = new Map(names.map((name) => [name.name, adviseOnDnsName(name)]));
+  const dnsNames = [...view.dnsZones.values()].flatMap(({ status }) => status.names);
+  const advice = new Map(dnsNames.map((name) => [name.name, adviseOnDnsName(name)]));
   for (const service of [...view.services.values()].filter((item) => getServedRoutes(item).length > 0)) {
     const { id: service_id, spec } = service;
     const { running_tasks: tasks_serving, desired_tasks: tasks_wanted } = countServiceTasks(view, service);
     const owner = { service_id, service_name: spec.name, stack: spec.labels[STACK_LABEL] ?? '' };
-    const closed_on = needsRuleSupport(getServedRoutes(service), inMaintenance) ? tooOld.sort(compareNaturally) : [];
+    const closed_on = needsRuleSupport(getServedRoutes(service), inMaintenance)
+      ? outdatedProxyNodes.sort(compareNaturally)
+      : [];
     yield* forEachInSteps(getServedRoutes(service), (route) => {
       const { host } = route;
       if (!certificates.has(host))

@@ -76,11 +76,13 @@ function findOlderDataInSpec(
     ({ service }) => service,
   );
   const writes = listNodeWrites(view, 'byService', [...new Set([spec.name, ...writers])]);
-  const recorded = findOlderData(task, [...writes, ...unrecorded], { hasEarlierData, isRemoved });
-  const converted = findConvertedOriginals(view, spec);
+  const fromWriteRecords = findOlderData(task, [...writes, ...unrecorded], { hasEarlierData, isRemoved });
+  const convertedOriginals = findConvertedOriginals(view, spec);
   return [
-    ...recorded,
-    ...converted.filter(({ directory }) => !recorded.some((one) => isSameMessage(one.directory, directory))),
+    ...fromWriteRecords,
+    ...convertedOriginals.filter(
+      ({ directory }) => !fromWriteRecords.some((one) => isSameMessage(one.directory, directory)),
+    ),
   ];
 }
 
@@ -142,17 +144,19 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderDataMo
  * a backup: the nodes have recorded a switch of directories that the store does not know about.
  */
 export const findUnacceptedData = (view: StoreView, service: Service): OlderDataMount[] =>
-  findOlderDataInSpec(view, service.spec).filter((found) => found.isData && isUnknownSwitch(view, service, found));
+  findOlderDataInSpec(view, service.spec).filter(
+    (olderData) => olderData.isData && isUnknownSwitch(view, service, olderData),
+  );
 
 /** Describes why a task is blocked by older data, and the two ways to unblock it. */
-export function describeUnacceptedData(found: OlderDataMount, { name, labels }: ServiceSpec): string {
+export function describeUnacceptedData(olderData: OlderDataMount, { name, labels }: ServiceSpec): string {
   const stack = labels[STACK_LABEL];
   const keepNewerAdvice =
     stack === undefined
-      ? `mount the ${formatDirectory(found.newer)} in its place`
+      ? `mount the ${formatDirectory(olderData.newer)} in its place`
       : `deploy the current file of stack ${stack} again`;
   const acceptOlderAdvice = `use "swarm service update --accept-older-data ${shellQuote(name)}"`;
-  return `${describeOlderData(found)}. To go on with the newer data, ${keepNewerAdvice}. To go on without it, ${acceptOlderAdvice}`;
+  return `${describeOlderData(olderData)}. To go on with the newer data, ${keepNewerAdvice}. To go on without it, ${acceptOlderAdvice}`;
 }
 
 /** Whether the newer write has a higher epoch than the store knows, so that the store must have lost the switch. */
@@ -179,7 +183,7 @@ export function findSwitchToOlderData(
     currentDirectories.some((one) => isSameMessage(one, directory));
   const unrecorded = stored ? inferWrites(view, stored, spec) : [];
   return findOlderDataInSpec(view, spec, unrecorded).filter(
-    (found) => !stored || !isStillMounted(found) || isUnknownSwitch(view, stored, found),
+    (olderData) => !stored || !isStillMounted(olderData) || isUnknownSwitch(view, stored, olderData),
   );
 }
 
@@ -209,23 +213,26 @@ function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeW
  * Whether the switch needs a user's consent. A return to a converted folder always does, whatever the cluster's
  * defaults are.
  */
-export function needsConsent(view: StoreView, found: OlderDataMount): boolean {
+export function needsConsent(view: StoreView, olderData: OlderDataMount): boolean {
   const cluster = view.cluster();
   return (
-    isConvertedOriginal(found) || (found.isData && cluster !== undefined && hasDefault(cluster, 'older_data_refused'))
+    isConvertedOriginal(olderData) ||
+    (olderData.isData && cluster !== undefined && hasDefault(cluster, 'older_data_refused'))
   );
 }
 
 /** Whether the leader may roll the service back to `earlier` automatically, without a user's consent. */
 export const mayRollBackTo = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
-  !findSwitchToOlderData(view, stored, earlier).some((found) => needsConsent(view, found));
+  !findSwitchToOlderData(view, stored, earlier).some((olderData) => needsConsent(view, olderData));
 
 /**
  * Whether a slot may continue with an earlier version. This is allowed as long as other tasks still use that version's
  * data.
  */
 export const mayContinueWith = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
-  !findSwitchToOlderData(view, stored, earlier).some((found) => needsConsent(view, found) && !found.older?.in_use);
+  !findSwitchToOlderData(view, stored, earlier).some(
+    (olderData) => needsConsent(view, olderData) && !olderData.older?.in_use,
+  );
 
 /**
  * Returns the directories that the service has never written to, and that replace a directory that it has written to.

@@ -85,17 +85,17 @@ export function* findDataProblems(moment: ViewAtTime, change: ProposedServices):
 function findOlderDataProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProblem[] {
   const stored = view.services.byName(spec.name);
   if (stored && hasSameDirectories(stored.spec, spec))
-    return findUnacceptedData(view, stored).map((found) => ({
+    return findUnacceptedData(view, stored).map((olderData) => ({
       kind: 'warning',
-      text: describeUnacceptedData(found, spec),
+      text: describeUnacceptedData(olderData, spec),
     }));
   const switches = findSwitchToOlderData(view, stored, spec);
   const replaced = findReplacements(view, stored, spec)
-    .filter(({ target }) => !switches.some((found) => found.target === target))
-    .flatMap((found) => warnAboutReplacement(view, stored, found));
-  const older = switches.map((found): DataProblem => {
-    const text = [describeOlderData(found, now), ...adviseOnProjectVolume(found)].join('. ');
-    return needsConsent(view, found) ? { kind: 'older_data', text } : { kind: 'warning', text };
+    .filter(({ target }) => !switches.some((olderData) => olderData.target === target))
+    .flatMap((olderData) => warnAboutReplacement(view, stored, olderData));
+  const older = switches.map((olderData): DataProblem => {
+    const text = [describeOlderData(olderData, now), ...adviseOnProjectVolume(olderData)].join('. ');
+    return needsConsent(view, olderData) ? { kind: 'older_data', text } : { kind: 'warning', text };
   });
   return [...replaced, ...older];
 }
@@ -104,8 +104,12 @@ function findOlderDataProblems({ view, now }: ViewAtTime, spec: ServiceSpec): Da
  * Warns that a service gets a volume in place of the one with its data. An empty volume that replaces a currently
  * mounted one is reported by model/warnings/renamed-volumes.ts instead.
  */
-function warnAboutReplacement(view: StoreView, stored: Service | undefined, found: OlderDataMount): DataProblem[] {
-  const { service, directory, target, newer } = found;
+function warnAboutReplacement(
+  view: StoreView,
+  stored: Service | undefined,
+  replacement: OlderDataMount,
+): DataProblem[] {
+  const { service, directory, target, newer } = replacement;
   if (isHostFolder(directory) || isHostFolder(newer)) return [];
   const hasData = [...view.volumes.byName(directory.volume)].some(({ has_data }) => has_data);
   if (!hasData && stored && listLocalVolumes(stored.spec.task_template).includes(newer.volume)) return [];
@@ -143,12 +147,12 @@ export function* findSharingProblems(
   const unchanged = overlapping.flat();
   // Of two proposed services, the one that is already running owns the directory.
   proposed.sort((a, b) => Number(b.isPlaced) - Number(a.isPlaced) || Number(!a.before) - Number(!b.before));
-  const found = yield* mapInSteps(proposed.entries(), ([index, own]) =>
+  const findingsByService = yield* mapInSteps(proposed.entries(), ([index, own]) =>
     [...unchanged, ...proposed.slice(0, index)]
       .filter((other) => mayOverlap(own.workload.mounts, other.workload.mounts))
       .flatMap((other) => compareCandidates(own, other)),
   );
-  const findings = found.flat();
+  const findings = findingsByService.flat();
   const nonBlocking = findings.filter((finding) => !isBlocking(view, finding));
   // Report one conflict per mount, preferring the service that owns the directory over one that only waits for it.
   const byMount = groupBy(
@@ -196,11 +200,11 @@ function createCandidate(view: StoreView, spec: ServiceSpec): Candidate {
 
 function compareCandidates(own: Candidate, other: Candidate): OverlapFinding[] {
   const otherNodes = new Set(other.nodes);
-  const common = own.nodes.filter((node) => otherNodes.has(node));
+  const commonNodes = own.nodes.filter((node) => otherNodes.has(node));
   const hasFolders = own.workload.mounts.some(({ directory }) => isHostFolder(directory));
   const compare = (a: Workload, b: Workload): MountOverlap[] => {
-    if (common.length > 0)
-      return (hasFolders ? common : common.slice(0, 1)).flatMap((node) => findMountOverlaps(a, b, node));
+    if (commonNodes.length > 0)
+      return (hasFolders ? commonNodes : commonNodes.slice(0, 1)).flatMap((node) => findMountOverlaps(a, b, node));
     return findMountOverlaps(a, b).filter((overlap) => isSharedStorage(overlap, own.nodes, other.nodes));
   };
   const overlaps = compare(own.workload, other.workload);

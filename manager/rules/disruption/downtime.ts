@@ -51,7 +51,7 @@ export function predictDowntime(
   const affected = serving.filter(({ id }) => ids.has(id));
   const [firstAffected] = affected;
   if (!firstAffected || !hasClients(service)) return [];
-  const facts: DowntimeContext = {
+  const context: DowntimeContext = {
     ...gatherOrderInput(firstAffected, service, view, isReplacing(action) ? action : 'move'),
     ...(!isReplacing(action) && { exclusion: undefined }),
     servingTasks: serving.length,
@@ -59,7 +59,7 @@ export function predictDowntime(
     ...countMembers(view, service, action, ids, isForced),
     ...overrides,
   };
-  return [forecastDowntime(service.spec, action, facts) ?? []].flat();
+  return [forecastDowntime(service.spec, action, context) ?? []].flat();
 }
 
 const isReplacing = (action: DowntimeAction): action is ReplacingAction =>

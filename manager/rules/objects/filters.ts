@@ -52,8 +52,8 @@ export function filterServices(services: Iterable<Service>, request: ListRequest
   });
 }
 
-export function filterPayloads<T extends Secret | Config>(payloads: Iterable<T>, request: ListRequest): T[] {
-  return filterBy(payloads, request, {
+export function filterSecretsOrConfigs<T extends Secret | Config>(objects: Iterable<T>, request: ListRequest): T[] {
+  return filterBy(objects, request, {
     id: ({ id }, value) => id.startsWith(value),
     name: ({ spec }, value) => spec.name.startsWith(value),
     label: ({ spec }, value) => hasLabel(spec.labels, value),

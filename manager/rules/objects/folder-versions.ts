@@ -51,13 +51,13 @@ function computeDesiredFolder(
   const isResumed = ({ status }: Task): boolean => status.state !== 'complete' || status.timestamp > stored.since;
   if (stored.is_reverted && !listFolderMigrations(view, lastRevision, stored).some(isResumed))
     return { version: { ...stored, digest: stored.former_digest }, is_due: true };
-  const earlier = findRolledBackVersion(view, lastRevision, stored);
-  if (earlier || lastRevision.cause !== 'deployed' || lastRevision.state === 'succeeded')
-    return { version: earlier ?? stored, is_due: true };
-  const isAdopted =
+  const rolledBackVersion = findRolledBackVersion(view, lastRevision, stored);
+  if (rolledBackVersion || lastRevision.cause !== 'deployed' || lastRevision.state === 'succeeded')
+    return { version: rolledBackVersion ?? stored, is_due: true };
+  const hasRunStably =
     !isRevisionInProgress(lastRevision) &&
     listFolderServices(view, lastRevision, stored).every((service) => hasRunStablyWithFolder(view, service, stored));
-  return { version: stored, is_due: isAdopted };
+  return { version: stored, is_due: hasRunStably };
 }
 
 export const hasRunStablyWithFolder = (view: StoreView, { id }: Service, { digest }: FolderVersion): boolean =>
@@ -126,8 +126,8 @@ export function listRevisionsWithFileset(view: StoreView, serviceId: string, dig
   const mountsFileset = ({ spec }: ServiceRevision): boolean =>
     spec.task_template.container_spec.project_mounts.some((mount) => mount.digest === digest);
   const history = view.serviceRevisions.byService(serviceId);
-  const until = history.slice(0, history.findLastIndex(mountsFileset) + 1);
-  return until.slice(until.findLastIndex((revision) => !mountsFileset(revision)) + 1);
+  const historyUpToLastMount = history.slice(0, history.findLastIndex(mountsFileset) + 1);
+  return historyUpToLastMount.slice(historyUpToLastMount.findLastIndex((revision) => !mountsFileset(revision)) + 1);
 }
 
 /**

@@ -26,8 +26,8 @@ const EMPTY_DATA = Buffer.alloc(0);
  * Removes the data of secrets in every response, and of configs in watches and most lists: configs may be large, and
  * few readers need their data.
  */
-export function withoutData<T extends Secret | Config>(payload: T): T {
-  return { ...payload, spec: { ...payload.spec, data: EMPTY_DATA } };
+export function withoutData<T extends Secret | Config>(secretOrConfig: T): T {
+  return { ...secretOrConfig, spec: { ...secretOrConfig.spec, data: EMPTY_DATA } };
 }
 
 export const redactBackupTarget = (target: BackupTarget): BackupTarget => ({

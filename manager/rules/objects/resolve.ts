@@ -69,15 +69,17 @@ function resolveNamed<T extends Identified & { spec: { name: string } }>(
 }
 
 /** Leaves out the internal secrets and configs that lists do not show. */
-function resolvePayload<T extends Secret | Config>(kind: string, table: NamedTable<T>, ref: string): T {
+function resolveSecretOrConfig<T extends Secret | Config>(kind: string, table: NamedTable<T>, ref: string): T {
   const exact = [table.get(ref), table.byName(ref)].find((payload) => payload && isPayloadListed(payload));
   const candidates = exact ? [] : [...table.values()].filter(isPayloadListed);
   return resolve(kind, ref, exact, candidates, ({ spec }) => spec.name);
 }
 
 export const resolveService = (view: StoreView, ref: string): Service => resolveNamed('service', view.services, ref);
-export const resolveSecret = (view: StoreView, ref: string): Secret => resolvePayload('secret', view.secrets, ref);
-export const resolveConfig = (view: StoreView, ref: string): Config => resolvePayload('config', view.configs, ref);
+export const resolveSecret = (view: StoreView, ref: string): Secret =>
+  resolveSecretOrConfig('secret', view.secrets, ref);
+export const resolveConfig = (view: StoreView, ref: string): Config =>
+  resolveSecretOrConfig('config', view.configs, ref);
 export const resolveNetwork = (view: StoreView, ref: string): Network => resolveNamed('network', view.networks, ref);
 export const resolveAlertChannel = (view: StoreView, ref: string): AlertChannel =>
   resolveNamed('alert channel', view.alertChannels, ref);

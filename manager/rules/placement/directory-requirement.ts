@@ -136,8 +136,8 @@ export class DirectoryRequirement implements PlacementRequirement {
     const service = this.#view.services.get(this.#task.service_id);
     const hasCurrentDirectories =
       service && hasSameDirectories(service.spec, { ...service.spec, task_template: this.#task.spec });
-    const [found] = hasCurrentDirectories ? findUnacceptedData(this.#view, service) : [];
-    return (this.#olderData = service && found ? describeUnacceptedData(found, service.spec) : '');
+    const [olderData] = hasCurrentDirectories ? findUnacceptedData(this.#view, service) : [];
+    return (this.#olderData = service && olderData ? describeUnacceptedData(olderData, service.spec) : '');
   }
 
   /**

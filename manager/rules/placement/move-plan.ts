@@ -84,7 +84,7 @@ function collectMoveGroup(view: StoreView, first: Volume): Omit<VolumeMovePlan, 
   const volumes = new Map([[first.id, first]]);
   const slots = new Map<string, MovingSlot>();
   for (const volume of volumes.values()) {
-    const needed = listFormerSiblings(view, volume);
+    const neededVolumes = listFormerSiblings(view, volume);
     for (const service of listBoundServices(view, volume)) {
       const serviceSlots = listMovingSlots(view, service, volume);
       for (const moving of [
@@ -94,10 +94,10 @@ function collectMoveGroup(view: StoreView, first: Volume): Omit<VolumeMovePlan, 
         const { task } = moving;
         const { spec } = view.services.get(task.service_id) ?? service;
         slots.set(`${task.service_id} ${task.slot}`, moving);
-        needed.push(...listVolumeBindings(task, spec, view).flatMap((binding) => binding.volume ?? []));
+        neededVolumes.push(...listVolumeBindings(task, spec, view).flatMap((binding) => binding.volume ?? []));
       }
     }
-    for (const each of needed) if (each.has_data && !volumes.has(each.id)) volumes.set(each.id, each);
+    for (const each of neededVolumes) if (each.has_data && !volumes.has(each.id)) volumes.set(each.id, each);
   }
   return { volumes: [...volumes.values()], slots: [...slots.values()] };
 }

@@ -115,10 +115,10 @@ export class PodRequirement implements PlacementRequirement {
   }
 }
 
-function listMemberRejections({ requirements: demands, volumes: terms, nodeIds }: PodMember, info: NodeInfo): string[] {
-  if (terms.delay) return [terms.delay.text];
-  const fits = nodeIds.includes(info.id) ? demands.fitsEmptyNode(info) : demands.fits(info);
-  return [...(fits ? [] : demands.listRejections(info)), ...terms.listRejections(info.id)];
+function listMemberRejections({ requirements, volumes: placement, nodeIds }: PodMember, info: NodeInfo): string[] {
+  if (placement.delay) return [placement.delay.text];
+  const fits = nodeIds.includes(info.id) ? requirements.fitsEmptyNode(info) : requirements.fits(info);
+  return [...(fits ? [] : requirements.listRejections(info)), ...placement.listRejections(info.id)];
 }
 
 /** Returns undefined if the service needs no task in the slot. */

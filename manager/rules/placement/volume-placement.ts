@@ -119,12 +119,12 @@ export class VolumePlacement {
     const { data_node_id: lastDataNodeId } = this.#task;
     if (this.#bindings.length === 0) return [lastDataNodeId];
     // The last task of the slot has worked on a split copy. Its successor continues there until a user decides.
-    const isOnSplit = this.#bindings.some(({ volume }) => isForkedCopy(findCopyOnNode(volume, lastDataNodeId)));
+    const ranOnForkedCopy = this.#bindings.some(({ volume }) => isForkedCopy(findCopyOnNode(volume, lastDataNodeId)));
     const dataNodeIds = this.#bindings.flatMap((binding) =>
       binding.home && !this.#startsBesideWriter(binding) ? binding.home : [],
     );
     const copied = this.volumes.flatMap(({ copies }) => copies.filter(({ state }) => state === 'copied'));
-    return [...(isOnSplit ? [lastDataNodeId] : []), ...dataNodeIds, ...copied.map(({ node_id }) => node_id)];
+    return [...(ranOnForkedCopy ? [lastDataNodeId] : []), ...dataNodeIds, ...copied.map(({ node_id }) => node_id)];
   }
 
   allows(nodeId: string): boolean {
@@ -231,8 +231,8 @@ export class VolumePlacement {
       ({ volume, isStrict }) => (volume && findUncertainLocationError(this.#view, volume, isStrict)) ?? [],
     );
     if (uncertain[0]) return { text: uncertain[0].err, error: uncertain[0] };
-    const unknown = needs.find((need) => !isVolumeLocated(need));
-    if (unknown) return createSilentDelay(`the leader asks the nodes who has volume ${unknown.name}`);
+    const unlocatedNeed = needs.find((need) => !isVolumeLocated(need));
+    if (unlocatedNeed) return createSilentDelay(`the leader asks the nodes who has volume ${unlocatedNeed.name}`);
     const isBeingFilled = ({ volume, home }: VolumeBinding): boolean =>
       isRelocating(volume) && (!home || volume.missing !== 'present');
     const blocked = this.heldVolume ?? this.#bindings.find(isBeingFilled)?.volume;

@@ -20,8 +20,8 @@ type RevisionOutcome = ServiceRevision['outcome'];
 export function computeFinalOutcome(moment: StoreMoment, service: Service): RevisionOutcome {
   if (service.stopped && isUpdating(service)) return 'untried'; // its update was cut short
   if (service.run_skipped) return 'well';
-  const record = judgeCurrentVersion(moment, service);
-  return record === 'well' && isUpdating(service) && hasOutdatedTasks(moment, service) ? 'untried' : record;
+  const outcome = judgeCurrentVersion(moment, service);
+  return outcome === 'well' && isUpdating(service) && hasOutdatedTasks(moment, service) ? 'untried' : outcome;
 }
 
 /** Judges a version that stays in use. If `again` is set, the outcome may change at that time without any event. */

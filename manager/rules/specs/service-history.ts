@@ -53,8 +53,8 @@ export function buildRevisionedWrites(
 ): StoreChange[] {
   const history = moment.view.serviceRevisions.byService(desired.id);
   const next = withDataEpoch(moment, stored, withConfinement(moment.view, stored, desired, origin), origin);
-  const reserved = findReservedRoute(next, stored, moment.view.stackRevisions);
-  if (reserved) throw reserved;
+  const reservedRouteError = findReservedRoute(next, stored, moment.view.stackRevisions);
+  if (reservedRouteError) throw reservedRouteError;
   const buildWrite = (object: Service): StoreChange => ({
     action: stored ? 'update' : 'create',
     kind: 'service',

@@ -112,12 +112,14 @@ function findStableSource(service: Service, view: StoreView): TaskVersionSource 
   // The revision's tasks may have been force-restarted since, which creates no revision. New tasks must match the
   // running ones, so prefer an existing task as the source.
   const { task_template: spec } = goodRevision.spec;
-  const samples = [...new Map(tasks.map((task) => [task.spec_version.index, task])).values()];
-  const sample = samples
+  const tasksByVersion = [...new Map(tasks.map((task) => [task.spec_version.index, task])).values()];
+  const matchingTask = tasksByVersion
     .sort((a, b) => a.spec_version.index - b.spec_version.index)
     .findLast((task) => isSameTaskTemplate(task.spec, spec));
   const ports = { ports: getPublishedPorts(goodRevision.spec), route_ports: listRoutePorts(goodRevision.spec) };
-  return sample ?? { spec, spec_version: goodRevision.spec_version, confinement: goodRevision.confinement, ...ports };
+  return (
+    matchingTask ?? { spec, spec_version: goodRevision.spec_version, confinement: goodRevision.confinement, ...ports }
+  );
 }
 
 function buildEarlierVersion(source: TaskVersionSource, service: Service, view: StoreView): Service | undefined {

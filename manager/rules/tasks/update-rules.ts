@@ -26,12 +26,15 @@ export const getUpdateRules = (service: Service): UpdateRules =>
  */
 export function readUpdateRules(spec: ServiceSpec, configKey: 'update_config' | 'rollback_config'): UpdateRules {
   const config = spec[configKey];
-  const { finalWait: waits, failureWindow: counts } = computeMonitorPeriods(config, spec.task_template);
+  const { finalWait: finalWaitNanos, failureWindow: failureWindowNanos } = computeMonitorPeriods(
+    config,
+    spec.task_template,
+  );
   return {
     parallelism: config ? config.parallelism || Infinity : 1,
     delay: nanosToMillis(config?.delay ?? 0),
-    monitor: nanosToMillis(waits),
-    failsWithin: nanosToMillis(counts),
+    monitor: nanosToMillis(finalWaitNanos),
+    failsWithin: nanosToMillis(failureWindowNanos),
     failureAction: config?.failure_action ?? 'pause',
     maxFailureRatio: config?.max_failure_ratio ?? 0,
     isStartFirst: config?.order === 'start_first',

@@ -105,6 +105,8 @@ function checkProjectMounts({ project_mounts: projectMounts, mounts }: Container
    * Project files with a `target` are placed at that path. They are checked as if they were mounts, to find conflicting
    * paths.
    */
-  const copies = projectMounts.flatMap(({ target }) => (target === '' ? [] : makeMount({ type: 'tmpfs', target })));
-  if (copies.length > 0) validateMountPaths([...mounts, ...copies], { hasTemplates: true });
+  const copiedFileMounts = projectMounts.flatMap(({ target }) =>
+    target === '' ? [] : makeMount({ type: 'tmpfs', target }),
+  );
+  if (copiedFileMounts.length > 0) validateMountPaths([...mounts, ...copiedFileMounts], { hasTemplates: true });
 }

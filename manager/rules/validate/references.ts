@@ -9,7 +9,7 @@ import { specError } from './errors.js';
 /** The folder for relative targets (Docker reference, docker service create --secret and --config). */
 const BASE_FOLDERS = { secret: '/run/secrets', config: '/' } as const;
 
-interface PayloadReference {
+interface SecretOrConfigReference {
   kind: keyof typeof BASE_FOLDERS;
   id: string;
   name: string;
@@ -22,7 +22,7 @@ interface PayloadReference {
  * same target path.
  */
 export function checkReferences(container: ContainerSpec): void {
-  const references: PayloadReference[] = [
+  const references: SecretOrConfigReference[] = [
     ...container.secrets.map((ref) => ({ ...ref, kind: 'secret' as const, id: ref.secret_id, name: ref.secret_name })),
     ...container.configs.map((ref) => ({ ...ref, kind: 'config' as const, id: ref.config_id, name: ref.config_name })),
   ];
@@ -47,7 +47,7 @@ export function checkReferences(container: ContainerSpec): void {
   }
 }
 
-function checkComplete({ kind, id, name, file, runtime }: PayloadReference): void {
+function checkComplete({ kind, id, name, file, runtime }: SecretOrConfigReference): void {
   if (id === '' || name === '') throw specError(`malformed ${kind} reference`);
   if (!file && !runtime) throw specError(`malformed ${kind} reference, no target provided`);
   if (file?.name === '') throw specError(`malformed file ${kind} reference, invalid target file name provided`);
@@ -78,9 +78,9 @@ function checkFile(kind: string, name: string, file: FileTarget): void {
 export function checkReferencesExist(view: StoreView, { id, spec }: Pick<Service, 'id' | 'spec'>): void {
   const { configs } = spec.task_template.container_spec;
   const stored = view.services.get(id);
-  const isMissing = (kind: PayloadObjectKind, payload: Secret | Config | undefined, name: string): boolean =>
-    payload?.spec.name !== name &&
-    !(payload && isPayloadRemoved(payload) && stored && usesObject(stored, kind, payload.id));
+  const isMissing = (kind: PayloadObjectKind, secretOrConfig: Secret | Config | undefined, name: string): boolean =>
+    secretOrConfig?.spec.name !== name &&
+    !(secretOrConfig && isPayloadRemoved(secretOrConfig) && stored && usesObject(stored, kind, secretOrConfig.id));
   const missingSecrets = listSecretRefs(spec).filter((ref) =>
     isMissing('secret', view.secrets.get(ref.secret_id), ref.secret_name),
   );

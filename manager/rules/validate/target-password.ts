@@ -25,9 +25,9 @@ import { specError } from './errors.js';
  * continue, and `swarm status` reports the problem instead.
  */
 export function checkTargetUsableForVolumes(view: StoreView, target: BackupTarget, subject: string): void {
-  const holder = findReservingTarget(view, target);
-  if (!holder || !hasWorkers(view) || isTargetUsedByServices(view, target)) return;
-  const why = `${describeReservation(target.spec, holder.spec)}, so workers do not get its password`;
+  const reservingTarget = findReservingTarget(view, target);
+  if (!reservingTarget || !hasWorkers(view) || isTargetUsedByServices(view, target)) return;
+  const why = `${describeReservation(target.spec, reservingTarget.spec)}, so workers do not get its password`;
   throw specError(`${subject}: ${why}. Give volumes a target with another password`);
 }
 

@@ -19,21 +19,22 @@ export function checkVariables(view: StoreView, spec: ServiceSpec): void {
     if (value?.stack !== readStackLabel(spec.labels) || value.name !== name)
       throw specError(`${secret_name} is not a value of the variable ${name} of this service's stack`);
   }
-  const payloads = [
+  const secretsAndConfigs = [
     ...[...secrets, ...spec.routes.flatMap(listRouteSecrets)].flatMap(
       ({ secret_id }) => view.secrets.get(secret_id) ?? [],
     ),
     ...configs.flatMap(({ config_id }) => view.configs.get(config_id) ?? []),
   ];
-  for (const payload of payloads) {
-    if (isVariableSecret(payload)) throw specError(`${payload.spec.name} is a stored variable, not a secret`);
+  for (const secretOrConfig of secretsAndConfigs) {
+    if (isVariableSecret(secretOrConfig))
+      throw specError(`${secretOrConfig.spec.name} is a stored variable, not a secret`);
     // Without the variable, the task would use the unexpanded placeholder as its password.
-    const missingVariable = listPayloadVariables(payload.spec).find(
+    const missingVariable = listPayloadVariables(secretOrConfig.spec).find(
       (needed) => !variables.some(({ name, in_files }) => in_files && name === needed),
     );
     if (missingVariable !== undefined)
       throw specError(
-        `${payload.spec.name} is made from the stored variable ${missingVariable}, so only the stack file that defines it can give it to a service`,
+        `${secretOrConfig.spec.name} is made from the stored variable ${missingVariable}, so only the stack file that defines it can give it to a service`,
       );
   }
 }

@@ -78,8 +78,8 @@ function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | un
       ? `"restore" needs backups: ${ADD_STACK_BACKUP_ADVICE}`
       : undefined;
   /** Set if the managers do not track where this volume's data is. */
-  const why = findUntrackedReason(spec, source);
-  if (why !== undefined) return `it cannot be backed up: ${why}`;
+  const untrackedReason = findUntrackedReason(spec, source);
+  if (untrackedReason !== undefined) return `it cannot be backed up: ${untrackedReason}`;
   checkKnownEnum('method', backup.method);
   checkNotNegative('max_pause', backup.max_pause);
   checkNotNegative('timeout', backup.timeout);

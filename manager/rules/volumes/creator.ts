@@ -16,10 +16,10 @@ const listMounts = ({ sample }: VolumeConsumer, name: string): Mount[] =>
  * label on the volume, which never happens if Compose or a user has created it. The volume must be named after the
  * stack. Otherwise a restricted user (role `deploy`) could claim a volume that is only shared with their stack.
  */
-export function findCreatorStack(users: readonly VolumeConsumer[], name: string): string {
-  const stacks = users.flatMap((user) => {
-    const stack = user.service.spec.labels[STACK_LABEL];
-    const isDefined = listMounts(user, name).some(
+export function findCreatorStack(consumers: readonly VolumeConsumer[], name: string): string {
+  const stacks = consumers.flatMap((consumer) => {
+    const stack = consumer.service.spec.labels[STACK_LABEL];
+    const isDefined = listMounts(consumer, name).some(
       ({ volume_options }) => volume_options?.labels[STACK_LABEL] === stack,
     );
     return isDefined && hasStackPrefix(name, stack) ? stack : [];
@@ -32,7 +32,7 @@ export function findCreatorStack(users: readonly VolumeConsumer[], name: string)
  * mount the volumes of other stacks. If nodes would reject its tasks, the service must not reach the data through
  * backups and restore tests either, nor delete backups.
  */
-export const mayMount = (user: VolumeConsumer, { name, creator }: Pick<Volume, 'name' | 'creator'>): boolean =>
-  !listMounts(user, name).some(({ source }) =>
-    isForeignVolume({ name, source, creator }, user.service.confinement, user.service.spec.labels),
+export const mayMount = (consumer: VolumeConsumer, { name, creator }: Pick<Volume, 'name' | 'creator'>): boolean =>
+  !listMounts(consumer, name).some(({ source }) =>
+    isForeignVolume({ name, source, creator }, consumer.service.confinement, consumer.service.spec.labels),
   );

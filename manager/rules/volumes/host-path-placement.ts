@@ -132,8 +132,8 @@ export class HostPathPlacement {
     const dataNodes = this.requirements.flatMap(({ path, homes: dataNodes }) =>
       dataNodes.filter((node) => isLocal(node, path)),
     );
-    const local = this.#followed.filter(({ path }) => allowed.some((node) => isLocal(node, path)));
-    const sharers = local.flatMap(({ path, writes }) =>
+    const localBinds = this.#followed.filter(({ path }) => allowed.some((node) => isLocal(node, path)));
+    const sharers = localBinds.flatMap(({ path, writes }) =>
       listPathSharers(view, service, path).flatMap((sharer) => (writes || sharer.writes ? { ...sharer, path } : [])),
     );
     const sharerNodes = sharers.flatMap(({ service, path }) => findCurrentNode(view, service, path) ?? []);
@@ -142,7 +142,7 @@ export class HostPathPlacement {
       allowed,
     );
     const withContent = allowed.filter((node) =>
-      local.every(({ path }) => !isMissingOrEmpty(getHostPathState(node, path))),
+      localBinds.every(({ path }) => !isMissingOrEmpty(getHostPathState(node, path))),
     );
     // Each preference narrows what the earlier ones have left, unless it would leave nothing.
     const sets: Node[][] = [];
@@ -203,26 +203,26 @@ export class HostPathPlacement {
     { path, creates, writes, needs, homes }: PathRequirement,
     node: Node,
   ): PathRejection['cause'] | undefined {
-    const found = getHostPathState(node, path);
-    const isMissing = found.content === 'missing' && !creates;
+    const pathState = getHostPathState(node, path);
+    const isMissing = pathState.content === 'missing' && !creates;
     if (needs === 'any') return isMissing ? 'missing' : undefined;
     if (homes.some(({ id }) => id === node.id)) {
-      if (isMissingOrEmpty(found) && !found.shared && this.#isMountedOnOtherNode(path)) return 'unmounted';
+      if (isMissingOrEmpty(pathState) && !pathState.shared && this.#isMountedOnOtherNode(path)) return 'unmounted';
       return isMissing ? 'missing' : undefined;
     }
     // A writer's constraint identifies the copy that a user has made. A reader has no such hint, so it avoids any
     // folder that a task has written to, which may be a leftover.
     const isLeftover = !writes && (findHostPathEntry(node, path)?.written ?? false);
-    const isCopy = needs === 'copy' && !isMissingOrEmpty(found) && !isLeftover;
-    if (!isCopy && !homes.some((home) => mayReachSameData(getHostPathState(home, path), found))) return 'elsewhere';
+    const isCopy = needs === 'copy' && !isMissingOrEmpty(pathState) && !isLeftover;
+    if (!isCopy && !homes.some((home) => mayReachSameData(getHostPathState(home, path), pathState))) return 'elsewhere';
     return isMissing ? 'missing' : undefined;
   }
 
   /** After a reboot, a node may have only the empty mount point of a network file system. */
   #isMountedOnOtherNode(path: string): boolean {
     return [...this.#view.nodes.values()].some((node) => {
-      const found = getHostPathState(node, path);
-      return found.shared && hasContent(found) && this.#service && fitsPlacement(node, this.#service);
+      const pathState = getHostPathState(node, path);
+      return pathState.shared && hasContent(pathState) && this.#service && fitsPlacement(node, this.#service);
     });
   }
 }

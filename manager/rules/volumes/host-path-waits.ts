@@ -37,13 +37,18 @@ export function explainPathWait(
   const nodes = task.node_id === '' ? [...view.nodes.values()] : [view.nodes.get(task.node_id) ?? []].flat();
   const pinned = paths.requirements.filter(({ needs }) => needs === 'home');
   const homes = pinned.flatMap((term) => term.homes.flatMap((node) => (nodes.includes(node) ? { term, node } : [])));
-  const awaited = homes.find(({ node }) => paths.allows(node) || node.status.state !== 'ready');
+  const awaitedDataNode = homes.find(({ node }) => paths.allows(node) || node.status.state !== 'ready');
   const eligible = nodes.filter((node) => listOtherRejections(node).length === 0);
-  if (awaited) {
-    const isUnavailable = awaited.node.status.state !== 'ready' || !isActive(awaited.node);
-    const isCause = isUnavailable || (eligible.length > 0 && !eligible.includes(awaited.node));
+  if (awaitedDataNode) {
+    const isUnavailable = awaitedDataNode.node.status.state !== 'ready' || !isActive(awaitedDataNode.node);
+    const isCause = isUnavailable || (eligible.length > 0 && !eligible.includes(awaitedDataNode.node));
     return isCause
-      ? createFolderWaitError(task, awaited.term, awaited.node, listOtherRejections(awaited.node))
+      ? createFolderWaitError(
+          task,
+          awaitedDataNode.term,
+          awaitedDataNode.node,
+          listOtherRejections(awaitedDataNode.node),
+        )
       : undefined;
   }
   const node = homes[0]?.node ?? eligible[0];
@@ -136,11 +141,11 @@ function describeMissingPath(
   if (homes.some((node) => lacking.includes(node)))
     return `${missing}. The service had its data there. Mount its disk, or if the data is elsewhere, ${formatFolderCopySteps(task.service_name, path, { needsConstraint: true })}`;
   const others = task.slot === 0 ? [] : listCandidateNodes(task, view).filter((node) => !lacking.includes(node));
-  const holder = others.find((node) => pathExists(getHostPathState(node, path)));
-  if (holder) {
-    const why = othersOn(holder);
-    const obstacle = why.length > 0 ? `, but ${describeNodeProblem(holder, why)}` : '';
-    return `${missing}. Node ${getNodeName(holder)} has it${obstacle}. To run the task elsewhere, ${copyAdvice}`;
+  const nodeWithPath = others.find((node) => pathExists(getHostPathState(node, path)));
+  if (nodeWithPath) {
+    const why = othersOn(nodeWithPath);
+    const obstacle = why.length > 0 ? `, but ${describeNodeProblem(nodeWithPath, why)}` : '';
+    return `${missing}. Node ${getNodeName(nodeWithPath)} has it${obstacle}. To run the task elsewhere, ${copyAdvice}`;
   }
   const unreachable = others.filter((node) => node.status.state !== 'ready');
   if (unreachable.length > 0)

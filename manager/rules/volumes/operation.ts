@@ -56,11 +56,11 @@ export function withOperation(
 ): Volume {
   if (input.kind === 'restore' && !input.stack && !alone)
     checkLoneRestore(moment.view, volume, { isAutomatic: input.automatic ?? false });
-  const cleared = withPreemption(moment, volume, request);
-  assert(!cleared.operation, 'a volume has one operation at a time');
+  const idleVolume = withPreemption(moment, volume, request);
+  assert(!idleVolume.operation, 'a volume has one operation at a time');
   const progress = { step: 'waiting for its turn' };
   return {
-    ...cleared,
+    ...idleVolume,
     operation: makeVolumeOperation({ ...input, requested_at: formatRfc3339(moment.now), progress }),
   };
 }

@@ -27,8 +27,8 @@ const ON_LOSS_BY_SAFETY: readonly OnLoss[] = ['wait', 'restore', 'empty'];
  * Returns the combined policy of all services that use the volume. A job's policy has the lowest priority, since no
  * commands can run in its tasks.
  */
-export function mergeVolumePolicies(users: readonly VolumeConsumer[], name: string): VolumePolicy {
-  const ordered = users.toSorted((a, b) => Number(isJob(a.service.spec)) - Number(isJob(b.service.spec)));
+export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: string): VolumePolicy {
+  const ordered = consumers.toSorted((a, b) => Number(isJob(a.service.spec)) - Number(isJob(b.service.spec)));
   const requested = ordered.flatMap(({ service: { spec }, sample }) =>
     spec.volumes
       .filter(
@@ -54,18 +54,18 @@ export function mergeVolumePolicies(users: readonly VolumeConsumer[], name: stri
 }
 
 /** Returns the stacks whose whole-stack backups (backup sets) include the volume. */
-export const listBackupSetStacks = (users: readonly VolumeConsumer[], name: string): string[] =>
-  [...new Set(listCoveringSpecs(users, name).flatMap(({ labels }) => labels[STACK_LABEL] ?? []))].sort();
+export const listBackupSetStacks = (consumers: readonly VolumeConsumer[], name: string): string[] =>
+  [...new Set(listCoveringSpecs(consumers, name).flatMap(({ labels }) => labels[STACK_LABEL] ?? []))].sort();
 
 /**
  * Returns the services whose stack's backups cover the volume. If any service writes to it, only writers count: a stack
  * that only reads must neither stop the writers nor restore older data over theirs.
  */
-function listCoveringSpecs(users: readonly VolumeConsumer[], name: string): ServiceSpec[] {
-  const writers = users.filter(({ sample }) => writesToVolume(sample, name));
+function listCoveringSpecs(consumers: readonly VolumeConsumer[], name: string): ServiceSpec[] {
+  const writers = consumers.filter(({ sample }) => writesToVolume(sample, name));
   const covers = ({ service: { spec }, sample }: VolumeConsumer): boolean =>
     listLocalVolumes(spec.task_template).some(
       (source) => isCoveredByStackBackup(spec, source) && resolveStableVolumeName(source, sample) === name,
     );
-  return (writers.length > 0 ? writers : users).filter(covers).map(({ service }) => service.spec);
+  return (writers.length > 0 ? writers : consumers).filter(covers).map(({ service }) => service.spec);
 }

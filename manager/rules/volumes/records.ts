@@ -83,7 +83,7 @@ export function withIdleServices(view: StoreView, volume: Volume): Volume {
     .filter(
       (service) => shouldHaveNoTasks(service) && !records.some((each) => isServiceBoundTo(each, service.spec.name)),
     )
-    .filter((service) => listBoundVolumeNames(buildMounter(service, 1), service.spec).includes(volume.name));
+    .filter((service) => listBoundVolumeNames(buildMountingTask(service, 1), service.spec).includes(volume.name));
   if (idle.length === 0) return volume;
   const joined = { ...volume, services: [...volume.services, ...idle.map(({ spec }) => spec.name)] };
   return refreshRecord(view, joined, listMountingServices(view, volume.name, [joined]));
@@ -295,7 +295,7 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
     const service = view.services.get(id);
     if (!service) return [];
     const serviceTasks = tasks.get(id) ?? [];
-    const nextTask = buildMounter(service, serviceTasks.at(-1)?.slot ?? 1);
+    const nextTask = buildMountingTask(service, serviceTasks.at(-1)?.slot ?? 1);
     // During an update, only old tasks may still have the volume.
     const sample = listStableVolumeNames(nextTask).includes(name) ? nextTask : serviceTasks.findLast(isDesiredToRun);
     if (!sample) return [];
@@ -320,7 +320,7 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
   });
 }
 
-const buildMounter = ({ id, spec }: Service, slot: number): MountingTask => ({
+const buildMountingTask = ({ id, spec }: Service, slot: number): MountingTask => ({
   service_id: id,
   service_name: spec.name,
   service_labels: spec.labels,

@@ -59,7 +59,7 @@ export const awaitsVolumeRecord = (task: Task, service: Service, view: StoreView
  * node.
  */
 export function isDecidedByRecords(task: Task, nodeId: string, service: Service, view: StoreView): boolean {
-  return listVolumeNeeds(buildNextMounter(task, service), service, view).some(
+  return listVolumeNeeds(withCurrentTemplate(task, service), service, view).some(
     ({ volume, isStrict }) => isStrict || (volume && hasReplacedCopyOnNode(volume, nodeId)),
   );
 }
@@ -70,7 +70,7 @@ export function isDecidedByRecords(task: Task, nodeId: string, service: Service,
  */
 export function findWriteConflict(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
   if (old.spec.container_spec.mounts.length === 0) return undefined;
-  const next = buildNextMounter(old, service);
+  const next = withCurrentTemplate(old, service);
   const need = listVolumeNeeds(next, service, view).find(
     ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
   );
@@ -116,4 +116,4 @@ export const movesWithVolume = (task: Task, view: StoreView): boolean =>
     .flatMap((each) => listVolumesUsedByTask(each, view))
     .some((volume) => isBeingMoved(volume) || isStandbyInSync(volume));
 
-const buildNextMounter = (task: Task, { spec }: Service): MountingTask => ({ ...task, spec: spec.task_template });
+const withCurrentTemplate = (task: Task, { spec }: Service): MountingTask => ({ ...task, spec: spec.task_template });

@@ -119,11 +119,11 @@ export function describeNodeProblem(node: Node | undefined, rejections: readonly
  * counts with `isStrict`, which means that the task must not start without the data.
  */
 export function findUncertainLocationError(view: StoreView, volume: Volume, isStrict: boolean): TaskError | undefined {
-  const doubt = listVolumeDoubts(volume, view).find(
+  const uncertainty = listVolumeDoubts(volume, view).find(
     ({ kind }) => kind === 'unanswered' || (kind === 'missing' && isStrict),
   );
-  if (!doubt || isRelocating(volume)) return undefined;
-  return { err: `${doubt.text}. ${doubt.advice}`, reason_code: 'awaits_volume' };
+  if (!uncertainty || isRelocating(volume)) return undefined;
+  return { err: `${uncertainty.text}. ${uncertainty.advice}`, reason_code: 'awaits_volume' };
 }
 
 /** Creates the error for a task that needs two volumes that are on different nodes. */

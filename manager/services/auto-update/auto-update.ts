@@ -74,19 +74,19 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     if (!service || service.spec.auto_update === '') return;
     const { auto_update: schedule } = service.spec;
     const now = clock.now();
-    const settled = findSettledTime(service.auto_update_status, schedule, now);
-    if (settled === undefined) return this.#writeStatus(service, {}, now);
+    const checkedUpTo = findSettledTime(service.auto_update_status, schedule, now);
+    if (checkedUpTo === undefined) return this.#writeStatus(service, {}, now);
     const { problem = '', retry_at = '' } = service.auto_update_status ?? {};
     const retryTime = retry_at === '' ? Infinity : parseTime(retry_at);
     /**
      * If no check is due yet, `lookAgain` is when to evaluate the schedule again. Otherwise `due` is the check's
      * scheduled time, or undefined if that was missed.
      */
-    const scheduled = computeNextDue(schedule, settled, now);
+    const scheduled = computeNextDue(schedule, checkedUpTo, now);
     const next = Math.min(scheduled.lookAgain ?? now, retryTime);
     if (next > now) return this.enqueueAfter(id, next - now);
     if (service.stopped) return this.#writeStatus(service, {}, now);
-    const due = scheduled.lookAgain === undefined ? scheduled.due : settled;
+    const due = scheduled.lookAgain === undefined ? scheduled.due : checkedUpTo;
     if (due === undefined) return this.#writeStatus(service, { problem: MISSED_CHECK_MESSAGE }, now);
     // Other updates were in progress when the retry was due.
     if (isTooLate(due, now)) return this.#writeStatus(service, { problem }, due);
@@ -147,7 +147,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   async #writeStatus(
     { id, version }: Service,
     status: Partial<AutoUpdateStatus>,
-    settled: Millis,
+    checkedUpTo: Millis,
     newerImage?: NewerImage,
   ): Promise<void> {
     const { store, clock } = this.options;
@@ -158,7 +158,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
       const { image = '' } = stored.auto_update_status ?? {};
       const auto_update_status = {
         schedule,
-        settled: formatRfc3339(settled),
+        settled: formatRfc3339(checkedUpTo),
         image,
         problem: '',
         retry_at: '',

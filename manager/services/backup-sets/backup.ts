@@ -21,7 +21,7 @@ import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { formatRepositoryFolder } from '../../../model/volume/repository.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
 import type { SetManifest, Volume, VolumeOperation } from '../../../proto/types.js';
-import { toBackupSetPart, canBackUp, getBackupTimeout } from '../../data/backups/backup-plan.js';
+import { withBackupSetPolicy, canBackUp, getBackupTimeout } from '../../data/backups/backup-plan.js';
 import {
   checkRepository,
   getClusterId,
@@ -106,26 +106,26 @@ async function startVolumeBackups(run: StackOperationRun): Promise<void> {
   await recordFirstWrites(run, listStackServices(view, stack));
   await run.waitUntil(
     everyVolume(
-      (volume) => !volumeAllows(view, volume, 'urgent backup') || canBackUp(view, toBackupSetPart(view, volume)),
+      (volume) => !volumeAllows(view, volume, 'urgent backup') || canBackUp(view, withBackupSetPolicy(view, volume)),
     ),
     limits.archive_patience_ms,
   );
   for (const deadline = run.context.now + getBackupTimeout(policy); run.isInPhase('preparing');) {
-    const areFree = everyVolume((volume) => volumeAllows(view, volume, 'urgent backup'));
-    const isLate = !(await run.waitUntil(areFree, Math.max(0, deadline - run.context.now)));
+    const areVolumesFree = everyVolume((volume) => volumeAllows(view, volume, 'urgent backup'));
+    const isLate = !(await run.waitUntil(areVolumesFree, Math.max(0, deadline - run.context.now)));
     await run.advance(() => {
-      if (!areFree() && !isLate) return {};
-      const members = listSetVolumes(view, stack);
-      checkSetVolumes(view, stack, members);
+      if (!areVolumesFree() && !isLate) return {};
+      const setVolumes = listSetVolumes(view, stack);
+      checkSetVolumes(view, stack, setVolumes);
       const input = {
         id,
         stack,
         kind: 'backup' as const,
         automatic,
         accept,
-        volumes: members.map((volume) => volume.id),
+        volumes: setVolumes.map((volume) => volume.id),
       };
-      const volumes = members.map((volume) => toSetVolume(view, volume));
+      const volumes = setVolumes.map((volume) => toSetVolume(view, volume));
       // The result of an earlier attempt has the same id, and would end this attempt.
       const withoutEarlierAttempt = (volume: Volume): Volume => ({
         ...volume,
@@ -133,7 +133,7 @@ async function startVolumeBackups(run: StackOperationRun): Promise<void> {
       });
       return {
         operation: { phase: 'copying', set, volumes, kept_sets: keptSets.map((keptSet) => keptSet.id) },
-        changes: members.map((volume) =>
+        changes: setVolumes.map((volume) =>
           buildVolumeUpdate(withOperation(run.context, withoutEarlierAttempt(volume), 'urgent backup', input)),
         ),
       };
@@ -187,17 +187,21 @@ async function storeSet(run: StackOperationRun, progress: SetImageProgress): Pro
   const policy = requireStackPolicy(view, stack);
   const reason = findCodeChange(view, stack, run.operation.set.time);
   if (reason !== undefined) throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: reason });
-  const serving = chooseSetServices(view, stack, volumes);
-  const set = { ...run.operation.set, revision: serving.revision?.number ?? 0, release: serving.revision?.name ?? '' };
-  const objects = collectObjects(view, stack, serving.services);
+  const workingVersions = chooseSetServices(view, stack, volumes);
+  const set = {
+    ...run.operation.set,
+    revision: workingVersions.revision?.number ?? 0,
+    release: workingVersions.revision?.name ?? '',
+  };
+  const objects = collectObjects(view, stack, workingVersions.services);
   const { images, warnings } = await collectImages(run, objects.services, progress);
   const manifest = { ...objects, set, volumes, images, feature_level: getClusterLevel(view) };
   const [key] = resolveBackupTarget(view, set.target).recovery_keys;
-  const sealed = await sealManifest(manifest, must(key, 'the recovery key of a target with sets'));
+  const encryptedManifest = await sealManifest(manifest, must(key, 'the recovery key of a target with sets'));
   const repository = getSetRepository(view, set);
   async function* writeArchive(): AsyncGenerator<Buffer> {
     yield* writeTar(async (add) => {
-      await add({ name: MANIFEST_FILE, size: sealed.length, content: [sealed] });
+      await add({ name: MANIFEST_FILE, size: encryptedManifest.length, content: [encryptedManifest] });
       await add(createTextFile('volumes.tsv', formatVolumeList(manifest)));
       await packArtifacts(run, manifest, add, progress);
     }) as AsyncIterable<Buffer>;
@@ -231,7 +235,9 @@ async function storeSet(run: StackOperationRun, progress: SetImageProgress): Pro
     operation: {
       set,
       progress: null,
-      warnings: [...new Set([...run.operation.warnings, ...serving.warnings, ...warnings, ...confirmed.warnings])],
+      warnings: [
+        ...new Set([...run.operation.warnings, ...workingVersions.warnings, ...warnings, ...confirmed.warnings]),
+      ],
     },
   }));
 }

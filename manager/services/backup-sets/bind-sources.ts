@@ -27,10 +27,10 @@ export async function checkBindSources(
   /** Leaves out sources that the mount itself creates, and system paths. */
   const paths = [...new Set(binds.flatMap(({ path, creates }) => (creates ? [] : path)))].filter(isUserPath);
   if (paths.length === 0) return;
-  const found = await findHostPaths(options, { paths }, signal);
+  const pathSearch = await findHostPaths(options, { paths }, signal);
   const isAnyUp = (nodeIds: string[]): boolean => nodeIds.some((id) => isNodeUp(options.store.view, id));
-  const missing = found.paths.filter(({ node_ids }) => !isAnyUp(node_ids)).map(({ path }) => path);
-  if (missing.length === 0 || isAnyUp(found.unanswered_node_ids)) return;
+  const missing = pathSearch.paths.filter(({ node_ids }) => !isAnyUp(node_ids)).map(({ path }) => path);
+  if (missing.length === 0 || isAnyUp(pathSearch.unanswered_node_ids)) return;
   const why = `its services mount ${formatShortList(missing)} from their host, which neither the set nor a node has. Copy or create that first`;
   throw swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
 }

@@ -12,7 +12,7 @@ import { isMigration } from '../../../model/service/migration.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Service, SetManifest, SetVolume, StackBackupPolicy, Task, Volume } from '../../../proto/types.js';
-import { toBackupSetPart, planBackup } from '../../data/backups/backup-plan.js';
+import { withBackupSetPolicy, planBackup } from '../../data/backups/backup-plan.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
@@ -56,7 +56,7 @@ export function checkSetVolumes(view: StoreView, stack: string, volumes: readonl
       `it has more than ${limits.set_volumes_max} volumes. Leave some out with "x-backup: false"`,
     );
   for (const volume of volumes) {
-    planBackup(view, toBackupSetPart(view, volume));
+    planBackup(view, withBackupSetPolicy(view, volume));
     const node = view.nodes.get(volume.node_id);
     if (node && getNodeLevel(node) < BACKUP_SETS_LEVEL)
       throw createBackupError(

@@ -52,15 +52,15 @@ export async function deleteStackBackups(
   const { stack, target, confirmed } = request;
   if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
   checkUnused(view, stack, []);
-  const found: FoundRepository[] = [];
+  const ownRepositories: FoundRepository[] = [];
   const keptNotes: string[] = [];
   for (const { spec } of target === '' ? [...view.backupTargets.values()] : [resolveBackupTarget(view, target)]) {
     const result = await searchTarget(view, caller, request, spec);
-    found.push(...result.found);
+    ownRepositories.push(...result.found);
     keptNotes.push(...result.kept);
   }
   // Sets are deleted first, so that an interruption leaves no set whose volumes are missing.
-  const chosen = found
+  const chosen = ownRepositories
     .filter(({ shown }) => confirmed.length === 0 || confirmed.includes(shown.address))
     .sort((a, b) => a.shown.volume.localeCompare(b.shown.volume));
   const volumeIds = chosen.flatMap(({ shown }) => shown.volume || []);
@@ -104,29 +104,31 @@ async function searchTarget(
       return { repository, snapshots: 0, stacks: [], error };
     }
   });
-  const withSets = summaries.flatMap(({ repository, snapshots, error }) =>
+  const stacksWithSets = summaries.flatMap(({ repository, snapshots, error }) =>
     snapshots > 0 || error ? (parseSetsRepositoryId(repository.volumeId) ?? []) : [],
   );
-  const found: FoundRepository[] = [];
+  const ownRepositories: FoundRepository[] = [];
   const keptNotes: string[] = [];
   for (const { repository, snapshots, stacks, error } of summaries) {
     const { volumeId } = repository;
     const address = getRepositoryAddress(repository);
     const isSetRepository = volumeId === formatSetsRepositoryId(stack);
     if (!isSetRepository && parseSetsRepositoryId(volumeId) !== undefined) continue;
-    const ownership = isSetRepository ? 'own' : decideOwnership(view, { stack, named, withSets }, volumeId, stacks);
+    const ownership = isSetRepository
+      ? 'own'
+      : decideOwnership(view, { stack, named, withSets: stacksWithSets }, volumeId, stacks);
     if (ownership === 'own') {
       if (error) throw error;
       const { parts } = isSetRepository
         ? { parts: [] }
         : await callNode(nodeId, 'archive-list', { repository: toArchiveRepository(repository) }, { signal });
       const shown = { address, volume: isSetRepository ? '' : volumeId, snapshots, wal_parts: parts.length };
-      if (snapshots + stacks.length + parts.length > 0) found.push({ repository, shown });
+      if (snapshots + stacks.length + parts.length > 0) ownRepositories.push({ repository, shown });
     } else if (error) keptNotes.push(`${address} stays, since it cannot be read: ${getErrorMessage(error)}`);
     else if (ownership !== 'foreign' && snapshots > 0)
       keptNotes.push(`The backups of the volume ${volumeId} stay, since ${ownership.staysSince}`);
   }
-  return { found, kept: keptNotes };
+  return { found: ownRepositories, kept: keptNotes };
 }
 
 const createInUseError = (stack: string, why: string): Error => swarmError('BACKUPS_IN_USE', { stack, why });
@@ -173,11 +175,11 @@ function checkArchived(view: StoreView, stack: string, volumeIds: readonly strin
  * protected, and its database needs a new base backup.
  */
 function resetStatus(view: StoreView, stack: string, repository: ResticRepository): StoreChange[] {
-  const { backup_status: blank } = makeVolume({});
+  const { backup_status: emptyStatus } = makeVolume({});
   const [record, volume] = [view.stackBackups.get(stack), view.volumes.get(repository.volumeId)];
   if (record && !isNewRepository(record.status, repository))
-    return [writeStackRecord(view, { ...record, status: blank })];
+    return [writeStackRecord(view, { ...record, status: emptyStatus })];
   return volume && !isNewRepository(volume.backup_status, repository)
-    ? [buildVolumeUpdate({ ...volume, backup_status: blank })]
+    ? [buildVolumeUpdate({ ...volume, backup_status: emptyStatus })]
     : [];
 }

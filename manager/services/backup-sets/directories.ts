@@ -45,11 +45,15 @@ export async function checkRestoreDirectories(
   // Restoring a set implies consent to the set's older data, but not to older data in a directory that is not in the
   // set.
   const needingConsent = olderData.filter(
-    (found) => needsConsent(view, found) && !volumes.some(({ record }) => record.name === found.directory.volume),
+    (dataSwitch) =>
+      needsConsent(view, dataSwitch) && !volumes.some(({ record }) => record.name === dataSwitch.directory.volume),
   );
   if (needingConsent.length > 0 && !dry_run && !accept_older_data)
     throw swarmError('OLDER_DATA', {
-      changes: needingConsent.map((found) => describeOlderData(found, now)).join('. '),
+      changes: needingConsent.map((dataSwitch) => describeOlderData(dataSwitch, now)).join('. '),
     });
-  return [...sharingProblems.map(({ text }) => text), ...olderData.map((found) => describeOlderData(found, now))];
+  return [
+    ...sharingProblems.map(({ text }) => text),
+    ...olderData.map((dataSwitch) => describeOlderData(dataSwitch, now)),
+  ];
 }

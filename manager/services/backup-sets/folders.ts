@@ -105,21 +105,23 @@ export function planFolderResets(
     [...view.tasks.byVolume(name)].every(
       (task) => task.service_labels[STACK_LABEL] === stack || !writesToVolume(task, name),
     );
-  const written = listWritableFolders(services)
+  const writtenFolders = listWritableFolders(services)
     .filter(isWrittenOnlyByStack)
     .flatMap((name) => [...view.volumes.byName(name)])
     .filter(
       ({ id, has_data, has_driver }) => has_data && !has_driver && !restored.some(({ record }) => record.id === id),
     );
-  const bound = written.filter(({ services: users }) => users.length > 0);
+  const boundToServices = writtenFolders.filter(({ services: users }) => users.length > 0);
   // A service needs all its volumes on one node.
   const findSiblingNode = ({ services: users }: Volume): string | undefined =>
     restored.find(({ record }) => record.services.some((name) => users.includes(name)))?.nodeId;
   const { placed } = placeRestoredVolumes(view, stack, {
-    volumes: bound.map((record) => toSetVolume(view, record)),
+    volumes: boundToServices.map((record) => toSetVolume(view, record)),
     services,
   });
-  const replicaCopies = written.filter((record) => !bound.includes(record) && isNodeUp(view, record.node_id));
+  const replicaCopies = writtenFolders.filter(
+    (record) => !boundToServices.includes(record) && isNodeUp(view, record.node_id),
+  );
   const placements = [
     ...placed.map((placement) => ({ ...placement, nodeId: findSiblingNode(placement.record) ?? placement.nodeId })),
     ...replicaCopies.map((record) => ({ source: toSetVolume(view, record), record, nodeId: record.node_id })),
@@ -152,11 +154,11 @@ export function listResetSteps(
   services: readonly Service[],
   restored: readonly PlacedVolume[],
 ): RestoreStep[] {
-  const written = planFolderResets(view, stack, services, restored).map(({ record }) => record.name);
+  const writtenFolders = planFolderResets(view, stack, services, restored).map(({ record }) => record.name);
   const mayBeWritten = (name: string): boolean =>
     [...view.tasks.byVolume(name)].some(hasStarted) && !restored.some(({ record }) => record.name === name);
   return listWritableFolders(services)
-    .filter((name) => written.includes(name) || mayBeWritten(name))
+    .filter((name) => writtenFolders.includes(name) || mayBeWritten(name))
     .map((name) => ({
       kind: 'volume',
       name,

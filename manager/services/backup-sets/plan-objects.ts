@@ -31,7 +31,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 
 export type RestoreStep = RestoreStackResponse['steps'][number];
 type SetObjects = Pick<SetManifest, 'networks' | 'secrets' | 'configs' | 'variables'>;
-type Payload = Secret | Config;
+type SecretOrConfig = Secret | Config;
 
 export class RestoreObjectPlan {
   readonly creations: StoreChange[] = [];
@@ -59,8 +59,8 @@ export class RestoreObjectPlan {
     for (const network of manifest.networks) this.#addStep('network', network, this.#planNetwork(network));
     this.variables = this.#planVariables(manifest);
     for (const secret of manifest.secrets.filter((candidate) => !isVariableSecret(candidate)))
-      this.#addStep('secret', secret, this.#planPayload('secret', secret));
-    for (const config of manifest.configs) this.#addStep('config', config, this.#planPayload('config', config));
+      this.#addStep('secret', secret, this.#planSecretOrConfig('secret', secret));
+    for (const config of manifest.configs) this.#addStep('config', config, this.#planSecretOrConfig('config', config));
   }
 
   /** Translates a service specification from the set to the ids and names of this cluster. */
@@ -68,7 +68,11 @@ export class RestoreObjectPlan {
     return withSuccessors(spec, (id) => must(this.successors.get(id), 'an object that a service of the set names'));
   }
 
-  #addStep(kind: PayloadObjectKind | 'network', source: Payload | Network, object: Payload | Network): void {
+  #addStep(
+    kind: PayloadObjectKind | 'network',
+    source: SecretOrConfig | Network,
+    object: SecretOrConfig | Network,
+  ): void {
     const { name } = object.spec;
     const table = this.#tables.getWritableTable(kind);
     const isNew = !table.get(object.id);
@@ -134,24 +138,24 @@ export class RestoreObjectPlan {
    * Returns the secret or config to use. If its name now has other content, the set's content becomes a new version
    * that belongs to the stack, with a name such as `shop_key.v2`.
    */
-  #planPayload(kind: PayloadObjectKind, { spec }: Payload): Payload {
+  #planSecretOrConfig(kind: PayloadObjectKind, { spec }: SecretOrConfig): SecretOrConfig {
     const stack = this.#stack;
-    const allPayloads: Payload[] = [...getPayloadTable(this.view, kind).values()];
-    const base =
+    const allOfKind: SecretOrConfig[] = [...getPayloadTable(this.view, kind).values()];
+    const baseName =
       spec.labels[STACK_LABEL] === stack ? (spec.labels[BASE_LABEL] ?? spec.name) : `${stack}_ext-${spec.name}`;
-    const versions = allPayloads.filter(({ spec: { name } }) => name === spec.name || isVersionName(name, base));
-    const same = versions.find(
+    const versions = allOfKind.filter(({ spec: { name } }) => name === spec.name || isVersionName(name, baseName));
+    const withSameContent = versions.find(
       (candidate) =>
         isSameData(candidate.spec.data, spec.data) && isSameMessage(candidate.spec.templating, spec.templating),
     );
-    if (same) return same;
+    if (withSameContent) return withSameContent;
     const isTaken = (name: string): boolean => versions.some((candidate) => candidate.spec.name === name);
     let version = Math.max(0, ...versions.map((candidate) => Number(candidate.spec.labels[VERSION_LABEL]) || 0)) + 1;
-    while (isTaken(formatVersionName(base, version))) version++;
-    const labels = { ...spec.labels, [STACK_LABEL]: stack, [BASE_LABEL]: base, [VERSION_LABEL]: String(version) };
+    while (isTaken(formatVersionName(baseName, version))) version++;
+    const labels = { ...spec.labels, [STACK_LABEL]: stack, [BASE_LABEL]: baseName, [VERSION_LABEL]: String(version) };
     const input = {
       id: this.#context.newId(),
-      spec: isTaken(spec.name) ? { ...spec, name: formatVersionName(base, version), labels } : spec,
+      spec: isTaken(spec.name) ? { ...spec, name: formatVersionName(baseName, version), labels } : spec,
     };
     const object = kind === 'secret' ? makeSecret(input) : makeConfig(input);
     checkPayload(kind, object.spec);

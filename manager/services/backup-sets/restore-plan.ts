@@ -6,7 +6,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';
 import { listHostBinds, isUserPath } from '../../../model/host-paths/binds.js';
-import { getSupplyCommand } from '../../../model/image/built.js';
+import { getImageUploadCommand } from '../../../model/image/built.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { validateStackSize } from '../../../model/revision/stack-size.js';
@@ -69,23 +69,23 @@ export function planStackRestore(
     : { manifest: original, warnings: [] };
   const liveServices = listStackServices(view, stack);
   if (isCopy) checkOnlyCopies(view, stack, manifest);
-  const objects = new RestoreObjectPlan(context, stack, manifest);
+  const objectPlan = new RestoreObjectPlan(context, stack, manifest);
   const services = manifest.services
     // Sidecars come last, since each is validated against the service whose network it joins.
     .toSorted((a, b) => a.spec.task_template.network_owner.length - b.spec.task_template.network_owner.length)
     .map((service) => ({
       ...service,
       id: context.newId(),
-      spec: objects.resolve(service.spec),
+      spec: objectPlan.resolve(service.spec),
       run_skipped: shouldSkipRun(service, manifest, original),
     }))
     .map((service) => ensureSchedulable(view, service, options, warnings));
-  checkServices({ ...context, view: objects.view }, stack, services);
+  checkServices({ ...context, view: objectPlan.view }, stack, services);
   const { placed: volumes, unplaced } = placeRestoredVolumes(view, stack, { ...manifest, services });
   for (const placement of volumes) checkVolume(view, stack, placement);
   const keptImages = listImagesToKeep(view, manifest.images);
   const steps = [
-    ...objects.steps,
+    ...objectPlan.steps,
     ...listImageSteps(manifest, keptImages),
     ...volumes.map((placement) => toVolumeStep(view, placement)),
     ...listResetSteps(view, stack, services, volumes),
@@ -108,8 +108,8 @@ export function planStackRestore(
     ...describeGaps(manifest),
   );
   return {
-    creations: objects.creations,
-    variables: objects.variables,
+    creations: objectPlan.creations,
+    variables: objectPlan.variables,
     volumes,
     services,
     steps,
@@ -285,7 +285,7 @@ function describeGaps(manifest: SetManifest): string[] {
     ...[...new Set(volumes)].map((name) => `the volume ${name} is not in the set. It stays as it is, or starts empty`),
     ...[...new Set(paths)].map((path) => `${path} belongs to a host, and is not in the set. It stays as it is`),
     ...missingImages.map(
-      (name) => `the image ${name} is not in the set. If no node has it, use "${getSupplyCommand(name)}"`,
+      (name) => `the image ${name} is not in the set. If no node has it, use "${getImageUploadCommand(name)}"`,
     ),
   ];
 }

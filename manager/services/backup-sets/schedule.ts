@@ -52,12 +52,14 @@ function decideBackup(
 ): BackupScheduleDecision {
   if (policy.schedule === '') return {};
   const runAt = computeNextRunTime(policy.schedule, record.status.last_turn, now);
-  const handled = withBackupStatus(record, { last_turn: formatRfc3339(now) });
-  if (runAt === undefined) return { changes: [writeStackRecord(view, handled)] };
+  const withTurnRecorded = withBackupStatus(record, { last_turn: formatRfc3339(now) });
+  if (runAt === undefined) return { changes: [writeStackRecord(view, withTurnRecorded)] };
   const due = Math.min(runAt, computeBackupRetryTime(record.history, record.status, policy, now));
   if (due > now) return { wait: computeWaitDuration(due, now) };
   const input = { id: newId(), kind: 'backup', automatic: true } as const;
-  return { changes: beginStackOperation({ view, now }, runAt <= now ? handled : record, 'scheduled backup', input) };
+  return {
+    changes: beginStackOperation({ view, now }, runAt <= now ? withTurnRecorded : record, 'scheduled backup', input),
+  };
 }
 
 /** The first test runs right after the first successful backup. */
@@ -70,15 +72,18 @@ function decideTest(
   if (policy.test_schedule === '' || last_good_at === '') return {};
   const runAt = computeNextRunTime(policy.test_schedule, test_turn, now) ?? now;
   if (runAt > now) return { wait: computeWaitDuration(runAt, now) };
-  const copy = getStackRecord(view, formatRehearsalStackName(record.id));
-  if (!stackAllows(copy, 'scheduled test')) return { wait: BLOCKED_POLL_INTERVAL };
+  const copyRecord = getStackRecord(view, formatRehearsalStackName(record.id));
+  if (!stackAllows(copyRecord, 'scheduled test')) return { wait: BLOCKED_POLL_INTERVAL };
   const set = { stack: record.id, target: policy.target, cluster_id: getClusterId(view) };
-  const handled = withBackupStatus(record, {
+  const withTurnRecorded = withBackupStatus(record, {
     test_turn: formatRfc3339(now),
     untested_since: untested_since || formatRfc3339(now),
   });
   const input = { id: newId(), kind: 'test', automatic: true, set } as const;
   return {
-    changes: [writeStackRecord(view, handled), ...beginStackOperation({ view, now }, copy, 'scheduled test', input)],
+    changes: [
+      writeStackRecord(view, withTurnRecorded),
+      ...beginStackOperation({ view, now }, copyRecord, 'scheduled test', input),
+    ],
   };
 }

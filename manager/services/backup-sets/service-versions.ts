@@ -81,10 +81,10 @@ export function chooseSetServices(view: StoreView, stack: string, volumes: reado
       const depends_on = service.spec.depends_on.filter((dependency) => !omitted.includes(dependency.service));
       return { ...service, spec: withFolderVersions({ ...service.spec, depends_on }, folders) };
     });
-  const isBehind = choices.some(({ kind }) => kind === 'earlier' || kind === 'omitted');
+  const differsFromCurrent = choices.some(({ kind }) => kind === 'earlier' || kind === 'omitted');
   return {
     services,
-    revision: (isBehind && isUnfinished && released) || last,
+    revision: (differsFromCurrent && isUnfinished && released) || last,
     warnings: choices.flatMap(describeChoice),
   };
 }
@@ -131,12 +131,14 @@ function findWorkingVersion(
   const tasks = runsOnce(context, spec) ? [] : [...view.tasks.byService(id)].filter(({ canary }) => !canary);
   const findTasks = ({ spec: { task_template } }: ServiceRevision) =>
     tasks.filter((task) => isSameTaskTemplate(task.spec, task_template));
-  const inSlots = history.filter((version) => findTasks(version).some(isDesiredToRun));
+  const versionsInSlots = history.filter((version) => findTasks(version).some(isDesiredToRun));
   const hasStarted = (version: ServiceRevision): boolean =>
     version.outcome === 'untried' && findTasks(version).some(({ running_since }) => running_since !== '');
   const isProven = ({ outcome, spec }: ServiceRevision): boolean =>
     outcome === 'well' || (outcome === 'untried' && hasVersion(released?.services ?? [], spec));
-  return findLastGoodServiceRevision(inSlots) ?? inSlots.findLast(hasStarted) ?? history.findLast(isProven);
+  return (
+    findLastGoodServiceRevision(versionsInSlots) ?? versionsInSlots.findLast(hasStarted) ?? history.findLast(isProven)
+  );
 }
 
 /**
@@ -165,12 +167,12 @@ function findRestoreObstacle(
   earlier: ServiceSpec,
 ): string | undefined {
   const { view, volumes } = context;
-  const payloads = [
+  const secretsAndConfigs = [
     ...listReferencedIds(earlier, 'secret').map((id) => view.secrets.get(id)),
     ...listReferencedIds(earlier, 'config').map((id) => view.configs.get(id)),
   ];
   if (
-    payloads.some((payload) => !payload || isPayloadRemoved(payload)) ||
+    secretsAndConfigs.some((payload) => !payload || isPayloadRemoved(payload)) ||
     listReferencedIds(earlier, 'network').some((id) => !view.networks.get(id))
   )
     return 'a secret, config or network of its last working version was removed';
@@ -215,13 +217,13 @@ function buildService(context: SelectionContext, choice: VersionChoice): Service
  * version.
  */
 function chooseFolders(view: StoreView, stack: string, choices: readonly VersionChoice[]): FolderVersion[] {
-  const isBehind = ({ volume }: FolderVersion): boolean =>
+  const isMountedByEarlierVersion = ({ volume }: FolderVersion): boolean =>
     choices.some(
       (choice) =>
         choice.kind === 'earlier' && !isJob(choice.service.spec) && findFolderMount(choice.version.spec, volume),
     );
   return listDesiredFolders(view, stack).map(({ version, is_due }) =>
-    !is_due && version.former_digest !== '' && isBehind(version)
+    !is_due && version.former_digest !== '' && isMountedByEarlierVersion(version)
       ? { ...version, digest: version.former_digest }
       : version,
   );

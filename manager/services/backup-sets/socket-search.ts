@@ -32,8 +32,8 @@ export async function classifyBindSources(
   if (stack === set.stack || paths.length === 0) return new Map();
   const queries = [...view.nodes.values()].filter(({ id }) => isNodeUp(view, id)).map((node) => ({ node, paths }));
   const findings = [...(await queryHostPaths(options, queries, signal))];
-  const kindsByNode = await mapConcurrently(findings, limits.host_path_nodes_at_once_max, ([nodeId, found]) =>
-    classifyOnNode(options, nodeId, found, signal),
+  const kindsByNode = await mapConcurrently(findings, limits.host_path_nodes_at_once_max, ([nodeId, pathStates]) =>
+    classifyOnNode(options, nodeId, pathStates, signal),
   );
   /** BIND_KINDS lists the most dangerous kind first. */
   const findWorstKind = (path: string): BindKind =>
@@ -54,18 +54,18 @@ const KIND_BY_CONTENT: Record<HostPathState['content'], BindKind> = {
 async function classifyOnNode(
   { callNode, clock, log }: HostPathQueryOptions,
   nodeId: string,
-  found: ReadonlyMap<string, HostPathState>,
+  pathStates: ReadonlyMap<string, HostPathState>,
   callerSignal: AbortSignal,
 ): Promise<BindKinds> {
-  const kinds = new Map([...found].map(([path, { content }]) => [path, KIND_BY_CONTENT[content]]));
-  const folders = [...found].flatMap(([path, { content }]) => (content === 'files' ? path : []));
+  const kinds = new Map([...pathStates].map(([path, { content }]) => [path, KIND_BY_CONTENT[content]]));
+  const folders = [...pathStates].flatMap(([path, { content }]) => (content === 'files' ? path : []));
   if (folders.length === 0) return kinds;
   const timeoutMs = limits.host_socket_search_ms + limits.host_path_answer_ms;
-  const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+  const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
   try {
     const { withSockets, without: withoutSockets } = await runWithTimeout(
       clock,
-      { ms: timeoutMs, createTimeoutError: late, signal: callerSignal },
+      { ms: timeoutMs, createTimeoutError, signal: callerSignal },
       (signal) => raceWithAbort(callNode(nodeId, 'host-sockets', { folders }, { signal }), signal),
     );
     for (const path of withoutSockets) kinds.set(path, 'folder');

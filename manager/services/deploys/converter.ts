@@ -92,8 +92,8 @@ export class FolderConverter {
     await this.#write((_, revision) => [updateConversion(revision, { phase: 'copying' })]);
     await this.#waitForNodes(signal);
     const startedAt = clock.monotonic();
-    await this.#copy(false, signal);
-    if (clock.monotonic() - startedAt > limits.move_short_pass_ms) await this.#copy(false, signal);
+    await this.#copyPass(false, signal);
+    if (clock.monotonic() - startedAt > limits.move_short_pass_ms) await this.#copyPass(false, signal);
     await this.#write(pauseFolderUsers);
     const isBroken = (): boolean => isPauseBroken(store.view, this.#revision);
     const gracePeriods = [...store.view.services.byStack(this.#revision.stack)].map(({ spec }) =>
@@ -106,8 +106,8 @@ export class FolderConverter {
       timeoutMs,
     );
     if (!areFolderUsersStopped(store.view, this.#revision)) throw swarmError('FOLDER_PAUSE_BROKEN', {});
-    await this.#copy(true, signal);
-    await this.#adoptStaging(signal);
+    await this.#copyPass(true, signal);
+    await this.#promoteStagingVolumes(signal);
     await this.#write((_, revision) => [updateConversion(revision, { phase: 'copied' })]);
   }
 
@@ -130,14 +130,14 @@ export class FolderConverter {
   /**
    * Runs one pass of the copy for all folders. `last` is true for the final pass, during which the services are paused.
    */
-  async #copy(last: boolean, signal: AbortSignal): Promise<void> {
+  async #copyPass(last: boolean, signal: AbortSignal): Promise<void> {
     for (const { node_id, ...folder } of this.#folders) {
       const file = this.#findProjectMount(folder.volume)?.file ?? '';
       await this.#options.callNode(node_id, 'folder-copy', { ...folder, file, last }, { signal });
     }
   }
 
-  async #adoptStaging(signal: AbortSignal): Promise<void> {
+  async #promoteStagingVolumes(signal: AbortSignal): Promise<void> {
     for (const folder of this.#folders) {
       const { node_id, volume, staging } = folder;
       const [mount] = this.#revision.services.flatMap((spec) => listConvertedMounts(spec, folder));

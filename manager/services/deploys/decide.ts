@@ -49,34 +49,38 @@ export function decideDeploy(
   const history = context.view.stackRevisions.byStack(stack);
   const last = history.at(-1);
   /** Starts services again that were paused while their host folders were copied into volumes. */
-  const resumed = history.map((revision) => resumeFolderUsers(context.view, revision)).find(({ length }) => length > 0);
-  if (resumed) return { changes: resumed };
+  const resumeWrites = history
+    .map((revision) => resumeFolderUsers(context.view, revision))
+    .find(({ length }) => length > 0);
+  if (resumeWrites) return { changes: resumeWrites };
   const removalRecord = recordMissedRemoval(context, stack);
   if (removalRecord.length > 0) return { changes: removalRecord };
   const { surplus, again } = findSurplusRevisions(context, history);
   if (surplus.length > 0) return { changes: surplus.map((revision) => writeRevision('remove', revision)) };
   if (!last) return { changes: [] };
   /** Switches the HTTP routes that have waited for the new tasks. */
-  const moves = planRouteMoves(context.view, last);
-  if (moves.length > 0) return { changes: [...moves], again: context.now };
+  const routeWrites = planRouteMoves(context.view, last);
+  if (routeWrites.length > 0) return { changes: [...routeWrites], again: context.now };
   const lateFailureWrite = recordLateFailure(context.view, history);
   if (lateFailureWrite) return { changes: [lateFailureWrite] };
   if (!isRevisionInProgress(last)) {
     /** After a failed deploy, volumes with the project's files get their former files back. */
-    const reverted = withRevertedFolders(context, last);
-    if (reverted) return { changes: [writeRevision('update', reverted)] };
-    const watched = watchRelease(context, history);
-    return { changes: watched.changes, again: watched.again ?? again };
+    const withOldFiles = withRevertedFolders(context, last);
+    if (withOldFiles) return { changes: [writeRevision('update', withOldFiles)] };
+    const releaseWatch = watchRelease(context, history);
+    return { changes: releaseWatch.changes, again: releaseWatch.again ?? again };
   }
   const withBaseline = withErrorBaseline(context, last);
   if (observation.end?.state === 'succeeded')
-    return decideSettling(context, last, withBaseline ?? last, observation.end);
+    return decideByHttpResponses(context, last, withBaseline ?? last, observation.end);
   if (observation.end) return { changes: endDeploy(context, last, observation.end) };
-  const awaited = findWatchToAwait(context, history);
-  const message = awaited ? `waiting until revision ${awaited.number} is no longer watched for late failures` : '';
+  const monitoredRevision = findWatchToAwait(context, history);
+  const message = monitoredRevision
+    ? `waiting until revision ${monitoredRevision.number} is no longer watched for late failures`
+    : '';
   if (last.cause === 'deployed' && last.message !== message)
     return { changes: [writeRevision('update', { ...last, message })] };
-  if (awaited) return { changes: [], again: context.now + RECHECK_INTERVAL };
+  if (monitoredRevision) return { changes: [], again: context.now + RECHECK_INTERVAL };
   if (isAwaitingFolderCopy(last))
     return {
       changes: withBaseline && withBaseline !== last ? [writeRevision('update', withBaseline)] : [],
@@ -102,7 +106,7 @@ export function decideDeploy(
  * conclusive, or when the wait for them times out. The verdict is a fault, null for none, or `open` if it is too early
  * to tell.
  */
-function decideSettling(
+function decideByHttpResponses(
   evidence: ReleaseEvidence,
   stored: StackRevision,
   withBaseline: StackRevision,

@@ -72,8 +72,8 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     const observation = this.#observe(stack);
     if (observation.againMs !== undefined) this.enqueueAfter(stack, observation.againMs);
     const observer = this.#observers.get(stack);
-    const latest = observer && this.#latestCounts.get(observer);
-    const evidence = { answers, latest, ...this.#trackExternalCauses(stack) };
+    const latestCounts = observer && this.#latestCounts.get(observer);
+    const evidence = { answers, latest: latestCounts, ...this.#trackExternalCauses(stack) };
     let decision: DeployDecision = { changes: [] };
     await store.update((view) => {
       // If the store has changed since, as after a rejected write, the observation is stale.

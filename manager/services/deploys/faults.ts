@@ -164,9 +164,9 @@ const getLiveSince = ({ settled_at, ended_at }: StackRevision): Millis => parseT
 type ServiceVerdict = ReleaseResponseVerdict & { service: string };
 
 function judgeResponses(evidence: ReleaseEvidence, revision: StackRevision, periodsMin: number): ServiceVerdict[] {
-  const { view, answers, externalCauseAt: excusedAt = -Infinity, serviceMissingAt: lackedAt = -Infinity } = evidence;
+  const { view, answers, externalCauseAt = -Infinity, serviceMissingAt = -Infinity } = evidence;
   if (!answers || hasExternalCause(view, revision)) return [];
-  const since = Math.max(getLiveSince(revision), excusedAt, lackedAt);
+  const since = Math.max(getLiveSince(revision), externalCauseAt, serviceMissingAt);
   return listRoutedServices(evidence, revision).map((service) => ({
     ...evaluateReleaseResponses(answers.listPeriods(service.id), {
       before: findBaseline(evidence, revision, service),
@@ -207,16 +207,18 @@ function findBaseline(
 ): RequestTally | undefined {
   const recorded = revision.answers_before.find(({ service }) => service === name);
   if (recorded) return { ...NO_REQUESTS, requests: recorded.requests, errors: recorded.errors };
-  const good = findLastGoodStackRevision(
+  const lastGoodRevision = findLastGoodStackRevision(
     view.stackRevisions.byStack(revision.stack).filter(({ number }) => number < revision.number),
   );
-  return good?.services.some((spec) => spec.name === name && spec.routes.length > 0) ? NO_REQUESTS : undefined;
+  return lastGoodRevision?.services.some((spec) => spec.name === name && spec.routes.length > 0)
+    ? NO_REQUESTS
+    : undefined;
 }
 
 /** Only the verdicts that are faults have `figures`, the counts as text. */
 function findWorstFault({ now }: StoreMoment, verdicts: readonly ServiceVerdict[]): ReleaseFault | undefined {
-  const bad = verdicts.filter((verdict) => 'figures' in verdict);
-  const worst = bad.find(({ kind }) => kind === 'answers_worse') ?? bad[0];
+  const faulty = verdicts.filter((verdict) => 'figures' in verdict);
+  const worst = faulty.find(({ kind }) => kind === 'answers_worse') ?? faulty[0];
   if (!worst) return undefined;
   const { kind, service, figures } = worst;
   const what = kind === 'answers_worse' ? 'answers worse than before' : 'fails most requests';
@@ -224,10 +226,10 @@ function findWorstFault({ now }: StoreMoment, verdicts: readonly ServiceVerdict[
 }
 
 function findCrashFault(
-  { view, now, serviceMissingAt: lackedAt = -Infinity }: ReleaseEvidence,
+  { view, now, serviceMissingAt = -Infinity }: ReleaseEvidence,
   { stack, number, ended_at }: StackRevision,
 ): ReleaseFault | undefined {
-  const since = Math.max(parseTime(ended_at), lackedAt + RESTART_GRACE_MS);
+  const since = Math.max(parseTime(ended_at), serviceMissingAt + RESTART_GRACE_MS);
   for (const service of listStackServices(view, stack)) {
     const { id, spec } = service;
     const isChanged = findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === number;

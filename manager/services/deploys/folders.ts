@@ -49,7 +49,7 @@ export function withFolders(
   const current = listDesiredFolders(view, revision.stack);
   const updates = revision.steps.filter(({ removes }) => !removes);
   const folders = deriveFolderVersions(revision.services, formatRfc3339(now)).map((requested): FolderVersion => {
-    const { version: before, is_due: isSettled } =
+    const { version: before, is_due: isInEffect } =
       current.find(({ version }) => version.volume === requested.volume) ?? {};
     const steps = updates.filter((step) => findFolderMount(getStepSpec(revision, step), requested.volume));
     const restored = target && getFolderVersions(target).find(({ volume }) => volume === requested.volume);
@@ -58,7 +58,7 @@ export function withFolders(
       return { ...requested, digest, is_data, is_first: true };
     // If there are no old tasks, as after a restore, nothing needs the old files.
     const mayRevert = revision.cause === 'deployed' && steps.some(({ service_id }) => service_id !== '');
-    const former = (!isSettled && before.former_digest) || before.digest;
+    const formerDigest = (!isInEffect && before.former_digest) || before.digest;
     const { since, is_first } = digest === before.digest ? before : requested;
     return {
       ...requested,
@@ -66,7 +66,7 @@ export function withFolders(
       is_data,
       since,
       is_first,
-      former_digest: mayRevert && former !== digest ? former : '',
+      former_digest: mayRevert && formerDigest !== digest ? formerDigest : '',
     };
   });
   return withForcedRestarts(view, { ...revision, folders });
@@ -102,12 +102,14 @@ function withForcedRestarts(view: StoreView, revision: StackRevision): StackRevi
  */
 export function withRevertedFolders(moment: StoreMoment, revision: StackRevision): StackRevision | undefined {
   if (revision.state !== 'failed' && revision.state !== 'superseded') return undefined;
-  const resumed = revision.folders.filter((folder) => folder.is_reverted && hasResumed(moment.view, revision, folder));
-  if (resumed.length > 0)
+  const foldersToResume = revision.folders.filter(
+    (folder) => folder.is_reverted && hasResumed(moment.view, revision, folder),
+  );
+  if (foldersToResume.length > 0)
     return {
       ...revision,
       folders: revision.folders.map((folder) =>
-        resumed.includes(folder) ? { ...folder, is_reverted: false } : folder,
+        foldersToResume.includes(folder) ? { ...folder, is_reverted: false } : folder,
       ),
     };
   const failed = revision.folders.filter(

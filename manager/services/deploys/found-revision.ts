@@ -36,21 +36,21 @@ export function captureFoundState(
   isStable = (service: Service): boolean => isServiceStable(moment, service),
 ): Partial<StackRevision> | undefined {
   const services = liveServices.map(({ spec }) => withLogin(spec, ''));
-  const [last, good] = [history.at(-1), findLastGoodStackRevision(history)];
-  if ((!last && liveServices.length === 0) || (good && isSameStack(good.services, services))) return undefined;
+  const [last, lastGood] = [history.at(-1), findLastGoodStackRevision(history)];
+  if ((!last && liveServices.length === 0) || (lastGood && isSameStack(lastGood.services, services))) return undefined;
   /**
    * The services that are not known to work: their version is not in the last good revision, and they are not stable
    * now.
    */
   const unproven = liveServices
-    .filter((service) => !hasVersion(good?.services ?? [], service.spec) && !isStable(service))
+    .filter((service) => !hasVersion(lastGood?.services ?? [], service.spec) && !isStable(service))
     .map(({ spec }) => spec.name);
   const [firstUnproven] = unproven;
   if (last && isSameStack(last.services, services)) {
     // The last revision already has this state. It needs another only if its deploy was abandoned, and the services
     // have become stable after all.
     if (isRevisionInProgress(last) || firstUnproven || last.fault) return undefined;
-  } else if (good && isExplainedByRevisions(history.slice(history.indexOf(good)), services)) return undefined;
+  } else if (lastGood && isExplainedByRevisions(history.slice(history.indexOf(lastGood)), services)) return undefined;
   return {
     cause: 'found',
     services,

@@ -43,12 +43,12 @@ interface ServiceVerdict {
 export class DeployObserver {
   readonly #clock: Clock;
   readonly #revision: Pick<StackRevision, 'id' | 'steps_done'>;
-  #judge: ConvergenceChecker | undefined;
+  #checker: ConvergenceChecker | undefined;
   /**
    * The monotonic time at which the services will have been steady for long enough. Undefined while they are not
    * steady.
    */
-  #steadyAt: Millis | undefined;
+  #convergedAt: Millis | undefined;
   readonly #removedFailures: Task[] = [];
   /** The highest number of running tasks so far, and when the deploy last made progress. */
   #progress: { tasks: number; at: Millis; wasPausing?: boolean };
@@ -79,28 +79,30 @@ export class DeployObserver {
     );
     const serviceIds = services.map(({ id }) => id);
     const rollback = revision.cause === 'rolled_back';
-    this.#judge ??= new ConvergenceChecker(this.#clock, {
+    this.#checker ??= new ConvergenceChecker(this.#clock, {
       serviceIds,
       rollback,
       deployed: revision.services,
       endsEarly: canFinishEarly(revision),
     });
     /** The checker's input. Its result has `holdMs` once all services are steady: how long they must stay so. */
-    const seen = buildObservedState(view, serviceIds, revision.created_at, this.#removedFailures.splice(0));
-    const { verdicts, holdMs, againMs = 0 } = this.#judge.evaluate(seen);
+    const observedState = buildObservedState(view, serviceIds, revision.created_at, this.#removedFailures.splice(0));
+    const { verdicts, holdMs, againMs = 0 } = this.#checker.evaluate(observedState);
     const now = this.#clock.monotonic();
-    this.#steadyAt = holdMs === undefined ? undefined : Math.min(this.#steadyAt ?? Infinity, now + holdMs);
+    this.#convergedAt = holdMs === undefined ? undefined : Math.min(this.#convergedAt ?? Infinity, now + holdMs);
     const pairWithServices = (serviceVerdicts: readonly ConvergenceVerdict[]): ServiceVerdict[] =>
       services.flatMap((service, index) =>
         serviceVerdicts[index] ? [{ service, verdict: serviceVerdicts[index] }] : [],
       );
-    const judged = pairWithServices(verdicts);
-    const isSteady = revision.state === 'converging' && (this.#steadyAt ?? Infinity) <= now;
+    const serviceVerdictPairs = pairWithServices(verdicts);
+    const isSteady = revision.state === 'converging' && (this.#convergedAt ?? Infinity) <= now;
     // With an automatic rollback, report a failure at once: any delay sends more users to a version that will be rolled
     // back.
-    const failure = isSteady || revision.rollback_on_failure ? findFailure(judged, revision) : undefined;
+    const failure = isSteady || revision.rollback_on_failure ? findFailure(serviceVerdictPairs, revision) : undefined;
     if (failure) return { end: failure };
-    const unfinished = judged.filter(({ verdict }) => verdict.phase === 'waiting' || isAwaitingPromotion(verdict));
+    const unfinished = serviceVerdictPairs.filter(
+      ({ verdict }) => verdict.phase === 'waiting' || isAwaitingPromotion(verdict),
+    );
     if (isSteady && unfinished.length === 0) return { end: buildSuccessResult(services) };
     const unsettled = new Set(unfinished.map(({ service }) => service.spec.name));
     const isOnHold = unfinished.length > 0 && unfinished.every(({ verdict }) => isAwaitingPromotion(verdict));
@@ -109,7 +111,7 @@ export class DeployObserver {
     const timeoutFailure =
       limit && limit.leftMs <= 0 && findFailure(pairWithServices(failOnTimeout(verdicts, limit.why)), revision);
     if (timeoutFailure) return { end: timeoutFailure };
-    const delays = [limit?.leftMs ?? 0, againMs, (this.#steadyAt ?? now) - now].filter((ms) => ms > 0);
+    const delays = [limit?.leftMs ?? 0, againMs, (this.#convergedAt ?? now) - now].filter((ms) => ms > 0);
     return { isOnHold, unsettled, ...(delays.length > 0 && { againMs: Math.min(...delays) }) };
   }
 
@@ -170,8 +172,10 @@ export function findUserInterference(view: StoreView, revision: StackRevision): 
 }
 
 /** Reports the first failed service. Services are ordered after their dependencies, so the first is the root cause. */
-function findFailure(judged: readonly ServiceVerdict[], revision: StackRevision): DeployEnd | undefined {
-  const culprit = judged.find(({ service, verdict }) => verdict.phase === 'failed' || wasRolledBack(service, revision));
+function findFailure(serviceVerdictPairs: readonly ServiceVerdict[], revision: StackRevision): DeployEnd | undefined {
+  const culprit = serviceVerdictPairs.find(
+    ({ service, verdict }) => verdict.phase === 'failed' || wasRolledBack(service, revision),
+  );
   return (
     culprit && { state: 'failed', message: `service ${culprit.service.spec.name}: ${describeCause(culprit, revision)}` }
   );

@@ -44,9 +44,9 @@ export function planServiceRemoval(moment: StoreMoment, object: Service, author:
     ran_well: isServiceStable(moment, object),
   };
   const allRemoved = [...listUnrecordedRemovals(view, stack), { ...content, version: { index: Infinity } }];
-  const record =
+  const stackRemovalWrites =
     listStackServices(view, stack).length === 1 ? recordStackRemoval(moment, stack, allRemoved, author) : [];
-  return [removal, ...(record.length > 0 ? record : buildTombstoneWrites(view, content))];
+  return [removal, ...(stackRemovalWrites.length > 0 ? stackRemovalWrites : buildTombstoneWrites(view, content))];
 }
 
 /**
@@ -74,24 +74,24 @@ function recordStackRemoval(
   const changedAt = Math.max(...removed.map(({ service }) => service.spec_version.index));
   const services = removed.filter(({ version }) => version.index > changedAt).map(({ service }) => service);
   const history = listRevisionsSinceRemoval(stored);
-  const next = (last?.number ?? 0) + 1;
-  const state = captureFoundState(moment, history, services, (candidate) =>
+  const nextNumber = (last?.number ?? 0) + 1;
+  const foundState = captureFoundState(moment, history, services, (candidate) =>
     removed.some(({ service, ran_well }) => service === candidate && ran_well),
   );
-  const found = state ? [createStackRevision(stack, next, state)] : [];
+  const foundStateRevisions = foundState ? [createStackRevision(stack, nextNumber, foundState)] : [];
   /** The last deploy has only stopped services (`untried`), and none was started since. */
   const awaitsStart = last?.state === 'untried' && services.every(({ stopped }) => stopped);
   /** The revision to which an undo of the removal returns. */
   const target =
-    found[0] ??
+    foundStateRevisions[0] ??
     (awaitsStart ? last : undefined) ??
     history.findLast(
       (candidate) =>
         candidate.state === 'succeeded' && (!candidate.fault || candidate === last) && candidate.services.length > 0,
     ) ??
     history.at(-1);
-  if (!target || !found.every(fitsRevisionSizeLimit)) return [];
-  const record = createStackRevision(stack, next + found.length, {
+  if (!target || !foundStateRevisions.every(fitsRevisionSizeLimit)) return [];
+  const removalRevision = createStackRevision(stack, nextNumber + foundStateRevisions.length, {
     cause: 'found',
     state: 'succeeded',
     author,
@@ -111,7 +111,10 @@ function recordStackRemoval(
   const result = { state: 'superseded', message: 'the stack was removed' } as const;
   const supersession =
     last && isRevisionInProgress(last) ? [writeRevision('update', endRevision(moment, last, result))] : [];
-  return [...supersession, ...[...found, record].map((candidate) => writeRevision('create', candidate))];
+  return [
+    ...supersession,
+    ...[...foundStateRevisions, removalRevision].map((candidate) => writeRevision('create', candidate)),
+  ];
 }
 
 /**
@@ -119,13 +122,13 @@ function recordStackRemoval(
  * services were stopped. Other revisions are returned unchanged.
  */
 export function withRemovalUndone(history: readonly StackRevision[], rollback: StackRevision): StackRevision {
-  const record = findRemovalAfter(history, rollback.restores);
-  if (!record?.removal) return rollback;
-  const { removal } = record;
+  const removalRevision = findRemovalAfter(history, rollback.restores);
+  if (!removalRevision?.removal) return rollback;
+  const { removal } = removalRevision;
   const removedSpecs = history.find(({ number }) => number === removal.target)?.services ?? [];
   const logins = collectLogins(
     rollback,
-    removedSpecs.map((spec) => ({ spec: withLogin(spec, record.logins[spec.name] ?? '') })),
+    removedSpecs.map((spec) => ({ spec: withLogin(spec, removalRevision.logins[spec.name] ?? '') })),
   );
   // Stopped services come last, since a new service is created stopped if all others in its stack are.
   const steps = rollback.steps

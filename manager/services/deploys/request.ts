@@ -63,9 +63,9 @@ export function acceptDeploy(
   initialMoment: StoreMoment,
   request: DeployStackRequest,
   { author, holder }: Requester,
-  update?: VariableUpdate,
+  variableUpdate?: VariableUpdate,
 ): AcceptedDeploy {
-  const valueChanges = update?.changes ?? [];
+  const valueChanges = variableUpdate?.changes ?? [];
   const view = withCreatedSecrets(initialMoment.view, valueChanges);
   const moment = { ...initialMoment, view };
   const { stack, id, restores, rollback_on_failure, rollback_within, timeout, convert_folders: folders } = request;
@@ -75,7 +75,7 @@ export function acceptDeploy(
   const history = stored.filter((revision) => !orphaned.includes(revision));
   checkRequest(request, history);
   const liveServices = listStackServices(view, stack);
-  const work = planWork(view, request, liveServices, update);
+  const work = planWork(view, request, liveServices, variableUpdate);
   checkClusterRoutes(
     view,
     { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services },
@@ -85,11 +85,13 @@ export function acceptDeploy(
    * Changes that were made outside of a deploy get a revision of their own first, so that a rollback can return to
    * them.
    */
-  const foundContent = captureFoundState(moment, listRevisionsSinceRemoval(history), liveServices);
-  const next = (stored.at(-1)?.number ?? 0) + 1;
-  const found = foundContent ? [withFolders(moment, createStackRevision(stack, next, foundContent))] : [];
+  const foundState = captureFoundState(moment, listRevisionsSinceRemoval(history), liveServices);
+  const nextNumber = (stored.at(-1)?.number ?? 0) + 1;
+  const foundStateRevisions = foundState
+    ? [withFolders(moment, createStackRevision(stack, nextNumber, foundState))]
+    : [];
   const content = buildRevisionContent(work, liveServices, restores === 0 ? 'deployed' : 'rolled_back');
-  const restored = history.find(({ number }) => number === restores);
+  const rollbackTarget = history.find(({ number }) => number === restores);
   /**
    * The restrictions on each service if a user with the role `deploy` requests it, or had requested the version that is
    * restored.
@@ -97,7 +99,7 @@ export function acceptDeploy(
   const confinements = work.changed.flatMap(({ spec }) => {
     const { name } = spec;
     const current = view.services.byName(name);
-    const former = restored?.confinements[name];
+    const former = rollbackTarget?.confinements[name];
     const confinement =
       createConfinement(view, holder, current) ?? (former && allowAddedRoutes(former, current?.spec, spec));
     return confinement ? [[name, confinement] as const] : [];
@@ -107,7 +109,7 @@ export function acceptDeploy(
    * the services that must run before HTTP routes switch. A field stays empty while the cluster's feature level is too
    * low for it.
    */
-  const drafted = createStackRevision(stack, next + found.length, {
+  const drafted = createStackRevision(stack, nextNumber + foundStateRevisions.length, {
     ...content,
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
     author,
@@ -115,10 +117,10 @@ export function acceptDeploy(
     sources:
       getClusterLevel(view) < SOURCES_LEVEL
         ? null
-        : dropOversizedSources(request.sources ?? findDeploySources(history, restored)),
-    deployed_values: restored
-      ? findRestoredValues(history, restored)
-      : recordDeployedValues(view, request, content.services, update),
+        : dropOversizedSources(request.sources ?? findDeploySources(history, rollbackTarget)),
+    deployed_values: rollbackTarget
+      ? findRestoredValues(history, rollbackTarget)
+      : recordDeployedValues(view, request, content.services, variableUpdate),
     request_id: id,
     accept_older_data: request.accept_older_data ?? false,
     restores,
@@ -131,7 +133,7 @@ export function acceptDeploy(
       work.changed.map(({ spec }) => [spec.name, getRegistryLogin(spec)] as const).filter(([, login]) => login),
     ),
   });
-  const baseRevision = withFolders(moment, drafted, { target: restored, lost: request.lost_folders });
+  const baseRevision = withFolders(moment, drafted, { target: rollbackTarget, lost: request.lost_folders });
   const last = history.at(-1);
   if (valueChanges.length === 0 && !isNeeded(moment, baseRevision, last))
     return { changes: [], requested: baseRevision };
@@ -143,21 +145,24 @@ export function acceptDeploy(
       work.changed.map(({ spec }) => spec),
       request.remove_services,
     );
-  const target = rollback_on_failure ? findRollbackTarget([...history, ...found, baseRevision]) : undefined;
+  const automaticRollbackTarget = rollback_on_failure
+    ? findRollbackTarget([...history, ...foundStateRevisions, baseRevision])
+    : undefined;
   // Inherit the logins that a superseded deploy has saved for its rollback, since it may have removed a service
   // already.
-  const inherited = target && target === findRollbackTarget(history) ? last?.former_logins : {};
+  const inherited =
+    automaticRollbackTarget && automaticRollbackTarget === findRollbackTarget(history) ? last?.former_logins : {};
   const requested = withRemovalUndone(history, {
     ...baseRevision,
-    former_logins: { ...collectLogins(target, liveServices), ...inherited },
+    former_logins: { ...collectLogins(automaticRollbackTarget, liveServices), ...inherited },
   });
-  [...found, requested].forEach(validateStackSize);
+  [...foundStateRevisions, requested].forEach(validateStackSize);
   const message = `revision ${requested.number} has taken over`;
   const superseded =
     last && isRevisionInProgress(last)
       ? [writeRevision('update', endRevision(moment, last, { state: 'superseded', message }))]
       : [];
-  const created = [...found, requested].map((revision) => writeRevision('create', revision));
+  const created = [...foundStateRevisions, requested].map((revision) => writeRevision('create', revision));
   return {
     changes: [
       ...orphaned.map((revision) => writeRevision('remove', revision)),
@@ -206,14 +211,14 @@ function planWork(
   view: StoreView,
   request: DeployStackRequest,
   liveServices: readonly Service[],
-  update?: VariableUpdate,
+  variableUpdate?: VariableUpdate,
 ): DeployWork {
   const byName = new Map(liveServices.map((service) => [service.spec.name, service]));
   const removed = request.remove_services.flatMap((name) => byName.get(name) ?? []);
   for (const { spec } of removed) byName.delete(spec.name);
   const changed = request.services.map(({ spec: input, version, keeps_replicas, forces, run_skipped }) => {
     const parsedSpec = withServiceContext(input?.name ?? '', () =>
-      withStoredIds(view, withUpdatedReferences(toValidatedSpec(input), update)),
+      withStoredIds(view, withUpdatedReferences(toValidatedSpec(input), variableUpdate)),
     );
     if (parsedSpec.labels[STACK_LABEL] !== request.stack) {
       throw fieldError(

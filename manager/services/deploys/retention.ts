@@ -54,14 +54,14 @@ export function findSurplusRevisions(
   // stack, nor fill the store.
   const removals = [history.find(isRemoval), history.findLast(isRemoval)].filter((removal) => removal !== undefined);
   // A revision that is still watched for crashes and HTTP errors may yet fail, so the good revision before it is kept.
-  const good = findLastGoodStackRevision(now < getWatchEnd(last) ? history.slice(0, -1) : history);
+  const lastGood = findLastGoodStackRevision(now < getWatchEnd(last) ? history.slice(0, -1) : history);
   // A later deploy that converted host folders to volumes forbids a rollback to the good revision, so the revision with
   // that conversion is kept too.
   const blocksRollback = (revision: StackRevision): boolean =>
-    good !== undefined && revision.number > good.number && listConvertedFolders(revision).length > 0;
+    lastGood !== undefined && revision.number > lastGood.number && listConvertedFolders(revision).length > 0;
   const isNeeded = (revision: StackRevision): boolean =>
     removals.some((removal) => removal === revision || removal.removal?.target === revision.number) ||
-    revision === good ||
+    revision === lastGood ||
     blocksRollback(revision) ||
     (isRevisionInProgress(last) && revision.number === last.restores);
   const surplus = history.slice(0, -limits.revisions_kept).filter((revision) => !isNeeded(revision));

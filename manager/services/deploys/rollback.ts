@@ -39,8 +39,8 @@ export function createRollbackRevision(moment: StoreMoment, failed: StackRevisio
   );
   const changed = targetSpecs.map((spec) => {
     const current = liveServices.find((service) => hasSameNameAndMode(spec, service.spec)) ?? null;
-    const pruned = failed.steps.find(({ service, removes }) => removes && service === spec.name);
-    const replicas = current?.spec.mode.replicated?.replicas ?? pruned?.replicas;
+    const removalStep = failed.steps.find(({ service, removes }) => removes && service === spec.name);
+    const replicas = current?.spec.mode.replicated?.replicas ?? removalStep?.replicas;
     const isScaled = spec.mode.replicated && replicas !== undefined;
     return { current, spec: isScaled ? { ...spec, mode: { ...spec.mode, replicated: { replicas } } } : spec };
   });

@@ -70,12 +70,12 @@ export class StackApi {
    * only the managers can tell whether they have changed.
    */
   async #storeUnplannedChanges(requested: StackRevision): Promise<void> {
-    const isNew = ({ service }: RevisionStep): boolean => {
+    const mayHaveChanged = ({ service }: RevisionStep): boolean => {
       const live = this.#store.view.services.byName(service);
       if (requested.accept_older_data || service in requested.logins || live?.unapproved_hosts.length) return true;
       return !isSameMessage(live?.confinement, requested.confinements[service]);
     };
-    for (const step of requested.steps.filter(isNew)) {
+    for (const step of requested.steps.filter(mayHaveChanged)) {
       await this.#store.update((view) => {
         const context = { view, now: this.#clock.now(), newId: () => generateId(this.#random) };
         return isChangingStep(context, requested, step) ? [] : applyStep(context, requested, step);

@@ -50,8 +50,8 @@ export function planNextSteps(
 ): { changes: StoreChange[]; again?: Millis } {
   const pendingSteps = revision.steps.slice(revision.steps_done);
   if (pendingSteps[0]?.port_givers.some((name) => unsettled.has(name))) return { changes: [] };
-  const again = pendingSteps[0] && findDependentsDeadline(context, revision, pendingSteps[0]);
-  if (again !== undefined) return { changes: [], again };
+  const waitUntil = pendingSteps[0] && findDependentsDeadline(context, revision, pendingSteps[0]);
+  if (waitUntil !== undefined) return { changes: [], again: waitUntil };
   const draft = createStoreDraft(context.view);
   const groups: StoreChange[][] = [];
   for (const step of pendingSteps.slice(0, limits.transaction_changes_max)) {

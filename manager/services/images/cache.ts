@@ -76,8 +76,8 @@ export class ImageCache {
     const read = (ids: readonly string[]) => supply.read(source, name, stack, supply.listMissingLayers(stack, ids));
     await this.#deduplicate(`${name} ${build.platform.architecture}`, async () => {
       if (!isNamedByContent(name)) return read(this.#requireEntry(name, build).layers);
-      const claimed = (await source.inspect(name))?.RootFS?.Layers ?? [];
-      const config = await read(claimed.slice(0, limits.image_layers_max));
+      const claimedLayers = (await source.inspect(name))?.RootFS?.Layers ?? [];
+      const config = await read(claimedLayers.slice(0, limits.image_layers_max));
       return supply.assemble([{ name }], config ?? '', { isTrusted: false });
     });
     return this.get(name, build);

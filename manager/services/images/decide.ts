@@ -6,7 +6,7 @@
 import {
   choosePlatformImage,
   getHostPlatform,
-  mayBeBroken,
+  mayHaveFailedToUnpack,
   describePlatformMismatch,
   type PlatformImage,
   type HostPlatform,
@@ -14,7 +14,7 @@ import {
 import type { Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
-import { getSupplyCommand } from '../../../model/image/built.js';
+import { getImageUploadCommand } from '../../../model/image/built.js';
 import { getImageDigest } from '../../../model/image/reference.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
@@ -125,7 +125,8 @@ export function decideImageDistribution(
   now: Millis,
 ): Map<string, NodeImageDecision> {
   const nodes = [...view.nodes.values()].filter(({ status }) => status.state !== 'down');
-  const isNowhere = cached.builds.length === 0 && nodes.every(({ id }) => known.findings.get(id) === 'missing');
+  const isMissingEverywhere =
+    cached.builds.length === 0 && nodes.every(({ id }) => known.findings.get(id) === 'missing');
   const sources: ImageSource[] = [
     ...listSources(nodes, known, 'manager'),
     { kind: 'cache', id: '', builds: cached.builds },
@@ -144,7 +145,7 @@ export function decideImageDistribution(
     });
     const lastRecord = node.images.find(({ name }) => name === image);
     if (finding === 'no answer') return toUnavailable(lastRecord?.obstacle ?? '', lastRecord?.presence);
-    if (isNowhere) return toUnavailable('', 'unobtainable');
+    if (isMissingEverywhere) return toUnavailable('', 'unobtainable');
 
     const host = getHostPlatform(node.description);
     const localBuild = finding === 'missing' ? undefined : choosePlatformImage(finding.builds, host);
@@ -157,25 +158,29 @@ export function decideImageDistribution(
     // An image with a digest cannot be copied, since an archive does not preserve the registry's digest.
     const copy = offer && getImageDigest(image) === '' ? { image, ...offer, to: node.id } : undefined;
     // A local build is usable even if it is unknown whether the node's platform can run it, so that tasks may try.
-    if (localBuild && (!mayBeBroken(localBuild) || !copy || attempt === 'succeeded')) return USABLE;
+    if (localBuild && (!mayHaveFailedToUnpack(localBuild) || !copy || attempt === 'succeeded')) return USABLE;
 
     if (!copy) {
       const builds = finding === 'missing' ? sources.flatMap((source) => source.builds) : finding.builds;
       const isOtherPlatform = builds.length > 0 && (finding !== 'missing' || !offer);
       if (isOtherPlatform) return toUnavailable(describePlatformMismatch(builds, host));
       return toUnavailable(
-        `${NO_SOURCE_MESSAGE}: use "${getSupplyCommand(image)}"`,
+        `${NO_SOURCE_MESSAGE}: use "${getImageUploadCommand(image)}"`,
         mayRunService(node, need) ? 'unobtainable' : 'undetermined',
       );
     }
     if (!shouldRecheck) return toUnavailable('the node does not have the image');
-    const isSuspect = copy.kind === 'worker' && typeof attempt === 'object' && attempt.failures >= workers.length;
+    const haveAllWorkersFailed =
+      copy.kind === 'worker' && typeof attempt === 'object' && attempt.failures >= workers.length;
     if (typeof attempt === 'object' && attempt.retryAt > now)
       return toUnavailable(
         `copying the image to the node has failed, and is tried again later: ${attempt.error}`,
-        isSuspect ? 'unobtainable' : 'undetermined',
+        haveAllWorkersFailed ? 'unobtainable' : 'undetermined',
       );
-    return { ...toUnavailable('the image is being copied to the node', isSuspect ? 'unobtainable' : 'arriving'), copy };
+    return {
+      ...toUnavailable('the image is being copied to the node', haveAllWorkersFailed ? 'unobtainable' : 'arriving'),
+      copy,
+    };
   };
 
   const decisions = new Map<string, NodeImageDecision>();

@@ -32,7 +32,7 @@ import type { ImageEngines } from './engines.js';
  */
 const ONLY_KEY = '';
 /** Nodes are polled, since no event reports that a user has loaded or pruned an image on a node. */
-const SURVEY_INTERVAL: Millis = 300_000;
+const FULL_POLL_INTERVAL: Millis = 300_000;
 const RECHECK_INTERVAL: Millis = 10_000;
 
 /** Keyed by image, and then by node id. */
@@ -54,7 +54,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   #nodesToRecheck: readonly string[] = [];
   #recheckedAt: Millis = 0;
   /** When all nodes were last queried. */
-  #surveyedAt: Millis = 0;
+  #fullPollAt: Millis = 0;
 
   override async stop(): Promise<void> {
     await super.stop();
@@ -62,7 +62,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   }
 
   protected enqueueAll(): void {
-    this.#surveyedAt = this.options.clock.monotonic();
+    this.#fullPollAt = this.options.clock.monotonic();
     this.#invalidate([...this.options.store.view.nodes.values()].map(({ id }) => id));
   }
   protected readonly watches: Watches = {
@@ -105,8 +105,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
       for (const id of this.#nodesToRecheck) this.#staleNodes.add(id);
     }
     if (needs.size > 0) {
-      if (clock.monotonic() >= this.#surveyedAt + SURVEY_INTERVAL) this.enqueueAll();
-      this.enqueueAfter(ONLY_KEY, this.#surveyedAt + SURVEY_INTERVAL - clock.monotonic());
+      if (clock.monotonic() >= this.#fullPollAt + FULL_POLL_INTERVAL) this.enqueueAll();
+      this.enqueueAfter(ONLY_KEY, this.#fullPollAt + FULL_POLL_INTERVAL - clock.monotonic());
     }
     this.#forgetStale();
     await Promise.all([...store.view.nodes.values()].map((node) => this.#inspectNode(node, [...needs.keys()])));
@@ -128,7 +128,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     // to the managers, and they are part of every query.
     const firstUnobtainable = nodeDecisions.filter(([, { presence }]) => presence === 'unobtainable').slice(0, 1);
     this.#nodesToRecheck = (
-      isAwaited ? nodeDecisions.filter(([, { shouldRecheck: isOpen }]) => isOpen) : firstUnobtainable
+      isAwaited ? nodeDecisions.filter(([, { shouldRecheck }]) => shouldRecheck) : firstUnobtainable
     ).map(([id]) => id);
     if (this.#nodesToRecheck.length > 0)
       this.enqueueAfter(ONLY_KEY, Math.max(0, this.#recheckedAt + RECHECK_INTERVAL - now));

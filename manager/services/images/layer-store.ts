@@ -62,7 +62,7 @@ export class LayerStore {
   /** The size of all layers, plus the space that unfinished uploads have reserved. */
   #bytes = 0;
   #ranks = new Map<string, number>();
-  #draftCount = 0;
+  #tempFileCount = 0;
   #cancelCleaning: Cancel | undefined;
   #isStopped = false;
 
@@ -118,8 +118,8 @@ export class LayerStore {
    */
   async add(stack: string, gzipped: AsyncIterable<Buffer>, isWanted: (id: string) => boolean): Promise<string> {
     const { folder, clock } = this.#options;
-    const draft = join(folder, `draft-${++this.#draftCount}`);
-    const blob = createHash('sha256');
+    const tempFile = join(folder, `draft-${++this.#tempFileCount}`);
+    const blobHash = createHash('sha256');
     let [size, reserved] = [0, 0];
     const reserve = (bytes: number): void => {
       this.#makeRoom(bytes);
@@ -130,28 +130,28 @@ export class LayerStore {
       for await (const chunk of gzipped) {
         size += chunk.length;
         if (size > reserved) reserve(size - reserved + RESERVE_STEP_BYTES);
-        blob.update(chunk);
+        blobHash.update(chunk);
         await target.writeFile(chunk);
         yield chunk;
       }
     }
     try {
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      const handle = await open(draft, 'w', 0o600);
+      const handle = await open(tempFile, 'w', 0o600);
       const { bytes: id, files = '' } = await computeLayerDigests(gunzipLayer(writeThrough(handle))).finally(() =>
         handle.close(),
       );
       if (!isWanted(id) || this.find(stack, id)) return id;
       // No fsync is needed: a file that a power failure has corrupted is detected when it is read.
-      const file = `${toLayerKey(stack, id)}.${blob.digest('hex')}.${files}`;
-      await rename(draft, join(folder, file));
+      const file = `${toLayerKey(stack, id)}.${blobHash.digest('hex')}.${files}`;
+      await rename(tempFile, join(folder, file));
       this.#addToIndex(file, size, clock.now());
       return id;
     } catch (error) {
       throw isDiskFull(error) ? swarmError('LAYERS_NO_ROOM', {}, { cause: error }) : error;
     } finally {
       this.#bytes -= reserved;
-      await rm(draft, { force: true });
+      await rm(tempFile, { force: true });
     }
   }
 
@@ -160,17 +160,17 @@ export class LayerStore {
    * the digest is verified.
    */
   async *read(layer: StoredLayer): AsyncGenerator<Buffer> {
-    const blob = createHash('sha256');
+    const blobHash = createHash('sha256');
     try {
       const file = createReadStream(join(this.#options.folder, layer.file), { highWaterMark: 256 * 1024 });
       let previousChunk: Buffer = Buffer.alloc(0);
       for await (const chunk of file as AsyncIterable<Buffer>) {
-        blob.update(chunk);
+        blobHash.update(chunk);
         yield previousChunk;
         trackSpentBuffer(previousChunk);
         previousChunk = chunk;
       }
-      if (blob.digest('hex') !== toHex(layer.digest)) throw new Error('its file is damaged');
+      if (blobHash.digest('hex') !== toHex(layer.digest)) throw new Error('its file is damaged');
       yield previousChunk;
     } catch (error) {
       this.#options.log.warn({ layer: layer.bytes, reason: getErrorMessage(error) }, 'cannot read a stored layer');

@@ -33,7 +33,7 @@ const ONLY_KEY = '';
 const DEBOUNCE: Millis = 10_000;
 const RECHECK_INTERVAL: Millis = 600_000;
 /** With this need, `decideImageDistribution` copies an image only to managers. */
-const ONLY_MANAGERS: ImageNeed = { services: new Set(), isAwaited: false };
+const NEEDED_BY_NO_SERVICE: ImageNeed = { services: new Set(), isAwaited: false };
 
 /** An older agent without `tunnels` gives managers no access to its images. */
 const isReachable = (node: Node): boolean => node.status.state === 'ready' && node.description?.tunnels === true;
@@ -54,10 +54,10 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
    * Whether the next run copies the images to all managers. Otherwise one source is enough, so that engines keep the
    * space that a prune has freed.
    */
-  #shouldSupplyAll = false;
+  #shouldCopyToAll = false;
 
   protected enqueueAll(): void {
-    this.#shouldSupplyAll = true;
+    this.#shouldCopyToAll = true;
     this.enqueueAfter(ONLY_KEY, DEBOUNCE);
   }
   protected readonly watches: Watches = {
@@ -72,21 +72,21 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
     const { store, engines } = this.options;
     const nodes = new Set([...store.view.nodes.values()].filter(isReachable));
     const initialCount = nodes.size;
-    const shouldSupplyAll = this.#shouldSupplyAll && [...nodes].filter(isTrustedManager).length > 1;
-    this.#shouldSupplyAll = false;
-    const [images, distributed] = [listRevisionImages(store.view), listImageNeeds(store.view)];
+    const shouldCopyToAll = this.#shouldCopyToAll && [...nodes].filter(isTrustedManager).length > 1;
+    this.#shouldCopyToAll = false;
+    const [images, imagesOfDistributor] = [listRevisionImages(store.view), listImageNeeds(store.view)];
     if (images.length > 0) this.enqueueAfter(ONLY_KEY, RECHECK_INTERVAL);
     const lost: string[] = [];
     for (const image of images.sort()) {
-      const isForAll = shouldSupplyAll && !distributed.has(image);
+      const isForAll = shouldCopyToAll && !imagesOfDistributor.has(image);
       const isCached = engines.getCached(image).builds.length > 0;
       if (isCached && !isForAll) continue;
       const findings = await this.#inspectOnNodes(image, nodes, isTrustedManager);
       if (isCached || [...findings.values()].some(isFound)) {
-        if (isForAll) await this.#supply(image, findings, nodes);
+        if (isForAll) await this.#copyToManagers(image, findings, nodes);
       } else if (!(await this.#recoverFromWorkers(image, findings, nodes))) lost.push(image);
     }
-    if (nodes.size < initialCount) this.#shouldSupplyAll ||= shouldSupplyAll;
+    if (nodes.size < initialCount) this.#shouldCopyToAll ||= shouldCopyToAll;
     // A node that has not responded may have the images that seem lost.
     await this.#storeLostImages(lost, { isCertain: nodes.size === initialCount });
   }
@@ -103,12 +103,12 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
   }
 
   /** Copies the image to the managers that lack it. */
-  async #supply(image: string, findings: Map<string, ImageFinding>, nodes: Set<Node>): Promise<void> {
+  async #copyToManagers(image: string, findings: Map<string, ImageFinding>, nodes: Set<Node>): Promise<void> {
     const { store, engines } = this.options;
     const known = { findings, attempts: new Map() };
     const decisions = decideImageDistribution(
       store.view,
-      { image, need: ONLY_MANAGERS, known, cached: engines.getCached(image) },
+      { image, need: NEEDED_BY_NO_SERVICE, known, cached: engines.getCached(image) },
       0,
     );
     for (const node of nodes) {
@@ -123,14 +123,14 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
     managerFindings: Map<string, ImageFinding>,
     nodes: Set<Node>,
   ): Promise<boolean> {
-    const offers = [...(await this.#inspectOnNodes(image, nodes, (node) => !isTrustedManager(node)))].filter(
+    const workersWithImage = [...(await this.#inspectOnNodes(image, nodes, (node) => !isTrustedManager(node)))].filter(
       ([, finding]) => isFound(finding),
     );
-    for (const offer of offers) {
+    for (const offer of workersWithImage) {
       if (this.options.engines.getCached(image).builds.length > 0) break;
-      await this.#supply(image, new Map([...managerFindings, offer]), new Set(nodes));
+      await this.#copyToManagers(image, new Map([...managerFindings, offer]), new Set(nodes));
     }
-    return offers.length > 0;
+    return workersWithImage.length > 0;
   }
 
   #storeLostImages(lost: readonly string[], { isCertain }: { isCertain: boolean }): Promise<void> {
@@ -166,7 +166,7 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
     const { engines, measured } = this.options;
     const disk = measured.getHostSample(copy.to)?.engine_disk;
     // Postpone the copy if the disk is nearly full: somebody may have removed these images to free space.
-    if (disk && isNearlyFull(disk)) this.#shouldSupplyAll = true;
+    if (disk && isNearlyFull(disk)) this.#shouldCopyToAll = true;
     else await this.jobs.runWithTimeout(limits.image_copy_ms, (signal) => engines.copy(copy, signal));
   }
 }

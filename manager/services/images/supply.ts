@@ -9,7 +9,11 @@ import { createGzip } from 'node:zlib';
 import { EngineFailure } from '../../../engine/client.js';
 import { isImageIncomplete } from '../../../engine/images/platforms.js';
 import { readImageArchive } from '../../../engine/images/archive.js';
-import { createContentReader, parseLayerIds, listProvenDigests } from '../../../engine/images/content-digest.js';
+import {
+  createContentReader,
+  parseLayerIds,
+  listPossibleContentDigests,
+} from '../../../engine/images/content-digest.js';
 import { detectFileFormat, ZLIB_CHUNK_BYTES } from '../../../engine/images/layer-digests.js';
 import { computeImageIds, createLayeredArchive, type LayeredImage } from '../../../engine/images/layered-archive.js';
 import { countBytes } from '../../../lib/count-bytes.js';
@@ -125,8 +129,9 @@ export class LayerSupply {
    */
   assemble(names: readonly ImageName[], config: string, { isTrusted }: { isTrusted: boolean }): StoredImage {
     const layers = this.requireLayers(getImageStack(names[0]?.name ?? ''), config);
-    let proven: string[] | undefined;
-    const digests = (): string[] => (proven ??= listProvenDigests({ names: [], config: { text: config }, layers }));
+    let computedDigests: string[] | undefined;
+    const digests = (): string[] =>
+      (computedDigests ??= listPossibleContentDigests({ names: [], config: { text: config }, layers }));
     for (const { name, variants = null } of names) checkBuiltName(name, { digests, variants, isTrusted });
     const image = { names: names.map(({ name }) => toFullImageName(name)), config, layers };
     const imageIds = computeImageIds(image);

@@ -68,8 +68,8 @@ export class LayerUploads implements ImageUploads {
     call: ClusterCall,
   ): Promise<void> {
     const { layers } = this.#options.supply.options;
-    const found = await layers.add(this.#authorizeStack(image, call), gzipped, (found) => found === id);
-    if (found !== id) throw swarmError('LAYER_NOT_AS_NAMED', { layer: id, found });
+    const actualId = await layers.add(this.#authorizeStack(image, call), gzipped, (actualId) => actualId === id);
+    if (actualId !== id) throw swarmError('LAYER_NOT_AS_NAMED', { layer: id, found: actualId });
   }
 
   /** Loads the lowest `count` layers on the nodes as a temporary image, while the client still uploads the others. */

@@ -39,7 +39,7 @@ import { toUpdateFailure, pauseOrRollBack, setUpdateStatus, type UpdateFailure }
 import { stopVoluntarily } from './voluntary-stop.js';
 
 /** An update with canaries that is in progress. */
-interface CanaryTrial {
+interface CanaryUpdate {
   service: Service;
   config: Canary;
   status: CanaryStatus;
@@ -127,7 +127,7 @@ export function reconcileCanaries(plan: ReconcilePlan, service: Service, stable:
   // If a user removes the canary setting, the update continues as an ordinary one.
   if (!config || !status) return plan.updateService(withCanaryPhase(service, 'promoted', plan.now));
   plan.watchesOwnTasks = true;
-  const trial: CanaryTrial = {
+  const canaryUpdate: CanaryUpdate = {
     service,
     config,
     status,
@@ -135,24 +135,24 @@ export function reconcileCanaries(plan: ReconcilePlan, service: Service, stable:
     canaries: selectCanarySlots(plan, service, config, stable),
   };
   if (plan.changes.length > 0) return;
-  const failure = findTrialFailure(plan, trial);
+  const failure = findCanaryFailure(plan, canaryUpdate);
   if (failure) return pauseOrRollBack(plan, service, failure);
   const analysis = analyzeCanaries(plan, service);
   if (analysis?.kind === 'worse')
-    return abortFailedCanaries(plan, service, listDesiredTasks(trial.canaries), analysis.figures);
+    return abortFailedCanaries(plan, service, listDesiredTasks(canaryUpdate.canaries), analysis.figures);
   // The failures are within the allowed ratio, but the timer for the promotion restarts.
-  if (status.phase === 'holding' && hasUnhealthyCanary(trial.canaries))
+  if (status.phase === 'holding' && hasUnhealthyCanary(canaryUpdate.canaries))
     return plan.updateService(withCanaryPhase(service, 'starting', plan.now));
   if (status.phase === 'switched' && hasElapsed(plan, status, getUpdateRules(service).monitor))
-    return retireStable(plan, trial);
-  for (const slot of trial.canaries) if (!plan.isFull) reconcileCanarySlot(plan, service, slot);
+    return retireStable(plan, canaryUpdate);
+  for (const slot of canaryUpdate.canaries) if (!plan.isFull) reconcileCanarySlot(plan, service, slot);
   if (plan.changes.length > 0) return;
   /** The slots that count against the parallelism of updates and moves. */
-  const countBusy = (): number =>
+  const countBusySlots = (): number =>
     countTurnsTaken(plan, findStableVersion(service, plan.view) ?? service, stable) +
-    countTurnsTaken(plan, service, trial.canaries);
-  relocateService(plan, service, [...stable, ...trial.canaries], countBusy);
-  if (plan.changes.length === 0 && status.phase !== 'switched') reconcileHold(plan, trial, analysis);
+    countTurnsTaken(plan, service, canaryUpdate.canaries);
+  relocateService(plan, service, [...stable, ...canaryUpdate.canaries], countBusySlots);
+  if (plan.changes.length === 0 && status.phase !== 'switched') reconcileWaitForPromotion(plan, canaryUpdate, analysis);
 }
 
 /**
@@ -172,16 +172,16 @@ function selectCanarySlots(
     .map(getSlotNumber)
     .map((slot) => ({ place: { slot, canary: true }, tasks: bySlot.get(slot) ?? [] }));
   const rank = ({ tasks }: TaskSlot): number =>
-    tasks.some((task) => belongsToTrial(task, service, plan.view)) ? 0 : 1;
+    tasks.some((task) => belongsToCanaryUpdate(task, service, plan.view)) ? 0 : 1;
   const chosen = slots.sort((a, b) => rank(a) - rank(b)).slice(0, tasks || Infinity);
   const numbers = new Set(chosen.map(({ place }) => place.slot));
-  const surplus = canaries.filter((task) => !numbers.has(task.slot) && belongsToTrial(task, service, plan.view));
+  const surplus = canaries.filter((task) => !numbers.has(task.slot) && belongsToCanaryUpdate(task, service, plan.view));
   markForRemoval(plan, surplus);
   return chosen;
 }
 
 /** False for canaries of earlier versions, or of an earlier attempt with this version. */
-function belongsToTrial(task: Task, service: Service, view: StoreView): boolean {
+function belongsToCanaryUpdate(task: Task, service: Service, view: StoreView): boolean {
   if (task.desired_state === 'remove' || isTaskOutdated(task, service, view)) return false;
   return isDesiredToRun(task) || task.created_at >= (service.update_status?.started_at ?? '');
 }
@@ -206,25 +206,25 @@ function reconcileCanarySlot(plan: ReconcilePlan, service: Service, slot: TaskSl
 
 /** Whether the slot's canary has exited, and its restart policy allows no replacement. */
 function isGivenUp({ view, now }: ReconcilePlan, service: Service, { tasks }: TaskSlot): boolean {
-  const trialTasks = tasks.filter((task) => belongsToTrial(task, service, view));
-  return getSlotState(trialTasks, service, now) === 'finished';
+  const updateTasks = tasks.filter((task) => belongsToCanaryUpdate(task, service, view));
+  return getSlotState(updateTasks, service, now) === 'finished';
 }
 
 /**
  * Returns why the new version has failed, if it has. Unlike in a rolling update, a failure counts however late it
  * occurs.
  */
-function findTrialFailure(plan: ReconcilePlan, { service, canaries }: CanaryTrial): UpdateFailure | undefined {
+function findCanaryFailure(plan: ReconcilePlan, { service, canaries }: CanaryUpdate): UpdateFailure | undefined {
   const { failureAction, maxFailureRatio } = getUpdateRules(service);
   // If no canary is left, nothing could ever be promoted.
   const isHopeless = canaries.every((slot) => isGivenUp(plan, service, slot));
   if (failureAction === 'continue' && !isHopeless) return undefined;
   const failures = canaries.flatMap((slot) => {
-    const trialTasks = slot.tasks.filter((task) => belongsToTrial(task, service, plan.view));
+    const updateTasks = slot.tasks.filter((task) => belongsToCanaryUpdate(task, service, plan.view));
     const failed =
-      trialTasks.findLast(exitedOnItsOwn) ??
+      updateTasks.findLast(exitedOnItsOwn) ??
       (isAwaitingReadiness(plan, slot) ? undefined : findOverdueTask(plan, slot));
-    return (failed ? toUpdateFailure(failed) : findStartTimeout(plan, trialTasks)) ?? [];
+    return (failed ? toUpdateFailure(failed) : findStartTimeout(plan, updateTasks)) ?? [];
   });
   return isHopeless || failures.length > maxFailureRatio * canaries.length ? failures.at(-1) : undefined;
 }
@@ -251,9 +251,9 @@ function hasElapsed(plan: ReconcilePlan, { since }: { since: string }, duration:
 }
 
 /** Enters the phase `holding` when all canaries serve, and promotes them when `promote_after` has passed. */
-function reconcileHold(
+function reconcileWaitForPromotion(
   plan: ReconcilePlan,
-  { service, config, status, canaries }: CanaryTrial,
+  { service, config, status, canaries }: CanaryUpdate,
   analysis: CanaryAnalysis | undefined,
 ): void {
   const activeSlots = canaries.filter((slot) => !isGivenUp(plan, service, slot));
@@ -280,7 +280,7 @@ function promoteByTime(plan: ReconcilePlan, service: Service, analysis: CanaryAn
  * Stops the old tasks at the end of the phase `switched`. Each canary first becomes an ordinary task, so that an abort
  * at any moment finds a task in each slot.
  */
-function retireStable(plan: ReconcilePlan, { service, stable, canaries }: CanaryTrial): void {
+function retireStable(plan: ReconcilePlan, { service, stable, canaries }: CanaryUpdate): void {
   const successors = new Map(canaries.map((slot) => [getSlotNumber(slot), listDesiredTasks([slot])]));
   for (const slot of stable) {
     const next = successors.get(getSlotNumber(slot)) ?? [];

@@ -27,14 +27,14 @@ const NAMED_NODES_MAX = 10;
 export function applySchedule(plan: ReconcilePlan, job: Service): boolean {
   const { now } = plan;
   const { schedule } = job.spec;
-  const settled = findSettledTime(job.schedule_status, schedule, now);
-  if (settled === undefined) {
+  const handledUpTo = findSettledTime(job.schedule_status, schedule, now);
+  if (handledUpTo === undefined) {
     const ended_run = isBusy(plan, job) ? 0 : getCurrentIteration(job);
     const schedule_status = { schedule, settled: formatRfc3339(now), skipped: '', ended_run, overlapped_run: 0 };
     plan.updateService({ ...job, schedule_status });
     return true;
   }
-  const { lookAgain, due } = computeNextDue(schedule, settled, now);
+  const { lookAgain, due } = computeNextDue(schedule, handledUpTo, now);
   if (lookAgain !== undefined) {
     plan.scheduleWakeup(lookAgain);
     return false;

@@ -43,8 +43,8 @@ export function admitToPod(task: Task, service: Service, view: StoreView): PodAd
   });
   const owner = findOwnerTask(task, service.spec, view);
   if (!owner) return blockOn(`service ${name}, whose network it shares, ${describeMissingOwner(task, service, view)}`);
-  const unknown = listVolumeNeeds(task, service, view).find((need) => !isVolumeLocated(need));
-  if (unknown) return blockOn(`the nodes to say who has volume ${unknown.name}`);
+  const unlocatedVolume = listVolumeNeeds(task, service, view).find((need) => !isVolumeLocated(need));
+  if (unlocatedVolume) return blockOn(`the nodes to say who has volume ${unlocatedVolume.name}`);
   const dataNodeId = findAvailableDataNode(task, view) ?? owner.node_id;
   if (dataNodeId === owner.node_id) return { owner };
   const [dataNode, ownerNode] = [dataNodeId, owner.node_id].map((id) => formatNodeName(view, id));
@@ -101,12 +101,22 @@ export function mustFollowMembers(task: Task, view: StoreView): boolean {
   const tasks = [...view.tasks.bySlot(service.id, task.slot)];
   const version = resolveSlotVersion(tasks, service, view);
   const data_node_id = findSlotDataNode(tasks, version, view);
-  const next = { ...task, spec: version.spec.task_template, node_id: '', replaces: '', follows: task.id, data_node_id };
-  const pod = findPodRequirement(next, view);
+  const hypotheticalSuccessor = {
+    ...task,
+    spec: version.spec.task_template,
+    node_id: '',
+    replaces: '',
+    follows: task.id,
+    data_node_id,
+  };
+  const pod = findPodRequirement(hypotheticalSuccessor, view);
   const currentNode = view.nodes.get(task.node_id);
   if (!pod || !currentNode || pod.isUnsettled || pod.fits(buildNodeInfoWithout(view, currentNode, [task.id])))
     return false;
-  const [requirements, volumePlacement] = [TaskRequirements.forTask(next, view, pod), new VolumePlacement(view, next)];
+  const [requirements, volumePlacement] = [
+    TaskRequirements.forTask(hypotheticalSuccessor, view, pod),
+    new VolumePlacement(view, hypotheticalSuccessor),
+  ];
   const suits = (node: Node): boolean =>
     volumePlacement.allows(node.id) && requirements.fits(buildNodeInfoWithout(view, node, []));
   return [...view.nodes.values()].some((node) => node !== currentNode && suits(node));

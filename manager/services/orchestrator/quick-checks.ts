@@ -28,14 +28,14 @@ export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFi
   const isEarlier = service.spec_version.index !== view.services.get(service.id)?.spec_version.index;
   if (isEarlier || isRollingBack(service)) return 'from_start';
   const stopping = stopsFirst ? getUpdateRules(service).parallelism : 0;
-  return plan.countSaferTasks(() => countSaferTasks(plan, service)) > stopping ? 'after_trial' : 'from_start';
+  return plan.countSaferTasks(() => countProvenOldTasks(plan, service)) > stopping ? 'after_trial' : 'from_start';
 }
 
 /**
  * Returns how many tasks of other versions are serving, or 0 once a task of the current version has run long enough.
  * The time in which only quick checks vouched for a task (while it was `unconfirmed`, its head start) does not count.
  */
-function countSaferTasks({ view, now }: StoreMoment, service: Service): number {
+function countProvenOldTasks({ view, now }: StoreMoment, service: Service): number {
   const serving = [...view.tasks.byService(service.id)].filter(
     (task) => isRunningAsDesired(task, view) && isTaskUp(task),
   );

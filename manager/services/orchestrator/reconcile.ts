@@ -50,7 +50,7 @@ import { syncZoneWarning, type GetZoneWarning } from './time-zone-check.js';
 export function reconcileServiceById(
   context: ReconcileContext,
   serviceId: string,
-  zoneWarning: GetZoneWarning = () => '',
+  getTimeZoneWarning: GetZoneWarning = () => '',
 ): ReconcilePlan {
   const { view } = context;
   const service = view.services.get(serviceId);
@@ -61,7 +61,7 @@ export function reconcileServiceById(
     if (!view.tasks.get(serviceId)?.run) markForRemoval(plan, view.tasks.byService(serviceId)); // not the task of a `swarm run`
     return plan;
   }
-  if (syncZoneWarning(plan, service, zoneWarning) || dropPreparedTasks(plan, service)) return plan;
+  if (syncZoneWarning(plan, service, getTimeZoneWarning) || dropPreparedTasks(plan, service)) return plan;
   if (service.stopped) {
     reconcileStopped(plan, service);
     return plan;

@@ -121,13 +121,13 @@ export function continueMove(plan: ReconcilePlan, service: Service, desired: rea
   }
   plan.watchesOwnTasks = true;
   const cause = findMoveCause(old, service, plan.view);
-  const takeover = computeTakeoverTime(plan, service, successor);
+  const takeoverTime = computeTakeoverTime(plan, service, successor);
   if (cause?.kind === 'drained' && cause.deadline > plan.now && cause.deadline !== Infinity)
     plan.scheduleWakeup(cause.deadline);
-  if (takeover <= plan.now) stopVoluntarily(plan, old);
+  if (takeoverTime <= plan.now) stopVoluntarily(plan, old);
   else if (!cause || isTaskOutdated(successor, service, plan.view)) plan.setDesiredState(successor, 'shutdown');
   else if (cause.kind === 'drained' && cause.deadline <= plan.now) plan.setDesiredState(old, 'shutdown');
-  else if (takeover !== Infinity) plan.scheduleWakeup(takeover);
+  else if (takeoverTime !== Infinity) plan.scheduleWakeup(takeoverTime);
   else if (isPortOverdue(successor)) {
     if (cause.kind === 'asked') plan.cancelRelocation(old);
     else plan.giveUpMove(old, describeTaskFailure(successor));
@@ -157,8 +157,8 @@ function computeTakeoverTime({ view, now }: ReconcilePlan, service: Service, suc
   const starts = [...view.tasks.byNode(successor.node_id)]
     .filter((task) => task.service_id === service.id && isRunningAndReady(task) && !isTaskOutdated(task, service, view))
     .map(({ running_since }) => parseTime(running_since));
-  const trial = Math.min(readUpdateRules(service.spec, 'update_config').monitor, limits.move_trial_ms);
-  return computeWaitEnd(Math.min(parseTime(successor.running_since), ...starts), trial, now);
+  const minRunTime = Math.min(readUpdateRules(service.spec, 'update_config').monitor, limits.move_trial_ms);
+  return computeWaitEnd(Math.min(parseTime(successor.running_since), ...starts), minRunTime, now);
 }
 
 /**

@@ -156,11 +156,11 @@ export function reconcileSlot(plan: ReconcilePlan, storedService: Service, slot:
   if (mayReplace && moveBack(plan, service, slot)) return;
   const desired = slot.tasks.filter(isDesiredToRun);
   const stranded = findStrandedTasks(plan, service, desired);
-  const stuck = findTasksToReschedule(plan, service, desired);
+  const stuckStarting = findTasksToReschedule(plan, service, desired);
   const obsolete = desired.filter(
     (task) =>
       hasTerminated(task) ||
-      stuck.includes(task) ||
+      stuckStarting.includes(task) ||
       findVolumeStopReason(task, service, view) ||
       findPodStopReason(plan, task) ||
       isMisplaced(task, service, view, stranded.has(task)) ||
@@ -304,7 +304,7 @@ function replaceStopFirst(plan: ReconcilePlan, old: Task, successor: Task, cause
  * start the successor.
  */
 function replaceStartFirst(plan: ReconcilePlan, service: Service, old: Task, successor: Task): boolean {
-  if (hasPassedTrial(plan, service, successor)) {
+  if (hasRunLongEnough(plan, service, successor)) {
     stopVoluntarily(plan, old);
     return true;
   }
@@ -319,14 +319,14 @@ function replaceStartFirst(plan: ReconcilePlan, service: Service, old: Task, suc
  * its start. A `withdrawn` task is unhealthy, and the time before the engine's first successful health check (the head
  * start) adds to the wait. If only time is missing, schedules a reconciliation.
  */
-function hasPassedTrial(plan: ReconcilePlan, service: Service, task: Task): boolean {
+function hasRunLongEnough(plan: ReconcilePlan, service: Service, task: Task): boolean {
   if (!isRunningAndReady(task) || task.status.withdrawn) return false;
   const { running_since: since } = task;
-  const trial = plan.getTrialPeriod(() => computeTrialPeriod(plan, service));
+  const minRunTime = plan.getTrialPeriod(() => computeTrialPeriod(plan, service));
   const until =
-    since === '' || trial === 0
+    since === '' || minRunTime === 0
       ? plan.now
-      : computeWaitEnd(parseTime(since), trial + computeHeadStartDelay(task), plan.now);
+      : computeWaitEnd(parseTime(since), minRunTime + computeHeadStartDelay(task), plan.now);
   if (until > plan.now) plan.scheduleWakeup(until);
   return until <= plan.now;
 }

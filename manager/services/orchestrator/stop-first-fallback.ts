@@ -46,8 +46,9 @@ function countGaps(service: Service, view: StoreView): number {
     if (task.running_since !== '') gapSlots.delete(slot);
     const isStopped =
       getTaskReason(task.status) === 'stopped_first' && !isDesiredToRun(task) && task.desired_state !== 'remove';
-    const follows = isDesiredToRun(task) && task.follows !== '' && !task.prepared_ahead && task.running_since === '';
-    if (isStopped || follows) gapSlots.add(slot);
+    const waitsForOldTask =
+      isDesiredToRun(task) && task.follows !== '' && !task.prepared_ahead && task.running_since === '';
+    if (isStopped || waitsForOldTask) gapSlots.add(slot);
   }
   return gapSlots.size;
 }

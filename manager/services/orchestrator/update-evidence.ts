@@ -23,7 +23,7 @@ export function findUpdateEvidence(tasks: readonly Task[], service: Service, vie
   if (!isUpdateUnfinished(service) && !isUpdateDue) return new Set();
   const since = service.update_status?.started_at ?? '';
   const firstNewIndex = tasks.findIndex((task) => belongsToUpdate(task, service, since, view));
-  const firstSettled = tasks.find(
+  const firstStartedOrFailed = tasks.find(
     (task) => belongsToUpdate(task, service, since, view) && findSettleTime(task) !== undefined,
   );
   const previousVersion = toPreviousVersion(service);
@@ -35,7 +35,7 @@ export function findUpdateEvidence(tasks: readonly Task[], service: Service, vie
     lastOfPrevious,
     tasks[firstNewIndex - 1],
     tasks[firstNewIndex],
-    firstSettled,
+    firstStartedOrFailed,
     findLastServingTask(tasks, view),
     tasks.findLast(exitedOnItsOwn),
   ];

@@ -135,12 +135,12 @@ function updateNextSlots(
   const { view, now } = plan;
   const isQuorumMember = findQuorumGroup(service.spec, view.cluster()) !== undefined;
   let freeTurns = isQuorumMember ? 1 : rules.parallelism;
-  const margin = getBatchMargin(service, view);
-  const trial = computeTrialPeriod({ view, now: now - margin }, service);
+  const preparedBatchDelay = getBatchMargin(service, view);
+  const minRunTime = computeTrialPeriod({ view, now: now - preparedBatchDelay }, service);
   // Behind Traefik, old tasks keep serving beside the new ones. Without a limit, a large service would need twice the
   // resources.
-  const isBounded = rules.isStartFirst && isTraefikRoutingToTasks(service.spec.labels);
-  let overlapLeft = isBounded ? Math.max(rules.parallelism, Math.ceil(slotProgress.length / 2)) : Infinity;
+  const limitsOverlap = rules.isStartFirst && isTraefikRoutingToTasks(service.spec.labels);
+  let overlapLeft = limitsOverlap ? Math.max(rules.parallelism, Math.ceil(slotProgress.length / 2)) : Infinity;
   const isStopping = (task: Task): boolean =>
     !isDesiredToRun(task) && task.status.state === 'running' && !isOnLostNode(task, view);
   // An update that ignores the quorum would otherwise wait for the turn of a member that cannot start.
@@ -154,8 +154,9 @@ function updateNextSlots(
     // The slot may wait for the node with its data, since on another node its next task would find an empty volume.
     // Meanwhile it has no running task, so it holds a turn, and no other slot loses its task too.
     const dataWaitEnd = computeDataWaitDeadline(slot.tasks, service, plan);
-    const delay = first && hasFailedEarly(first, rules) ? rules.delay : Math.max(rules.delay, trial);
-    const until = dataWaitEnd ?? (settledAt === undefined ? now : computeWaitEnd(settledAt, delay + margin, now));
+    const delay = first && hasFailedEarly(first, rules) ? rules.delay : Math.max(rules.delay, minRunTime);
+    const until =
+      dataWaitEnd ?? (settledAt === undefined ? now : computeWaitEnd(settledAt, delay + preparedBatchDelay, now));
     if (until > now) plan.scheduleWakeup(until);
     if ((underWay || isUnready || until > now) && !isGivenUp(slot)) freeTurns--;
     if (slot.tasks.some(isStopping)) overlapLeft--;
@@ -236,11 +237,11 @@ function isMonitoringOver(
   if (firstTasks.some((task) => (task.status.withdrawn || task.status.unconfirmed) && isRunningAsDesired(task, view)))
     return false;
   const times = [parseTime(since), ...slotProgress.flatMap((progress) => progress.settledAt ?? [])];
-  const headStarters = isRollingBack(service)
+  const startedBeforeHealthCheck = isRollingBack(service)
     ? []
     : firstTasks.filter((task) => task.running_since !== '' && getHeadStart(task) > 0);
   const until = Math.max(
-    ...headStarters.map((task) =>
+    ...startedBeforeHealthCheck.map((task) =>
       computeWaitEnd(parseTime(task.running_since), getHeadStart(task) + rules.monitor, now),
     ),
     ...times.map((at) => computeWaitEnd(at, rules.monitor, now)),
@@ -257,10 +258,10 @@ function syncWatchingStatus(plan: ReconcilePlan, service: Service, firstTasks: r
   if (isRollingBack(service) || holdsResourcesForRollback(service)) return;
   const hasPassedChecks = (task: Task): boolean =>
     task.status.passed_quick_checks && isRunningAndReady(task) && !task.status.withdrawn;
-  const hasEvidence =
+  const isOnlyMonitoring =
     firstTasks.length > 0 && firstTasks.every(hasPassedChecks) && !hasCustomMonitor(service.spec.update_config);
-  if (hasEvidence !== isUpdateOnlyMonitoring(service))
-    setUpdateStatus(plan, service, hasEvidence ? WATCHING : IN_PROGRESS);
+  if (isOnlyMonitoring !== isUpdateOnlyMonitoring(service))
+    setUpdateStatus(plan, service, isOnlyMonitoring ? WATCHING : IN_PROGRESS);
 }
 
 /**

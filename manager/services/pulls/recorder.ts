@@ -64,8 +64,8 @@ export class PullRecorder extends KeyedLoop<LoopOptions & { registry: ImageRegis
     const { store } = this.options;
     const service = store.view.services.get(id);
     if (!service || !lacksRecord(service) || getClusterLevel(store.view) < PULLS_LEVEL) return;
-    const shared = findSharedRecord(store.view, service);
-    if (shared) return store.update((view) => storePullRecord(view, id, shared));
+    const sharedRecord = findSharedRecord(store.view, service);
+    if (sharedRecord) return store.update((view) => storePullRecord(view, id, sharedRecord));
     const spec = service.spec.task_template;
     const { image } = spec.container_spec;
     const { warning, reason, platforms } = await this.jobs.run((signal) =>

@@ -27,7 +27,7 @@ import type { ImageOnNode, PullEngines } from './engines.js';
 import { getTaskLogin, storePullRecord } from './recorder.js';
 import { listLikelyHolders, type ImageSources } from './sources.js';
 
-const HOLDERS_MIN = 2;
+const NODES_WITH_IMAGE_MIN = 2;
 /** Lets the tasks of a lost node be replaced first. */
 const NODE_CHANGE_DELAY: Millis = 10_000;
 /** Nodes are polled, since no event reports a prune. */
@@ -57,21 +57,21 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
   /** For each service, the number of consecutive failures since its image or credentials last changed. */
   readonly #failures = new Map<string, number>();
   /** The services for which a new container need not trigger another run. */
-  readonly #settled = new Set<string>();
-  #cancelSurvey: Cancel | undefined;
+  readonly #servicesWithFoundImage = new Set<string>();
+  #cancelRecheckAll: Cancel | undefined;
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#cancelSurvey?.();
-    this.#cancelSurvey = undefined;
+    this.#cancelRecheckAll?.();
+    this.#cancelRecheckAll = undefined;
     this.#failures.clear();
-    this.#settled.clear();
+    this.#servicesWithFoundImage.clear();
   }
 
   protected enqueueAll(): void {
     const { store, clock } = this.options;
-    this.#cancelSurvey ??= clock.after(NODE_CHANGE_DELAY, () => {
-      this.#cancelSurvey = undefined;
+    this.#cancelRecheckAll ??= clock.after(NODE_CHANGE_DELAY, () => {
+      this.#cancelRecheckAll = undefined;
       this.enqueueEach(
         store.view.services.values(),
         (service) => findCurrentRecord(service) && this.enqueue(service.id),
@@ -86,13 +86,13 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
       if (pulled_images.length === 0) return;
       if (event.action === 'update' && getPullKey(event.old) === getPullKey(event.object)) return;
       this.#failures.delete(id);
-      this.#settled.delete(id);
+      this.#servicesWithFoundImage.delete(id);
       this.enqueue(id);
     },
     task: (event) => {
       if (event.action !== 'update' || event.old.status.container_status) return;
       const { service_id, node_id, spec, status } = event.object;
-      if (!status.container_status || !isPulledByDigest(spec) || this.#settled.has(service_id)) return;
+      if (!status.container_status || !isPulledByDigest(spec) || this.#servicesWithFoundImage.has(service_id)) return;
       const { services, nodes } = this.options.store.view;
       const [service, node] = [services.get(service_id), nodes.get(node_id)];
       if (service && node && (isPrivate(service) || isTrustedManager(node))) this.enqueue(service_id);
@@ -102,10 +102,10 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
   protected async reconcile(id: string): Promise<void> {
     const { store, log } = this.options;
     const service = store.view.services.get(id);
-    this.#settled.delete(id);
+    this.#servicesWithFoundImage.delete(id);
     if (!service || !findCurrentRecord(service) || (!isPrivate(service) && this.#isVerifiable(service))) return;
     const nodes = listLikelyHolders(store.view, service);
-    if (nodes.length < HOLDERS_MIN) return;
+    if (nodes.length < NODES_WITH_IMAGE_MIN) return;
     const hasSucceeded = await this.jobs
       .runWithTimeout(limits.image_copy_ms, (signal) =>
         isPrivate(service)
@@ -133,7 +133,7 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
     for (const { id } of nodes.filter((node) => isTrustedManager(node) && withTasks.has(node.id))) {
       const imageOnNode = await sources.find(id, service.spec.task_template.container_spec.image, signal);
       if (!imageOnNode) continue;
-      this.#settled.add(service.id);
+      this.#servicesWithFoundImage.add(service.id);
       return this.#recordConfigs(service, imageOnNode, signal);
     }
     return true;
@@ -143,27 +143,28 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
   async #ensureSpares(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
     const { sources } = this.options;
     const spec = service.spec.task_template;
-    const holders = new Map<Node, ImageOnNode>();
+    const nodesWithImage = new Map<Node, ImageOnNode>();
     let areConfigsRecorded = true;
     const inspect = async (node: Node): Promise<void> => {
       const imageOnNode = await sources.find(node.id, spec.container_spec.image, signal);
-      if (imageOnNode) holders.set(node, imageOnNode);
+      if (imageOnNode) nodesWithImage.set(node, imageOnNode);
       if (imageOnNode && isTrustedManager(node))
         areConfigsRecorded = await this.#recordConfigs(service, imageOnNode, signal);
     };
-    for (const node of nodes) if (holders.size < HOLDERS_MIN) await inspect(node);
+    for (const node of nodes) if (nodesWithImage.size < NODES_WITH_IMAGE_MIN) await inspect(node);
     // Only a node that has the image can tell its size.
-    const [sample] = holders.values();
-    if (!sample) return true;
-    this.#settled.add(service.id);
+    const [knownImage] = nodesWithImage.values();
+    if (!knownImage) return true;
+    this.#servicesWithFoundImage.add(service.id);
 
     let failures = 0;
     for (const node of nodes) {
-      const isNeeded = holders.size < HOLDERS_MIN || (isTrustedManager(node) && !this.#isVerifiable(service));
-      if (!isNeeded || holders.has(node) || !mayHoldImage(node, service, sample)) continue;
-      if (!(await this.#hasRoom(node, sample, signal))) continue;
+      const isNeeded =
+        nodesWithImage.size < NODES_WITH_IMAGE_MIN || (isTrustedManager(node) && !this.#isVerifiable(service));
+      if (!isNeeded || nodesWithImage.has(node) || !mayHoldImage(node, service, knownImage)) continue;
+      if (!(await this.#hasRoom(node, knownImage, signal))) continue;
       if (await sources.pullOrCopy({ service_id: service.id, spec, run: null }, node.id, signal)) await inspect(node);
-      else if (++failures === HOLDERS_MIN) break; // the cause is probably not on the nodes
+      else if (++failures === NODES_WITH_IMAGE_MIN) break; // the cause is probably not on the nodes
     }
     return failures === 0 && areConfigsRecorded;
   }

@@ -11,17 +11,21 @@ import type { StoreView } from '../../store/types.js';
 import { planRebalanceMoves } from './plan.js';
 import { sortServicesByName } from './rebalance.js';
 
-const NAMED_MAX = 5;
+const LISTED_SERVICES_MAX = 5;
 
 /** Returns a note about the services with all replicas on one node, if a rebalance would spread them. */
 export function* findSpreadHints(view: StoreView): PausableWork<string[]> {
-  const found = yield* mapInSteps(view.services.values(), (service) => (isOnOneNode(service, view) ? [service] : []));
-  const services = sortServicesByName(found.flat());
+  const servicesOnOneNode = yield* mapInSteps(view.services.values(), (service) =>
+    isOnOneNode(service, view) ? [service] : [],
+  );
+  const services = sortServicesByName(servicesOnOneNode.flat());
   if (services.length === 0 || [...view.nodes.values()].length < 2) return [];
   const names = [...new Set((yield* planRebalanceMoves(view, services)).map(({ service_name }) => service_name))];
   if (names.length === 0) return [];
-  const command = ['swarm service rebalance', ...(names.length > NAMED_MAX ? [] : names)].join(' ');
-  return [`all replicas of ${formatShortList(names, NAMED_MAX)} run on one node. To spread them, use "${command}"`];
+  const command = ['swarm service rebalance', ...(names.length > LISTED_SERVICES_MAX ? [] : names)].join(' ');
+  return [
+    `all replicas of ${formatShortList(names, LISTED_SERVICES_MAX)} run on one node. To spread them, use "${command}"`,
+  ];
 }
 
 function isOnOneNode({ id, spec }: Service, view: StoreView): boolean {

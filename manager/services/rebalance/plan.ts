@@ -17,9 +17,9 @@ import { ProjectedPlacement } from './projected-placement.js';
 
 /** Plans the moves of all `services`, in the given order. Each service's plan takes the earlier plans into account. */
 export function* planRebalanceMoves(view: StoreView, services: readonly Service[]): PausableWork<TaskMove[]> {
-  const projection = yield* ProjectedPlacement.load(view);
+  const plannedPlacement = yield* ProjectedPlacement.load(view);
   const moves: TaskMove[][] = [];
-  for (const service of services) moves.push(yield* planServiceMoves(projection, service));
+  for (const service of services) moves.push(yield* planServiceMoves(plannedPlacement, service));
   return moves.flat();
 }
 
@@ -28,38 +28,38 @@ export function* planRebalanceMoves(view: StoreView, services: readonly Service[
  * services need none.
  */
 export function* planFirstServiceMoves(view: StoreView, services: readonly Service[]): PausableWork<TaskMove[]> {
-  const projection = yield* ProjectedPlacement.load(view);
+  const plannedPlacement = yield* ProjectedPlacement.load(view);
   for (const service of services) {
-    const moves = yield* planServiceMoves(projection, service);
+    const moves = yield* planServiceMoves(plannedPlacement, service);
     if (moves.length > 0) return moves;
   }
   return [];
 }
 
-function* planServiceMoves(projection: ProjectedPlacement, service: Service): PausableWork<TaskMove[]> {
+function* planServiceMoves(plannedPlacement: ProjectedPlacement, service: Service): PausableWork<TaskMove[]> {
   yield;
-  const movable = projection.listMovableTasks(service);
+  const movable = plannedPlacement.listMovableTasks(service);
   const [first] = [...movable.values()].flat();
   if (!first) return [];
   // The task may predate the current placement settings, but its successor is placed by the current ones.
-  const sample = { ...first, spec: service.spec.task_template };
-  const requirements = TaskRequirements.forTask(sample, projection.view);
+  const successorTask = { ...first, spec: service.spec.task_template };
+  const requirements = TaskRequirements.forTask(successorTask, plannedPlacement.view);
   /**
    * A node `gives` if it has a task to move away, and `takes` if it can run another one. A task with overlay addresses
    * avoids a node that reaches no other node.
    */
   const spread = {
     serviceId: service.id,
-    readers: createLabelReaders(sample.spec.placement),
+    readers: createLabelReaders(successorTask.spec.placement),
     gives: (node: { id: string }) => (movable.get(node.id)?.length ?? 0) > 0,
     takes: (node: NodeInfo) =>
-      requirements.fits(node) && !(needsAddresses(sample) && node.node.description?.paths?.reaches_nobody),
+      requirements.fits(node) && !(needsAddresses(successorTask) && node.node.description?.paths?.reaches_nobody),
   };
   // In a large cluster, most services have at most one task on each node. This shortcut avoids ranking all nodes for
   // them.
-  const isCrowded = (id: string): boolean => (projection.nodes.get(id)?.countServiceTasks(service.id) ?? 0) > 1;
+  const isCrowded = (id: string): boolean => (plannedPlacement.nodes.get(id)?.countServiceTasks(service.id) ?? 0) > 1;
   if (spread.readers.length === 0 && ![...movable.keys()].some(isCrowded)) return [];
-  const nodes = [...projection.nodes.values()];
+  const nodes = [...plannedPlacement.nodes.values()];
   const moved = new Map<Task, string>();
   const movesMax = [...movable.values()].flat().length * nodes.length;
   for (let move = findNextMove(nodes, spread), moveCount = 0; move; move = findNextMove(nodes, spread)) {
@@ -68,7 +68,7 @@ function* planServiceMoves(projection: ProjectedPlacement, service: Service): Pa
     const task = movable.get(from)?.pop();
     assert(task, 'the node gives a task');
     movable.set(to, [...(movable.get(to) ?? []), task]);
-    projection.move(task, from, to);
+    plannedPlacement.move(task, from, to);
     moved.set(task, to);
     yield;
   }

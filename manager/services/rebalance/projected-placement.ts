@@ -27,13 +27,13 @@ export class ProjectedPlacement {
 
   /** Reads the nodes and tasks as they are when the generator starts. */
   static *load(view: StoreView): PausableWork<ProjectedPlacement> {
-    const projection = new ProjectedPlacement(view);
+    const placement = new ProjectedPlacement(view);
     const tasks = [...view.tasks.values()];
-    yield* forEachInSteps(view.nodes.values(), (node) => projection.nodes.set(node.id, new NodeInfo(node)));
-    yield* forEachInSteps(tasks, (task) => projection.#indexTask(task));
-    for (const serviceTasks of projection.#placed.values())
-      yield* forEachInSteps(serviceTasks, (task) => projection.#countTask(task));
-    return projection;
+    yield* forEachInSteps(view.nodes.values(), (node) => placement.nodes.set(node.id, new NodeInfo(node)));
+    yield* forEachInSteps(tasks, (task) => placement.#indexTask(task));
+    for (const serviceTasks of placement.#placed.values())
+      yield* forEachInSteps(serviceTasks, (task) => placement.#countTask(task));
+    return placement;
   }
   private constructor(view: StoreView) {
     this.view = view;

@@ -64,8 +64,8 @@ function findWorkBlocker(view: StoreView, node: Node): string | undefined {
   const leaving = tasks.filter((task) => task.relocation !== null || !isDesiredToRun(task));
   if (leaving.length > 0) return `tasks of ${formatServiceNames(leaving)} move to other nodes`;
   // The reboot's preview has promised that these services keep serving.
-  const stuck = listServicesOnlyOnNode(view, node).find((exclusive) =>
-    exclusive.tasks.some((task) => canMoveElsewhere(view, task)),
+  const stuck = listServicesOnlyOnNode(view, node).find((onlyHere) =>
+    onlyHere.tasks.some((task) => canMoveElsewhere(view, task)),
   );
   if (stuck) return `${stuck.service.spec.name} runs only there, and its task has not started on another node`;
   const jobTasks = tasks.filter((task) => task.job_iteration !== null || task.run);
@@ -113,7 +113,7 @@ const describeDatabase = ({ name, standby }: Volume, condition: string): string 
  * return to it.
  */
 function findReplacementBlocker(view: StoreView, node: Node, { services }: Reboot, now: Millis): string | undefined {
-  const isProven = ({ node_id, running_since }: Task): boolean =>
+  const runsStably = ({ node_id, running_since }: Task): boolean =>
     node_id === node.id || computeWaitEnd(parseTime(running_since), limits.move_trial_ms, now) <= now;
   const hasLeft = (id: string): boolean =>
     [...view.tasks.byNode(node.id)].some((task) => task.service_id === id && task.relocation !== null);
@@ -121,7 +121,7 @@ function findReplacementBlocker(view: StoreView, node: Node, { services }: Reboo
     .flatMap((id) => view.services.get(id) ?? [])
     .find(
       (service) =>
-        !shouldHaveNoTasks(service) && !listServingTasks(view, service).some(isProven) && hasLeft(service.id),
+        !shouldHaveNoTasks(service) && !listServingTasks(view, service).some(runsStably) && hasLeft(service.id),
     );
   return unproven && `${unproven.spec.name} has yet to run well on another node`;
 }

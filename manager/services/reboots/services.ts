@@ -54,19 +54,19 @@ export function canMoveElsewhere(view: StoreView, task: Task): boolean {
 }
 
 /** Returns the task's volume, if the database in it switches over to its standby before a reboot. */
-const findPairedVolume = (view: StoreView, task: Task): Volume | undefined =>
+const findVolumeWithStandby = (view: StoreView, task: Task): Volume | undefined =>
   listVolumesUsedByTask(task, view).find((volume) => isStandbyInSync(volume) || isAwaitingStandbySync(volume));
 
 export function predictRebootDowntimes(view: StoreView, node: Node, isForced: boolean): ServiceDowntime[] {
   const tasks = [...view.tasks.byNode(node.id)].filter(
-    (task) => isServingClients(task, view) && !findPairedVolume(view, task),
+    (task) => isServingClients(task, view) && !findVolumeWithStandby(view, task),
   );
   const moving = tasks.filter((task) => canMoveElsewhere(view, task));
   const staying = tasks.filter((task) => !moving.includes(task));
   const downtimes = listServicesOnNode(view, node).flatMap((service) => {
-    const [subject] = listLocalVolumes(service.spec.task_template);
+    const [localVolume] = listLocalVolumes(service.spec.task_template);
     /** Why the service's tasks cannot move: the data of its volume is on this node. */
-    const exclusion = subject === undefined ? undefined : ({ code: 'data_on_node', subject } as const);
+    const exclusion = localVolume === undefined ? undefined : ({ code: 'data_on_node', subject: localVolume } as const);
     return [
       ...predictDowntime(view, service, 'reboot', staying, { node: getNodeName(node), exclusion, isForced }),
       ...predictDowntime(view, service, 'move', moving),
@@ -85,11 +85,11 @@ export function describeStandbyEffects(view: StoreView, node: Node): string[] {
     if (isWalReceiver(labels)) return []; // the leader moves a WAL receiver to another node
     if (isStandby(labels))
       return `The database in volume ${labels[STANDBY_LABEL]} has no standby while ${getNodeName(node)} reboots.`;
-    const [paired] = tasks.flatMap((task) => findPairedVolume(view, task) ?? []);
-    if (!paired) return [];
+    const [volumeWithStandby] = tasks.flatMap((task) => findVolumeWithStandby(view, task) ?? []);
+    if (!volumeWithStandby) return [];
     return [
       `${name} switches over to its standby, which closes its connections. The next reboot waits for a new standby.`,
-      ...listLogicalSlotWarnings(paired).map((text) => `${capitalize(text)}.`),
+      ...listLogicalSlotWarnings(volumeWithStandby).map((text) => `${capitalize(text)}.`),
     ];
   });
 }

@@ -7,7 +7,7 @@ import type { MatchSecretRequest } from '../../../proto/gen/swarm/v1/MatchSecret
 import type { RemoveSecretRequest } from '../../../proto/gen/swarm/v1/RemoveSecretRequest.js';
 import { makeConfig, makeSecret, isSameMessage } from '../../../proto/objects.js';
 import type { Config, Secret } from '../../../proto/types.js';
-import { filterPayloads } from '../../rules/objects/filters.js';
+import { filterSecretsOrConfigs } from '../../rules/objects/filters.js';
 import { withoutData } from '../../rules/objects/redact.js';
 import { buildTombstoneWrites } from '../../rules/objects/tombstones.js';
 import { resolveConfig, resolveSecret } from '../../rules/objects/resolve.js';
@@ -69,7 +69,7 @@ class PayloadApi<T extends Secret | Config> {
   list(request: ListRequest): Iterable<T> {
     const { view } = this.#store;
     const payloads = getPayloadTable(view, this.#type.kind).values() as Iterable<T>;
-    const matching = filterPayloads(payloads, request).filter(isPayloadListed);
+    const matching = filterSecretsOrConfigs(payloads, request).filter(isPayloadListed);
     return mapLazily(matching, request.with_data ? this.#type.redact : withoutData);
   }
 

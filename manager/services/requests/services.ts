@@ -60,7 +60,7 @@ export class ServiceApi {
     await this.#store.update((view) => {
       const moment = { view, now: this.#clock.now() };
       checkClusterForStandby(view, spec);
-      return withSitesChecked(
+      return withRoutesChecked(
         moment,
         buildServiceCreation(moment, id, spec, { author, acceptsOlderData: request.accept_older_data }),
       );
@@ -81,16 +81,16 @@ export class ServiceApi {
       const { current } = assertServiceVersion(stored, request.version);
       if (request.ignore_quorum) return [ignoreQuorum(stored)];
       const moment = { view, now: this.#clock.now() };
-      const { to_revision: number } = request;
+      const { to_revision: revisionNumber } = request;
       const attribution = { author, acceptsOlderData: request.accept_older_data };
       if (!requested)
-        return number
-          ? buildRevisionRollback(moment, stored, number, attribution)
+        return revisionNumber
+          ? buildRevisionRollback(moment, stored, revisionNumber, attribution)
           : buildServiceRollback(moment, stored, attribution);
       const desired = withRegistryCredentials(current(requested), stored, request.registry_auth_from);
       checkClusterForStandby(view, desired, stored.spec);
       const changes = buildServiceUpdate(moment, stored, desired, attribution);
-      return changes.length > 0 ? withSitesChecked(moment, changes) : markReapplied(stored, request);
+      return changes.length > 0 ? withRoutesChecked(moment, changes) : markReapplied(stored, request);
     });
     return this.get(id);
   }
@@ -143,7 +143,7 @@ function ignoreQuorum(stored: Service): StoreChange {
 }
 
 /** Returns the changes. Throws if the cluster's HTTP routes would be invalid after them. */
-function withSitesChecked({ view, now }: StoreMoment, changes: StoreChange[]): StoreChange[] {
+function withRoutesChecked({ view, now }: StoreMoment, changes: StoreChange[]): StoreChange[] {
   checkClusterRoutes(
     view,
     { specs: changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.spec] : [])) },

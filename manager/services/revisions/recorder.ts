@@ -29,13 +29,13 @@ export class RevisionRecorder extends KeyedLoop {
 
   protected async reconcile(serviceId: string): Promise<void> {
     const { store, clock } = this.options;
-    let again: Millis | undefined;
+    let recheckAt: Millis | undefined;
     await store.update((view) => {
       const decision = decideHistoryChanges({ view, now: clock.now() }, serviceId);
-      again = decision.again;
+      recheckAt = decision.again;
       return decision.changes;
     });
-    if (again !== undefined) this.enqueueAfter(serviceId, again - clock.now());
+    if (recheckAt !== undefined) this.enqueueAfter(serviceId, recheckAt - clock.now());
   }
 
   protected enqueueAll(): void {
@@ -76,9 +76,9 @@ function decideHistoryChanges(
       again: moment.now,
     };
   if (current?.outcome === 'well') return { changes };
-  const { outcome, again } = computeCurrentOutcome(moment, service);
+  const { outcome, again: recheckAt } = computeCurrentOutcome(moment, service);
   const outcomeWrite = buildOutcomeWrite(service, history, outcome);
-  return { changes: outcomeWrite ? [...changes, outcomeWrite] : changes, again };
+  return { changes: outcomeWrite ? [...changes, outcomeWrite] : changes, again: recheckAt };
 }
 
 /**

@@ -47,12 +47,13 @@ export function findRunPlacement({ service, task }: RunOrigin, view: StoreView):
     ...buildFirstSlotTask(service.spec, service.id),
     slot: referenceTask?.slot ?? 1,
   };
-  const bound = listVolumeBindings(mountingTask, service.spec, view).flatMap(({ volume }) => volume ?? []);
-  const node_id = bound[0]?.node_id ?? referenceTask?.node_id ?? '';
+  const boundVolumes = listVolumeBindings(mountingTask, service.spec, view).flatMap(({ volume }) => volume ?? []);
+  const node_id = boundVolumes[0]?.node_id ?? referenceTask?.node_id ?? '';
   if (node_id === '' && listLocalVolumes(template).length > 0)
     throw createError('none of its tasks has had its volumes yet');
   if (node_id === '') return ANY_NODE;
-  if (bound.some((volume) => volume.node_id !== node_id)) throw createError('its volumes are on different nodes');
+  if (boundVolumes.some((volume) => volume.node_id !== node_id))
+    throw createError('its volumes are on different nodes');
 
   const expected_volumes = listStableVolumeNames(mountingTask);
   const records = expected_volumes.flatMap((volumeName) => [...view.volumes.byName(volumeName)]);
@@ -92,18 +93,18 @@ function findReferenceTask(tasks: readonly Task[], view: StoreView): Task | unde
 }
 
 /** Returns the names of the services and runs that may write to a mount of the run, now or after a restart. */
-export function listOtherWriters(mount: Mount, run: Task, source: Service, view: StoreView): string[] {
+export function listOtherWriters(mount: Mount, run: Task, runService: Service, view: StoreView): string[] {
   const mayStart = (service: Service): boolean =>
     !service.stopped && !isJobService(service) && service.spec.mode.replicated?.replicas !== 0;
   const name = mount.type === 'volume' ? resolveStableVolumeName(mount.source, run) : undefined;
   const tasks =
     name === undefined
-      ? [...view.tasks.byService(source.id)]
+      ? [...view.tasks.byService(runService.id)]
       : [...view.tasks.byVolume(name)].filter((task) => writesToVolume(task, name));
   const writers = tasks.filter(({ status, service_id }) => {
     const service = view.services.get(service_id);
     return !isTerminal(status.state) || (service !== undefined && mayStart(service));
   });
   const names = writers.map((task) => (task.run ? formatTaskName(task) : task.service_name));
-  return mayStart(source) ? [source.spec.name, ...names] : names;
+  return mayStart(runService) ? [runService.spec.name, ...names] : names;
 }

@@ -84,11 +84,11 @@ export function buildRunSpec(
   request: PrepareRunRequest,
 ): ServiceSpec {
   const { container_spec: original } = template;
-  const companion = buildCompanionTemplate(template, request.args);
+  const oneOffTemplate = buildCompanionTemplate(template, request.args);
   const getEnvName = (variable: string): string => variable.replace(/=.*/s, '');
   const overridden = new Set(request.env.map(getEnvName));
   const container_spec = {
-    ...companion.container_spec,
+    ...oneOffTemplate.container_spec,
     // Other labels are dropped, since they may tell a proxy to send requests to the container.
     labels: Object.fromEntries(Object.entries(original.labels).filter(([key]) => key === STACK_LABEL)),
     command: request.entrypoint.length > 0 ? request.entrypoint : original.command,
@@ -103,6 +103,6 @@ export function buildRunSpec(
         : original.mounts,
   };
   // Logging is off: a console shows private data, and a dump is large. Both are only for the user who started the run.
-  const task_template = { ...companion, container_spec, log_driver: { name: 'none' } };
+  const task_template = { ...oneOffTemplate, container_spec, log_driver: { name: 'none' } };
   return makeServiceSpec({ name, labels, mode: { replicated: { replicas: 1 } }, task_template });
 }

@@ -126,13 +126,13 @@ function predictForService(
     : findServiceTask('no_place')
       ? 'no_other_node'
       : 'deadline';
-  const follower = findServiceTask('follows_volume');
-  const subject = (follower && listVolumesUsedByTask(follower, view)[0]?.name) ?? '';
+  const taskMovingWithVolume = findServiceTask('follows_volume');
+  const volumeName = (taskMovingWithVolume && listVolumesUsedByTask(taskMovingWithVolume, view)[0]?.name) ?? '';
   return [
     ...predictDowntime(view, service, 'drain', select('stops'), { node }),
     ...predictDowntime(view, service, 'drain', overdue, { node, exclusion: { code }, isAtDeadline: true }),
     ...predictDowntime(view, service, 'volume_move', select('follows_volume'), {
-      exclusion: { code: 'volume_move', subject },
+      exclusion: { code: 'volume_move', subject: volumeName },
     }),
     ...predictDowntime(view, service, 'move', select('moves')),
   ];

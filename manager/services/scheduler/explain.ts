@@ -39,7 +39,7 @@ export function* explainTask(view: StoreView, task: Task, now: Millis): Pausable
   /** Warns about `split` copies: other copies of the task's volumes that may have data which the copy in use lacks. */
   const notes = volumePlacement.volumes
     .flatMap((volume) => listVolumeDoubts(volume, view))
-    .flatMap((doubt) => (doubt.kind === 'split' ? formatDoubt(doubt) : []));
+    .flatMap((volumeProblem) => (volumeProblem.kind === 'split' ? formatDoubt(volumeProblem) : []));
   return { task, summary: joinSentences(summarizeTask(view, task, verdicts, volumePlacement, now), ...notes), nodes };
 }
 

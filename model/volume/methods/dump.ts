@@ -23,13 +23,13 @@ export const dumpMethod: BackupMethod = {
     return otherCount > 0 ? 'only one volume of a service can have "same_dump"' : undefined;
   },
 
-  listWarnings(spec, source, { dump: [, option, line = ''], ready, same_dump, load_offline }) {
+  listWarnings(spec, source, { dump: [, shellOption, shellScript = ''], ready, same_dump, load_offline }) {
     const warnings: string[] = [];
     if (!load_offline && ready.length === 0 && !spec.task_template.container_spec.healthcheck?.test.length)
       warnings.push(
         `${spec.name}: a restore of the volume ${source} must know when "load" can run. Unless the image has a health check, give the service one, or add "ready" to x-backup`,
       );
-    if (option === '-c' && /[^|]\|[^|]/.test(line) && !line.includes('pipefail'))
+    if (shellOption === '-c' && /[^|]\|[^|]/.test(shellScript) && !shellScript.includes('pipefail'))
       warnings.push(
         `${spec.name}: the "dump" of the volume ${source} has a pipe, which hides a failure of its first command. Leave it out: backups are compressed anyway`,
       );

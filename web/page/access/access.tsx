@@ -48,7 +48,12 @@ const SignInList = ({ holders, teamFailure }: AccessOverview) => (
   </div>
 );
 
-const STATE_PHRASES = { local: 'sign-in of', team: 'sign-in of', invited: 'link for', certificate: 'certificate of' };
+const END_LABEL_PHRASES = {
+  local: 'sign-in of',
+  team: 'sign-in of',
+  invited: 'link for',
+  certificate: 'certificate of',
+};
 
 const COLUMNS: readonly DataTableColumn<AccessEntry>[] = [
   { header: 'Name', cell: (holder) => <HolderName {...holder} /> },
@@ -70,7 +75,7 @@ const COLUMNS: readonly DataTableColumn<AccessEntry>[] = [
     cell: ({ id, name, state }) => (
       <ActionButton
         variant="quiet"
-        label={`End the ${STATE_PHRASES[state]} ${name}`}
+        label={`End the ${END_LABEL_PHRASES[state]} ${name}`}
         action={{ kind: 'end-sign-in', id }}
       >
         End

@@ -36,14 +36,23 @@ export function Confirmations() {
 
 function ConfirmationView({ shown }: { shown: Confirmation }) {
   const { tone, text, href } = shown;
-  const [isPinned, setPinned] = useState(false);
+  const [isHoveredOrFocused, setHoveredOrFocused] = useState(false);
   useEffect(
-    () => (tone === 'good' && !isPinned ? clock.after(AUTO_DISMISS_MS, dismiss) : undefined),
-    [shown, isPinned],
+    () => (tone === 'good' && !isHoveredOrFocused ? clock.after(AUTO_DISMISS_MS, dismiss) : undefined),
+    [shown, isHoveredOrFocused],
   );
-  const [pin, unpin] = [(): void => setPinned(true), (): void => setPinned(false)];
+  const [pauseAutoDismiss, resumeAutoDismiss] = [
+    (): void => setHoveredOrFocused(true),
+    (): void => setHoveredOrFocused(false),
+  ];
   return (
-    <div class="action-confirmation" onPointerEnter={pin} onPointerLeave={unpin} onFocusIn={pin} onFocusOut={unpin}>
+    <div
+      class="action-confirmation"
+      onPointerEnter={pauseAutoDismiss}
+      onPointerLeave={resumeAutoDismiss}
+      onFocusIn={pauseAutoDismiss}
+      onFocusOut={resumeAutoDismiss}
+    >
       <ToneIcon tone={tone} />
       <p>
         <Sentence text={text} />

@@ -38,7 +38,7 @@ const getBackupSetsUrl = (): string => urls.backupSets();
 const resolveNodeName = (ref: string): string => nodes.get(ref)?.name ?? ref;
 const formatSilenceTarget = (target: string): string =>
   target === '' ? 'the whole cluster' : target.replace('/', ' ');
-const formatRollbackLabel = ({ revision }: { revision?: number }): string =>
+const formatRollbackButtonLabel = ({ revision }: { revision?: number }): string =>
   revision ? `Roll back to revision ${revision}` : 'Roll back';
 
 const formatAvailabilityLabel = ({ node, availability: desired }: ActionByKind<'set-availability'>): string =>
@@ -70,12 +70,12 @@ const FORMS: { [Kind in WebUiAction['kind']]: ActionForm<ActionByKind<Kind>> } =
   },
   'roll-back': {
     getTitle: (action) => `Roll back ${action.service}`,
-    getButtonLabel: formatRollbackLabel,
+    getButtonLabel: formatRollbackButtonLabel,
     getResultUrl: getServiceUrl,
   },
   'roll-back-stack': {
     getTitle: (action) => `Roll back stack ${action.stack}`,
-    getButtonLabel: formatRollbackLabel,
+    getButtonLabel: formatRollbackButtonLabel,
     getResultUrl: getStackUrl,
   },
   'set-variable': {

@@ -9,16 +9,23 @@ import { Notice, Tag } from '../ui/status.js';
 import { CopyableCommand, Differences, Sentence } from '../ui/text.js';
 import { formatCount } from '../ui/format.js';
 
-const VERBS = {
+const VERB_TAGS = {
   create: { tone: 'good', word: 'Create' },
   update: { tone: 'busy', word: 'Change' },
   remove: { tone: 'warn', word: 'Remove' },
 } as const;
 
-const ICONS = { start: Play, replace: RefreshCw, move: ArrowRightLeft, stop: Square, stuck: TriangleAlert, note: Info };
+const EFFECT_ICONS = {
+  start: Play,
+  replace: RefreshCw,
+  move: ArrowRightLeft,
+  stop: Square,
+  stuck: TriangleAlert,
+  note: Info,
+};
 
 /** The settings of a new object are collapsed if there are more than this many. */
-const SETTINGS_MAX = 4;
+const EXPANDED_SETTINGS_MAX = 4;
 
 /** `isNothing` means that nothing would change. The first note then says why. */
 export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: ActionPlan }) => (
@@ -58,7 +65,7 @@ export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command 
 );
 
 function ChangeView({ change: { verb, kind, name, why, differences, effects } }: { change: PlannedChange }) {
-  const { tone, word } = VERBS[verb];
+  const { tone, word } = VERB_TAGS[verb];
   return (
     <li>
       <div class="plan-subject">
@@ -68,7 +75,7 @@ function ChangeView({ change: { verb, kind, name, why, differences, effects } }:
         </span>
         {why && <span class="soft small">{why}</span>}
       </div>
-      {verb === 'create' && differences.length > SETTINGS_MAX ? (
+      {verb === 'create' && differences.length > EXPANDED_SETTINGS_MAX ? (
         <details>
           <summary class="soft small">{formatCount(differences.length, 'setting')}</summary>
           <Differences differences={differences} />
@@ -79,7 +86,7 @@ function ChangeView({ change: { verb, kind, name, why, differences, effects } }:
       {effects.length > 0 && (
         <ul class="plan-effects" aria-label="Effects">
           {effects.map(({ kind: effect, text }, index) => {
-            const Icon = ICONS[effect];
+            const Icon = EFFECT_ICONS[effect];
             return (
               <li key={index} data-effect={effect}>
                 <Icon />

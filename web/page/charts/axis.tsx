@@ -62,8 +62,8 @@ export function useTimeAxis(range: RangeParams): TimeAxis {
 const navigateToPeriod = (period: AxisPeriod): void => navigate(buildUrlWithParams(toRangeParams(period, now.peek())));
 
 export function RangeControls({ axis: { range, period } }: { axis: TimeAxis }) {
-  const isFollowing = range.until === '';
-  const zoom = (factor: number): void => navigateToPeriod(zoomPeriod(period, factor, isFollowing ? 1 : 0.5));
+  const endsAtNow = range.until === '';
+  const zoom = (factor: number): void => navigateToPeriod(zoomPeriod(period, factor, endsAtNow ? 1 : 0.5));
   return (
     <div class="row axis-range">
       <span class="axis-steps" role="group" aria-label="Move in time">
@@ -79,13 +79,13 @@ export function RangeControls({ axis: { range, period } }: { axis: TimeAxis }) {
           variant="quiet"
           icon={ChevronRight}
           label="Later"
-          aria-disabled={isFollowing}
-          onClick={() => isFollowing || navigateToPeriod(shiftPeriod(period, 0.5))}
+          aria-disabled={endsAtNow}
+          onClick={() => endsAtNow || navigateToPeriod(shiftPeriod(period, 0.5))}
         />
       </span>
       <SegmentedControl
         label="Time range"
-        value={isFollowing ? range.since : ''}
+        value={endsAtNow ? range.since : ''}
         options={RANGE_PRESETS.map(([since]) => [since, since] as const)}
         onChange={(since) => navigate(buildUrlWithParams({ since, until: '' }))}
       />
@@ -122,13 +122,13 @@ export const computeTrackStyle = (period: AxisPeriod, { from, to }: AxisPeriod) 
   right: toCssPercent(1 - toFraction(period, to)),
 });
 
-const TICK_PIXELS = 60;
+const TICK_SPACING_PIXELS = 60;
 /** Tick labels this close to the right edge are hidden, since they would be cut off. */
 const EDGE_PIXELS = 18;
 
 export function AxisTicks({ axis: { period } }: { axis: TimeAxis }) {
   const [element, width] = useWidth();
-  const ticks = width === 0 ? [] : computeTicks(period, Math.max(2, width / TICK_PIXELS));
+  const ticks = width === 0 ? [] : computeTicks(period, Math.max(2, width / TICK_SPACING_PIXELS));
   return (
     <div ref={element} class="axis-ticks" aria-hidden>
       {ticks.map(
@@ -152,7 +152,7 @@ interface AxisTrackProps extends Omit<HTMLAttributes<HTMLDivElement>, 'children'
 }
 
 /** A shorter drag counts as a click. */
-const DRAG_PIXELS = 8;
+const MIN_DRAG_PIXELS = 8;
 
 /** An area that spans the time axis. Hovering over it moves the cursor, and dragging with mouse or finger zooms in. */
 export function AxisTrack({ axis, onPoint, onPick, children, ...attributes }: AxisTrackProps) {
@@ -166,7 +166,7 @@ export function AxisTrack({ axis, onPoint, onPick, children, ...attributes }: Ax
   const handlePointerMove = (event: TargetedPointerEvent<HTMLDivElement>): void => {
     const { at, pixel } = locatePointer(event);
     const anchor = dragStart.current ?? at;
-    const isDrag = Math.abs(at - anchor) > DRAG_PIXELS * pixel;
+    const isDrag = Math.abs(at - anchor) > MIN_DRAG_PIXELS * pixel;
     cursor.value = at;
     selection.value = isDrag ? { from: Math.min(at, anchor), to: Math.max(at, anchor) } : undefined;
     onPoint?.(isDrag ? undefined : { at, pixel });

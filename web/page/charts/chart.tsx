@@ -131,7 +131,7 @@ function ChartOverlay({ axis, chartSet, chart, clusters }: Omit<ChartProps, 'mar
     cursor.value = Math.min(period.to, Math.max(period.from, targets[event.key as keyof typeof targets]));
     hovered.value = { cluster: undefined };
   };
-  const cluster = hovered.value?.cluster;
+  const hoveredMarks = hovered.value?.cluster;
   const fraction = toFraction(period, cursor.value ?? period.to);
   return (
     <AxisTrack
@@ -150,13 +150,13 @@ function ChartOverlay({ axis, chartSet, chart, clusters }: Omit<ChartProps, 'mar
         <i
           key={markCluster.marks[0].id}
           class="chart-mark"
-          data-pointed={markCluster.from === cluster?.from}
+          data-pointed={markCluster.from === hoveredMarks?.from}
           style={{ left: toCssPercent(toFraction(period, markCluster.from)) }}
         />
       ))}
       {chart.lines.length === 0 && <span class="chart-nothing soft small">Not measured</span>}
-      {cluster && <MarkTip axis={axis} cluster={cluster} />}
-      {hovered.value && !cluster && (
+      {hoveredMarks && <MarkTip axis={axis} cluster={hoveredMarks} />}
+      {hovered.value && !hoveredMarks && (
         <span class="chart-time" style={{ left: toCssPercent(fraction), translate: `-${toCssPercent(fraction)}` }}>
           {time}
         </span>

@@ -4,7 +4,7 @@ import { AxisTooltip, type TimeAxis } from './axis.js';
 import type { MarkCluster } from './marks.js';
 import { toFraction } from './period.js';
 
-const SHOWN_MAX = 3;
+const SHOWN_EVENTS_MAX = 3;
 
 /**
  * The tooltip for a group of overlapping marks on a time axis. Each mark stands for an event from the cluster's
@@ -13,11 +13,11 @@ const SHOWN_MAX = 3;
 export const MarkTip = ({ axis, cluster: { from, to, marks } }: { axis: TimeAxis; cluster: MarkCluster }) => (
   <AxisTooltip fraction={toFraction(axis.period, axis.cursor.value ?? from)}>
     <span class="soft">{formatPeriod(from, to)}</span>
-    {marks.slice(0, SHOWN_MAX).map(({ id, happening: event }) => (
+    {marks.slice(0, SHOWN_EVENTS_MAX).map(({ id, happening: event }) => (
       <span key={id} class="story-line">
         <EventSummary event={event} hasNote />
       </span>
     ))}
-    {marks.length > SHOWN_MAX && <span class="soft">and {marks.length - SHOWN_MAX} more</span>}
+    {marks.length > SHOWN_EVENTS_MAX && <span class="soft">and {marks.length - SHOWN_EVENTS_MAX} more</span>}
   </AxisTooltip>
 );

@@ -13,7 +13,7 @@ import type { AxisPeriod } from './period.js';
 import { formatAmount, computeAxisMax } from './scale.js';
 
 /** In pixels. Must match axis.css and chart.css. */
-const GUTTER = 60;
+const Y_AXIS_WIDTH = 60;
 const MARGIN = 8;
 
 interface PlotProps {
@@ -28,12 +28,12 @@ interface PlotProps {
 export function Plot({ chart, times, colours, period }: PlotProps) {
   const [element, width] = useWidth();
   const plot = useRef<uPlot | undefined>(undefined);
-  const hasBand = chart.lines.some(({ peaks }) => peaks.length > 0);
-  const configKey = JSON.stringify([chart.unit, colours, hasBand, isDark.value, width]);
+  const hasPeakBand = chart.lines.some(({ peaks }) => peaks.length > 0);
+  const configKey = JSON.stringify([chart.unit, colours, hasPeakBand, isDark.value, width]);
   useLayoutEffect(() => {
     if (!element.current || width === 0) return undefined;
     const size = { width, height: element.current.clientHeight };
-    const instance = new uPlot({ ...size, ...buildPlotOptions(chart.unit, colours, hasBand) }, [], element.current);
+    const instance = new uPlot({ ...size, ...buildPlotOptions(chart.unit, colours, hasPeakBand) }, [], element.current);
     plot.current = instance;
     return () => {
       plot.current = undefined;
@@ -43,7 +43,7 @@ export function Plot({ chart, times, colours, period }: PlotProps) {
   useLayoutEffect(() => {
     const { lines, limit } = chart;
     const nulls = times.map(() => null);
-    const peaks = hasBand ? lines[0]?.peaks : nulls;
+    const peaks = hasPeakBand ? lines[0]?.peaks : nulls;
     plot.current?.batch((instance: uPlot) => {
       instance.setData([times, peaks ?? nulls, limit?.values ?? nulls, ...lines.map(({ means }) => means)], false);
       instance.setScale('x', { min: period.from, max: period.to });
@@ -53,7 +53,8 @@ export function Plot({ chart, times, colours, period }: PlotProps) {
   return <div ref={element} class="chart-plot" aria-hidden />;
 }
 
-const withAlpha = (token: string, alpha: number): string => resolveThemeColour(token).replace(')', `, ${alpha})`);
+const withAlpha = (colourVariable: string, alpha: number): string =>
+  resolveThemeColour(colourVariable).replace(')', `, ${alpha})`);
 
 /**
  * Selects the points whose neighbours are both missing, as when a service is one minute old. They have no line, so they
@@ -72,14 +73,14 @@ const filterIsolatedPoints: uPlot.Series.Points.Filter = ({ data }, index) => {
 function buildPlotOptions(
   unit: UsageChart['unit'],
   colours: string[],
-  hasBand: boolean,
+  hasPeakBand: boolean,
 ): Omit<uPlot.Options, 'width' | 'height'> {
   const [first = 'series-1'] = colours;
-  const buildPointOptions = (token: string) => ({
+  const buildPointOptions = (colourVariable: string) => ({
     show: false,
     filter: filterIsolatedPoints,
     size: 5,
-    fill: resolveThemeColour(token),
+    fill: resolveThemeColour(colourVariable),
   });
   return {
     padding: [MARGIN, 0, MARGIN, 0],
@@ -95,13 +96,17 @@ function buildPlotOptions(
         paths: uPlot.paths.stepped?.({ align: 1 }) as uPlot.Series.PathBuilder,
         points: { show: false },
       },
-      ...colours.map((token) => ({ stroke: resolveThemeColour(token), width: 1.5, points: buildPointOptions(token) })),
+      ...colours.map((colourVariable) => ({
+        stroke: resolveThemeColour(colourVariable),
+        width: 1.5,
+        points: buildPointOptions(colourVariable),
+      })),
     ],
-    bands: hasBand ? [{ series: [1, 3], fill: withAlpha(first, 0.2) }] : [],
+    bands: hasPeakBand ? [{ series: [1, 3], fill: withAlpha(first, 0.2) }] : [],
     axes: [
       { show: false },
       {
-        size: GUTTER,
+        size: Y_AXIS_WIDTH,
         gap: 6,
         font: `11px ${getComputedStyle(document.body).fontFamily}`,
         stroke: resolveThemeColour('text-soft'),

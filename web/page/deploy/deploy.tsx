@@ -39,9 +39,9 @@ services:
 `;
 
 export function DeployView() {
-  const [run, setRun] = useState<Omit<DeployDialogProps, 'onClose'>>();
+  const [openDialog, setOpenDialog] = useState<Omit<DeployDialogProps, 'onClose'>>();
   const variablesField = useRef<HTMLTextAreaElement>(null);
-  const isDragOver = useFileDrop(run === undefined);
+  const isDragOver = useFileDrop(openDialog === undefined);
   const stackParam = getQueryParam('stack');
   useEffect(() => void (stackParam && (draft.name.value = stackParam)), [stackParam]);
   useEffect(() => draft.checkOnChange(addMissingFiles), []);
@@ -50,7 +50,7 @@ export function DeployView() {
     const stack = draft.lastCheck.value?.checked?.name;
     if (!stack || !draft.isReady.value) return;
     const options = { prune: draft.prune.value, rollbackOnFailure: draft.rollbackOnFailure.value };
-    setRun({ stack, deployment: { upload: draft.buildUpload(), ...options } });
+    setOpenDialog({ stack, deployment: { upload: draft.buildUpload(), ...options } });
   };
   const addVariable = (name: string): void => {
     draft.variables.value = `${draft.variables.value.replace(/([^\n])$/, '$1\n')}${name}=`;
@@ -90,7 +90,7 @@ export function DeployView() {
           <StackSettings variablesField={variablesField} />
         </div>
       </div>
-      {run && <DeployDialog {...run} onClose={() => setRun(undefined)} />}
+      {openDialog && <DeployDialog {...openDialog} onClose={() => setOpenDialog(undefined)} />}
     </View>
   );
 }

@@ -102,8 +102,10 @@ export function withExpectedPaths(
   { used, wanted }: UploadCheckResult,
 ): readonly DraftFile[] {
   const moved = files.map((file) => {
-    const [only, other] = wanted.filter(({ path, isRequired }) => isRequired && getBaseName(path) === file.path);
-    return only && !other && !used.includes(file.path) ? { ...file, path: only.path } : file;
+    const [onlyMatch, secondMatch] = wanted.filter(
+      ({ path, isRequired }) => isRequired && getBaseName(path) === file.path,
+    );
+    return onlyMatch && !secondMatch && !used.includes(file.path) ? { ...file, path: onlyMatch.path } : file;
   });
   return moved.some((file, index) => file !== files[index]) ? moved : files;
 }
@@ -119,9 +121,9 @@ export function findUploadLimitError(sizes: readonly number[]): string {
   const { page_upload_bytes_max: maxBytes, page_upload_files_max: maxFiles } = webUiLimits;
   const advice = 'For more, use "swarm stack deploy"';
   if (sizes.length > maxFiles) return `the web UI accepts at most ${maxFiles} files. ${advice}`;
-  const sum = sizes.reduce((all, size) => all + size, 0);
-  return sum > maxBytes
-    ? `the web UI accepts at most ${formatSize(maxBytes)} in total, but these files have ${formatSize(sum)}. ${advice}`
+  const totalBytes = sizes.reduce((all, size) => all + size, 0);
+  return totalBytes > maxBytes
+    ? `the web UI accepts at most ${formatSize(maxBytes)} in total, but these files have ${formatSize(totalBytes)}. ${advice}`
     : '';
 }
 

@@ -16,13 +16,16 @@ import {
 } from './files.js';
 import type { LocalFolder } from './folder.js';
 
-type Candidate = readonly [path: string, file: File];
+type UnreadFile = readonly [path: string, file: File];
 
 /**
  * If the files in `candidates` exceed the limits together with the `existing` files, or cannot be read, sets
  * `draft.importError` and returns no files.
  */
-async function readCandidates(candidates: readonly Candidate[], existing: readonly DraftFile[]): Promise<DraftFile[]> {
+async function readWithinLimits(
+  candidates: readonly UnreadFile[],
+  existing: readonly DraftFile[],
+): Promise<DraftFile[]> {
   const others = existing.filter(({ path }) => !candidates.some(([candidatePath]) => candidatePath === path));
   const limitError = findUploadLimitError([
     ...others.map(({ bytes }) => bytes.length),
@@ -43,9 +46,9 @@ async function readCandidates(candidates: readonly Candidate[], existing: readon
   }
 }
 
-async function findCandidates(folder: LocalFolder, paths: readonly string[]): Promise<Candidate[]> {
+async function findFilesInFolder(folder: LocalFolder, paths: readonly string[]): Promise<UnreadFile[]> {
   const found = await Promise.all(paths.map(async (path) => [path, await folder.find(path)] as const));
-  return found.filter((candidate): candidate is Candidate => candidate[1] !== undefined);
+  return found.filter((candidate): candidate is UnreadFile => candidate[1] !== undefined);
 }
 
 /**
@@ -54,11 +57,11 @@ async function findCandidates(folder: LocalFolder, paths: readonly string[]): Pr
  */
 async function readComposeFiles(folder: LocalFolder): Promise<DraftFile[]> {
   const defaults = findDefaultComposeFiles(folder.top);
-  const found = await readCandidates(
-    await findCandidates(folder, defaults.length > 0 ? defaults : folder.top.filter(isYaml)),
+  const yamlFiles = await readWithinLimits(
+    await findFilesInFolder(folder, defaults.length > 0 ? defaults : folder.top.filter(isYaml)),
     [],
   );
-  return withPickedFiles([], found.filter(looksLikeCompose)).slice(0, Math.max(1, defaults.length));
+  return withPickedFiles([], yamlFiles.filter(looksLikeCompose)).slice(0, Math.max(1, defaults.length));
 }
 
 /** A single folder that contains a Compose file replaces the draft's files. In all other cases, the files are added. */
@@ -66,7 +69,7 @@ export async function importFiles(picked: readonly File[], folders: readonly Loc
   draft.importError.value = '';
   const [singleFolder] = picked.length === 0 && folders.length === 1 ? folders : [];
   const composeFiles = singleFolder ? await readComposeFiles(singleFolder) : [];
-  const added = await readCandidates(
+  const added = await readWithinLimits(
     picked.map((file) => [file.name, file]),
     draft.files.value,
   );
@@ -81,8 +84,8 @@ export async function importFiles(picked: readonly File[], folders: readonly Loc
   });
 }
 
-async function appendFiles(candidates: readonly Candidate[]): Promise<void> {
-  const added = await readCandidates(candidates, draft.files.value);
+async function appendFiles(candidates: readonly UnreadFile[]): Promise<void> {
+  const added = await readWithinLimits(candidates, draft.files.value);
   const others = draft.files.value.filter(({ path }) => !added.some((file) => file.path === path));
   if (added.length > 0) draft.files.value = [...others, ...added];
 }
@@ -98,7 +101,7 @@ export function importFileAs(path: string, file: File): Promise<void> {
  * folder, or a subfolder of it.
  */
 export async function addMissingFiles({ wanted }: UploadCheckResult): Promise<void> {
-  const candidates: Candidate[] = [];
+  const candidates: UnreadFile[] = [];
   for (const { path } of wanted) {
     for (const folder of draft.folders.value) {
       const innerPath = path.startsWith(`${folder.name}/`) ? path.slice(folder.name.length + 1) : undefined;

@@ -76,12 +76,12 @@ export function listNodeProblemGroups({ name, isUp }: NodeSummary): readonly Rep
 export const applySummaryUpdate = (update: ClusterSummaryUpdate): void => batch(() => applyUpdate(update));
 
 function applyUpdate(update: ClusterSummaryUpdate): void {
-  const isWhole = update.isWhole === true;
-  if (update.nodes) nodes.apply(update.nodes, isWhole);
-  if (update.services) services.apply(update.services, isWhole);
-  if (update.tasks) tasks.apply(update.tasks, isWhole);
+  const replacesAll = update.isWhole === true;
+  if (update.nodes) nodes.apply(update.nodes, replacesAll);
+  if (update.services) services.apply(update.services, replacesAll);
+  if (update.tasks) tasks.apply(update.tasks, replacesAll);
   if (update.health) health.value = update.health;
   if (update.traffic) traffic.value = new Map(update.traffic.map(({ service, answers }) => [service, answers]));
   if (update.outage !== undefined) outage.value = update.outage;
-  if (isWhole) isLoaded.value = true;
+  if (replacesAll) isLoaded.value = true;
 }

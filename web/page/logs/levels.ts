@@ -17,7 +17,7 @@ const LEVEL_BY_NAME = new Map(
 const LEVEL_PATTERN = [...LEVEL_BY_NAME.keys()].filter((word) => word.length > 1).join('|');
 
 /** Only this many characters are searched for a level. Further on, such a word is more likely part of the message. */
-const HEAD_LENGTH = 120;
+const SEARCHED_PREFIX_LENGTH = 120;
 
 /** In each pattern, the first capture group is the level. The first pattern that matches decides. */
 const LEVEL_FORMATS = [
@@ -27,16 +27,17 @@ const LEVEL_FORMATS = [
   new RegExp(`(?:^|[\\s[(<|])(${LEVEL_PATTERN.toUpperCase()})(?:$|[\\s\\])>|:])`),
   new RegExp(`\\[(?:\\w*:)?(${LEVEL_PATTERN})\\]`, 'i'),
 ];
-const CRASH = /^(Traceback \(most recent|Unhandled exception|Exception in thread|[\w.$]*(Error|Exception)(:|$))/;
+const CRASH_PATTERN =
+  /^(Traceback \(most recent|Unhandled exception|Exception in thread|[\w.$]*(Error|Exception)(:|$))/;
 
 export function detectLevel(text: string): LogLineLevel | undefined {
   if (text.startsWith('{')) return detectJsonLevel(text);
-  const head = text.slice(0, HEAD_LENGTH);
+  const head = text.slice(0, SEARCHED_PREFIX_LENGTH);
   for (const format of LEVEL_FORMATS) {
     const word = format.exec(head)?.[1];
     if (word !== undefined) return LEVEL_BY_NAME.get(word.toLowerCase());
   }
-  return CRASH.test(head) ? 'error' : undefined;
+  return CRASH_PATTERN.test(head) ? 'error' : undefined;
 }
 
 /**

@@ -25,7 +25,7 @@ import type { Highlighter } from './highlighter.js';
 /** In pixels, matching logs.css: the height of a one-line row, and of the space for `before` and `after`. */
 const [ROW_HEIGHT, EDGE_HEIGHT] = [22, 52];
 /** A scroll position within this many pixels of the end counts as being at the end. */
-const END_SLACK = 4;
+const AT_END_TOLERANCE_PIXELS = 4;
 const OVERSCAN = 12;
 const MEASUREMENTS_MAX = 20_000;
 const NAME_WIDTH_MAX = 24;
@@ -49,7 +49,7 @@ interface LogListProps {
 export function LogList({ rows, search, at, isPaused, onPause, onEnd, before, after }: LogListProps) {
   const { firstLines, continuations } = rows;
   const scroller = useRef<HTMLDivElement>(null);
-  const lastTop = useRef(0);
+  const lastScrollTop = useRef(0);
   const nameWidth = useRef(0);
   const expandedLines = useMemo(() => new WeakSet<BufferedLine>(), []);
   const [, redraw] = useReducer<number, void>((count) => count + 1, 0);
@@ -75,14 +75,14 @@ export function LogList({ rows, search, at, isPaused, onPause, onEnd, before, af
     if (isPaused || !scroller.current) return;
     if (virtualizer.itemSizeCache.size > MEASUREMENTS_MAX) virtualizer.measure(); // the cache never evicts by itself
     scroller.current.scrollTop = scroller.current.scrollHeight;
-    lastTop.current = scroller.current.scrollTop;
+    lastScrollTop.current = scroller.current.scrollTop;
   });
 
   const onScroll = ({ currentTarget: { scrollTop, scrollHeight, clientHeight } }: { currentTarget: HTMLElement }) => {
-    const isAtEnd = scrollHeight - clientHeight - scrollTop <= END_SLACK;
-    if (!isAtEnd && scrollTop < lastTop.current) onPause();
-    else if (isAtEnd && scrollTop > lastTop.current) onEnd();
-    lastTop.current = scrollTop;
+    const isAtEnd = scrollHeight - clientHeight - scrollTop <= AT_END_TOLERANCE_PIXELS;
+    if (!isAtEnd && scrollTop < lastScrollTop.current) onPause();
+    else if (isAtEnd && scrollTop > lastScrollTop.current) onEnd();
+    lastScrollTop.current = scrollTop;
   };
   const toggle = useCallback((line: BufferedLine) => {
     if (!expandedLines.delete(line)) expandedLines.add(line);

@@ -23,10 +23,11 @@ export const navigateToRange = (range: RangeParams): void => navigate(buildUrlWi
 export function LogRangeSelect() {
   const range = { since: getQueryParam('since'), until: getQueryParam('until') };
   const key = JSON.stringify(range);
-  const [editedKey, setEditedKey] = useState<string>();
-  const isCustom = editedKey === key || range.until !== '' || !PRESETS.some(([since]) => since === range.since);
+  const [customChosenForKey, setCustomChosenForKey] = useState<string>();
+  const isCustom =
+    customChosenForKey === key || range.until !== '' || !PRESETS.some(([since]) => since === range.since);
   const choose = (since: string): void => {
-    setEditedKey(since === CUSTOM ? key : undefined);
+    setCustomChosenForKey(since === CUSTOM ? key : undefined);
     if (since !== CUSTOM) navigateToRange({ since, until: '' });
   };
   return (

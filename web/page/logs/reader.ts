@@ -104,7 +104,7 @@ export class LogViewReader {
       if (from !== this.#getEdge(toward)) return; // new lines have evicted the ones next to this page
       this.lines[toward === 'earlier' ? 'start' : 'end'] = page.edge;
       this.#pageNotices.value = [...new Set([...this.#pageNotices.value, ...(page.notices ?? [])])];
-      this.#addPart(page, toward === 'earlier' ? 'end' : 'start');
+      this.#addChunk(page, toward === 'earlier' ? 'end' : 'start');
       onLoaded?.(page);
     };
     this.#stopLoading = this.#server.page(
@@ -127,10 +127,10 @@ export class LogViewReader {
       this.#stopFollowing = undefined;
       return;
     }
-    const handlePart = (part: LogChunk): void => {
+    const handleChunk = (chunk: LogChunk): void => {
       const isPaused = this.isPaused.value;
-      if (part.notices) this.#liveNotices.value = part.notices;
-      const count = this.#addPart(part, isPaused ? 'end' : 'start');
+      if (chunk.notices) this.#liveNotices.value = chunk.notices;
+      const count = this.#addChunk(chunk, isPaused ? 'end' : 'start');
       if (isPaused) this.unseenCount.value += count;
     };
     this.#stopFollowing ??= this.#server.follow(
@@ -140,15 +140,15 @@ export class LogViewReader {
         known: this.lines.listLastPositions(),
         searchedAt: this.#searchedAt,
       }),
-      { onItem: (part) => batch(() => handlePart(part)), onEnd: (failure) => (this.failure.value = failure) },
+      { onItem: (chunk) => batch(() => handleChunk(chunk)), onEnd: (failure) => (this.failure.value = failure) },
     );
   }
 
   /** Returns how many lines were new. If the buffer overflows, lines are evicted from the side `dropAt`. */
-  #addPart(part: LogChunk, dropAt: 'start' | 'end'): number {
-    const count = this.lines.add(this.#toLines(part), dropAt);
+  #addChunk(chunk: LogChunk, dropAt: 'start' | 'end'): number {
+    const count = this.lines.add(this.#toLines(chunk), dropAt);
     this.failure.value = undefined;
-    this.#searchedAt = part.searchedAt ?? this.#searchedAt;
+    this.#searchedAt = chunk.searchedAt ?? this.#searchedAt;
     this.version.value++;
     this.#reconcileFollowing();
     return count;

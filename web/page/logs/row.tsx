@@ -43,7 +43,7 @@ export function LogRow(props: LogRowProps) {
       class="logs-row"
       data-is={entry.is}
       data-level={level}
-      data-tone={entry.is === 'event' ? TONES[entry.tone] : undefined}
+      data-tone={entry.is === 'event' ? EVENT_TONES[entry.tone] : undefined}
     >
       <a
         class="logs-time"
@@ -125,7 +125,7 @@ function OutputContent({ line, continuation = [], search, isOpen, onToggle }: Lo
 const formatGapRange = ({ from, to }: LogViewTimeRange): string =>
   from > 0 ? formatPeriod(from, to) : `up to ${formatPeriod(to, to)}`;
 
-const TONES = { bad: 'bad', good: 'good', plain: 'busy', gap: 'warn' } as const;
+const EVENT_TONES = { bad: 'bad', good: 'good', plain: 'busy', gap: 'warn' } as const;
 
 function EventContent({ line, event, isOpen, onToggle }: LogRowProps & { event: LogEvent }) {
   const { tone, text, span, lastLines = [] } = event;

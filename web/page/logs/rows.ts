@@ -29,45 +29,45 @@ export function buildLogRows(lines: readonly BufferedLine[], { minLevel, areMatc
   const { firstLines, continuations } = areMatches
     ? { firstLines: [...lines], continuations: new Map<BufferedLine, BufferedLine[]>() }
     : groupLines(lines);
-  const passes = ({ entry, level }: BufferedLine): boolean =>
+  const passesLevelFilter = ({ entry, level }: BufferedLine): boolean =>
     entry.is === 'event' || level === 'error' || level === minLevel;
-  return { firstLines: minLevel ? firstLines.filter(passes) : firstLines, continuations };
+  return { firstLines: minLevel ? firstLines.filter(passesLevelFilter) : firstLines, continuations };
 }
 
 function groupLines(lines: readonly BufferedLine[]): LogRows {
   const firstLines: BufferedLine[] = [];
   const continuations = new Map<BufferedLine, BufferedLine[]>();
-  const lastHeads = {
+  const lastFirstLineByTask = {
     stdout: new Map<string, BufferedLine>(),
     stderr: new Map<string, BufferedLine>(),
     request: new Map<string, BufferedLine>(),
   };
   for (const line of lines) {
     const { entry } = line;
-    const head = entry.is === 'event' ? undefined : lastHeads[entry.is].get(entry.task);
-    if (head && line.time - head.time <= CONTINUATION_GAP_MAX_MS && isContinuation(line, head)) {
-      const continuation = continuations.get(head) ?? [];
+    const firstLine = entry.is === 'event' ? undefined : lastFirstLineByTask[entry.is].get(entry.task);
+    if (firstLine && line.time - firstLine.time <= CONTINUATION_GAP_MAX_MS && isContinuation(line, firstLine)) {
+      const continuation = continuations.get(firstLine) ?? [];
       if (continuation.length < ROW_LINES_MAX) {
         continuation.push(line);
-        continuations.set(head, continuation);
+        continuations.set(firstLine, continuation);
         continue;
       }
     }
     firstLines.push(line);
-    if (entry.is !== 'event') lastHeads[entry.is].set(entry.task, line);
+    if (entry.is !== 'event') lastFirstLineByTask[entry.is].set(entry.task, line);
   }
   return { firstLines, continuations };
 }
 
-const isContinuation = (line: BufferedLine, head: BufferedLine): boolean =>
-  line.isIndented || (head.text.startsWith('goroutine ') && GO_TRACE.test(head.text) && line.text !== '');
+const isContinuation = (line: BufferedLine, firstLine: BufferedLine): boolean =>
+  line.isIndented || (firstLine.text.startsWith('goroutine ') && GO_TRACE.test(firstLine.text) && line.text !== '');
 
 /** Returns the rows as a text file. */
 export function formatLogFile({ firstLines, continuations }: LogRows): string {
   const formatLine = ({ at, origin, text }: BufferedLine): string =>
     `${getPositionTime(at)} ${origin ? `${origin.name}@${origin.node} |` : '---'} ${text}\n`;
   return firstLines
-    .flatMap((head) => [head, ...(continuations.get(head) ?? [])])
+    .flatMap((firstLine) => [firstLine, ...(continuations.get(firstLine) ?? [])])
     .map(formatLine)
     .join('');
 }

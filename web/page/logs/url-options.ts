@@ -16,15 +16,15 @@ export const getLineFilter = (): (typeof LINE_FILTERS)[number][0] =>
  * The on/off options. `case`: the search matches case. `requests`: shows the reverse proxy's log of HTTP requests
  * instead of the tasks' output.
  */
-const DEFAULTS = { regex: false, case: false, requests: false, wrap: true, times: true };
-export type LogToggle = keyof typeof DEFAULTS;
+const TOGGLE_DEFAULTS = { regex: false, case: false, requests: false, wrap: true, times: true };
+export type LogToggle = keyof typeof TOGGLE_DEFAULTS;
 
 export const isToggleOn = (name: LogToggle): boolean =>
-  getQueryParam(name) === '' ? DEFAULTS[name] : getQueryParam(name) === 'on';
+  getQueryParam(name) === '' ? TOGGLE_DEFAULTS[name] : getQueryParam(name) === 'on';
 
 export function flipToggle(name: LogToggle): void {
-  const nonDefault = DEFAULTS[name] ? 'off' : 'on';
-  setQueryParams({ [name]: isToggleOn(name) === DEFAULTS[name] ? nonDefault : undefined });
+  const nonDefault = TOGGLE_DEFAULTS[name] ? 'off' : 'on';
+  setQueryParams({ [name]: isToggleOn(name) === TOGGLE_DEFAULTS[name] ? nonDefault : undefined });
 }
 
 export const readLogInput = (): LogInput => ({

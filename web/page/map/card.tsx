@@ -15,7 +15,7 @@ import type { NodeWithTasks, MapScale } from './arrange.js';
 import { TaskChips } from './chips.js';
 import { CellGrid } from './cell-grid.js';
 
-const COLUMNS = 13;
+const CELL_GRID_COLUMNS = 13;
 
 interface NodeCardProps {
   node: NodeSummary;
@@ -56,7 +56,7 @@ function NodeCardContent({ node, tasks, usage, scale }: NodeCardProps & { tasks:
         {(!isDense || tone !== 'good') && <StatusBadge tone={tone} word={word} />}
       </div>
       <div class="map-card-tasks">
-        {scale === 'chips' ? <TaskChips tasks={tasks} /> : <CellGrid tasks={tasks} columns={COLUMNS} />}
+        {scale === 'chips' ? <TaskChips tasks={tasks} /> : <CellGrid tasks={tasks} columns={CELL_GRID_COLUMNS} />}
       </div>
       <div class="map-card-loads">
         <span aria-hidden>CPU</span>

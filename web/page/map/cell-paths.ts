@@ -8,8 +8,8 @@ import type { TaskSummary } from '../../protocol/picture.js';
 
 /** The distance from one cell to the next, in SVG units. */
 export const CELL_PITCH = 12;
-const SIZE = 10;
-const CORNER = 2.6;
+const CELL_SIZE = 10;
+const CORNER_RADIUS = 2.6;
 
 type CellAppearance = Pick<TaskSummary, 'phase' | 'version'>;
 
@@ -17,21 +17,21 @@ type CellAppearance = Pick<TaskSummary, 'phase' | 'version'>;
 
 function drawBox(inset: number, corner: number, { isUpperHalf = false } = {}): string {
   const radius = Math.max(0.5, corner - inset);
-  const side = SIZE - 2 * (inset + radius);
+  const side = CELL_SIZE - 2 * (inset + radius);
   const drawCorner = (x: number, y: number): string => `a${radius} ${radius} 0 0 1 ${x * radius} ${y * radius}`;
   const lower = isUpperHalf
-    ? `v${side / 2}h${2 * inset - SIZE}v${-side / 2}`
+    ? `v${side / 2}h${2 * inset - CELL_SIZE}v${-side / 2}`
     : `v${side}${drawCorner(-1, 1)}h${-side}${drawCorner(-1, -1)}v${-side}`;
   return `m${inset + radius} ${inset}h${side}${drawCorner(1, 1)}${lower}${drawCorner(1, -1)}zm${-inset - radius} ${-inset}`;
 }
 
 function drawDiamond(radius: number): string {
-  const [x, y] = [SIZE / 2, SIZE / 2 - radius];
+  const [x, y] = [CELL_SIZE / 2, CELL_SIZE / 2 - radius];
   return `m${x} ${y}l${radius} ${radius} ${-radius} ${radius} ${-radius} ${-radius}zm${-x} ${-y}`;
 }
 
 function drawOutline({ phase, version }: CellAppearance): string {
-  const corner = version === 'canary' ? SIZE / 2 : CORNER;
+  const corner = version === 'canary' ? CELL_SIZE / 2 : CORNER_RADIUS;
   switch (phase) {
     case 'running':
     case 'done':
@@ -62,7 +62,7 @@ export function buildCellPaths<Task extends CellAppearance>(
   columns: number,
   shouldDim: (task: Task) => boolean,
 ): CellPath[] {
-  const margin = (CELL_PITCH - SIZE) / 2;
+  const margin = (CELL_PITCH - CELL_SIZE) / 2;
   const placed = tasks.map((task, i) => ({
     task,
     isDimmed: shouldDim(task),
@@ -71,8 +71,8 @@ export function buildCellPaths<Task extends CellAppearance>(
   const byAppearance = groupBy(placed, ({ task, isDimmed }) => `${task.phase} ${task.version} ${isDimmed}`);
   return [...byAppearance].map(([key, cells]) => {
     const { task, isDimmed } = must(cells[0], 'a cell');
-    const shape = drawOutline(task);
-    const outline = cells.map(({ start }) => start + shape).join('');
+    const cellOutline = drawOutline(task);
+    const outline = cells.map(({ start }) => start + cellOutline).join('');
     return { key, phase: task.phase, version: task.version, isDimmed, outline };
   });
 }

@@ -147,8 +147,8 @@ function Content({ isTable }: { isTable: boolean }) {
 
 function Cards({ cards }: Pick<MapLayout, 'cards'>) {
   const usageByNode = useNodeUsage();
-  const lastScale = useRef<MapScale | undefined>(undefined);
-  const scale = (lastScale.current = chooseScale(cards, lastScale.current));
+  const lastDetailLevel = useRef<MapScale | undefined>(undefined);
+  const detailLevel = (lastDetailLevel.current = chooseScale(cards, lastDetailLevel.current));
   const maxShown = useGrowingLimit(cards.length);
   const groups = groupCards(cards, getQueryParam('group'));
   const shown = new Set(groups.flatMap(([, members]) => members).slice(0, maxShown));
@@ -161,11 +161,22 @@ function Cards({ cards }: Pick<MapLayout, 'cards'>) {
               <span class="name">{title}</span> <span class="soft small">{formatCount(members.length, 'node')}</span>
             </h2>
           )}
-          <ul class="map-cards" data-scale={scale} aria-busy={maxShown < cards.length} aria-label={title || 'Nodes'}>
+          <ul
+            class="map-cards"
+            data-scale={detailLevel}
+            aria-busy={maxShown < cards.length}
+            aria-label={title || 'Nodes'}
+          >
             {members
               .filter((card) => shown.has(card))
               .map(({ node, tasks }) => (
-                <NodeCard key={node.id} node={node} tasks={tasks} usage={usageByNode.get(node.id)} scale={scale} />
+                <NodeCard
+                  key={node.id}
+                  node={node}
+                  tasks={tasks}
+                  usage={usageByNode.get(node.id)}
+                  scale={detailLevel}
+                />
               ))}
           </ul>
         </div>

@@ -24,11 +24,12 @@ export function NodesView() {
     matchesFilter(getQueryParam('q'), ...listNodeSearchTexts(node), node.version),
   );
   const upNodes = allNodes.filter(({ isUp }) => isUp);
-  const sum = (resource: 'cpus' | 'memory'): number => upNodes.reduce((total, node) => total + node[resource], 0);
+  const sumCapacity = (resource: 'cpus' | 'memory'): number =>
+    upNodes.reduce((total, node) => total + node[resource], 0);
   return (
     <View
       title="Nodes"
-      subtitle={`${upNodes.length} of ${formatCount(allNodes.length, 'node')} up, with ${formatCpus(sum('cpus'))} and ${formatSize(sum('memory'))} of memory`}
+      subtitle={`${upNodes.length} of ${formatCount(allNodes.length, 'node')} up, with ${formatCpus(sumCapacity('cpus'))} and ${formatSize(sumCapacity('memory'))} of memory`}
       actions={<FilterInput label="Filter nodes" />}
     >
       <Card isFlush>
@@ -57,10 +58,14 @@ export function NodesView() {
 
 export function NodeTable({ nodes: rows }: { nodes: readonly NodeSummary[] }) {
   const usageByNode = useNodeUsage();
-  const createGaugeColumn = (header: string, measure: Measure, className: string): DataTableColumn<NodeSummary> => ({
+  const createGaugeColumn = (
+    header: string,
+    resourceName: NodeResource,
+    className: string,
+  ): DataTableColumn<NodeSummary> => ({
     header,
     class: `node-load ${className}`,
-    cell: (node) => <NodeGauge node={node} usage={usageByNode.get(node.id)} measure={measure} />,
+    cell: (node) => <NodeGauge node={node} usage={usageByNode.get(node.id)} measure={resourceName} />,
   });
   const columns: DataTableColumn<NodeSummary>[] = [
     { header: 'Node', cell: (node) => <NameCell node={node} /> },
@@ -99,14 +104,14 @@ const StateCell = ({ node }: { node: NodeSummary }) => <StatusBadge {...getNodeS
 
 const TaskCount = ({ id }: { id: string }) => <>{listNodeTasks(id).length}</>;
 
-type Measure = keyof ReturnType<typeof computeNodeLoads>;
+type NodeResource = keyof ReturnType<typeof computeNodeLoads>;
 
 const NodeGauge = ({
   node,
   usage,
-  measure,
+  measure: resourceName,
 }: {
   node: NodeSummary;
   usage: NodeUsageSummary | undefined;
-  measure: Measure;
-}) => <Gauge load={computeNodeLoads(node, usage)[measure]} />;
+  measure: NodeResource;
+}) => <Gauge load={computeNodeLoads(node, usage)[resourceName]} />;

@@ -27,7 +27,7 @@ import { formatCount } from '../ui/format.js';
 
 type Health = NonNullable<ClusterSummaryUpdate['health']>;
 
-const SERVICES_MAX = 12;
+const SHOWN_SERVICES_MAX = 12;
 const IN_PROGRESS_MAX = 6;
 
 export function NowView() {
@@ -118,7 +118,7 @@ function ServicesCard() {
     compareNaturally(a.service.stack, b.service.stack) || compareNaturally(a.service.name, b.service.name);
   const shown = entries
     .sort((a, b) => compareByUrgency(a, b) || compareByName(a, b))
-    .slice(0, SERVICES_MAX)
+    .slice(0, SHOWN_SERVICES_MAX)
     .sort(compareByName);
   if (entries.length === 0) return <FirstSteps />;
   return (

@@ -24,7 +24,7 @@ export function getCertificateStatus(certificate: RouteCertificateSummary | null
 /**
  * Excludes the health rules about certificates. A certificate belongs to a single host name, and has its own column.
  */
-const isTaskRule = (rule: string): boolean => !rule.startsWith('site_certificate');
+const isNonCertificateRule = (rule: string): boolean => !rule.startsWith('site_certificate');
 
 /**
  * A route is as healthy as the service behind it. A redirect needs no task. `closed` says why the route rejects all
@@ -34,7 +34,7 @@ export function getRouteStatus({ service, target, isInMaintenance, closed, close
   if (isInMaintenance) return { tone: 'idle', word: 'Maintenance' };
   if (closed) return { tone: 'bad', word: 'Closed' };
   if ('redirect' in target) return { tone: 'idle', word: 'Redirects' };
-  const problemStatus = findProblemStatusByRule('service', service, isTaskRule);
+  const problemStatus = findProblemStatusByRule('service', service, isNonCertificateRule);
   if (problemStatus) return problemStatus;
   if (target.serving === 0) return { tone: 'warn', word: 'No task' };
   return closedOn.length > 0 ? { tone: 'warn', word: 'Partly closed' } : { tone: 'good', word: 'Serving' };

@@ -45,14 +45,14 @@ export function RoutesView() {
         </>
       ) : (
         <Card>
-          <WithResponse response={response}>{() => <FirstRoute />}</WithResponse>
+          <WithResponse response={response}>{() => <NoRoutesYet />}</WithResponse>
         </Card>
       )}
     </View>
   );
 }
 
-const FirstRoute = () => (
+const NoRoutesYet = () => (
   <EmptyState icon={Globe} title="No service has a route yet">
     <p>
       With one line under <code class="inline">deploy</code> in a stack file, every node serves a site with HTTPS. The

@@ -14,7 +14,7 @@ import { Card } from '../ui/layout.js';
 import { DataTable, type DataTableColumn } from '../ui/table.js';
 import { formatShortDuration } from '../ui/format.js';
 
-const TRIALS_MAX = 6;
+const CARDS_MAX = 6;
 
 type VersionStats = Answers & { name: string };
 
@@ -33,12 +33,12 @@ export function CanaryCards({ service, stack }: { service?: string; stack?: stri
   );
   return (
     <>
-      {trials.slice(0, TRIALS_MAX).map((trial) => (
+      {trials.slice(0, CARDS_MAX).map((trial) => (
         <CanaryCard key={trial.service} trial={trial} isInServiceView={service !== undefined} />
       ))}
-      {trials.length > TRIALS_MAX && (
+      {trials.length > CARDS_MAX && (
         <a class="link" href="/services?show=attention">
-          {trials.length - TRIALS_MAX} more with canaries
+          {trials.length - CARDS_MAX} more with canaries
         </a>
       )}
     </>

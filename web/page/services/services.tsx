@@ -24,7 +24,7 @@ export function ServicesView() {
   if (allServices.length === 0)
     return (
       <View title="Services">
-        <Card>{isLoaded.value ? <FirstService /> : <Loading lines={5} />}</Card>
+        <Card>{isLoaded.value ? <NoServicesYet /> : <Loading lines={5} />}</Card>
       </View>
     );
   return (
@@ -42,7 +42,7 @@ export function ServicesView() {
   );
 }
 
-const FirstService = () => (
+const NoServicesYet = () => (
   <EmptyState icon={Boxes} title="There are no services yet">
     <p>A service keeps copies of a container running. Deploy a Compose file, or start a single one.</p>
     {hasRole('deploy') && (

@@ -22,8 +22,8 @@ import { Tag } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 import { formatCount, formatShortDuration } from '../ui/format.js';
 
-const BLOCKS_MAX = 8;
-const MORE_BLOCKS = 48;
+const INITIAL_BLOCKS_MAX = 8;
+const BLOCKS_PER_CLICK = 48;
 const CELLS_MAX = 2_000;
 const REASONS_MAX = 4;
 const VERSIONS = ['canary', 'current', 'old'] as const;
@@ -101,7 +101,7 @@ function VersionGroup({
   tasks: TaskSummary[];
   notes: ServiceTaskDetails['present'];
 }) {
-  const [maxShown, setMaxShown] = useState(BLOCKS_MAX);
+  const [maxShown, setMaxShown] = useState(INITIAL_BLOCKS_MAX);
   const shown = tasks
     .toSorted(
       (a, b) => compareByUrgency(TASK_PHASE_STATUSES[a.phase], TASK_PHASE_STATUSES[b.phase]) || compareBySlot(a, b),
@@ -110,7 +110,7 @@ function VersionGroup({
     .sort(compareBySlot);
   return (
     <>
-      {tasks.length > BLOCKS_MAX && (
+      {tasks.length > INITIAL_BLOCKS_MAX && (
         <div class="slots-all">
           <TaskCells tasks={tasks} maxCells={CELLS_MAX} />
           <p class="soft small">{formatPhaseCounts(tasks)}</p>
@@ -123,8 +123,8 @@ function VersionGroup({
       </ul>
       <Reasons tasks={tasks} notes={notes} />
       {tasks.length > maxShown && (
-        <Button variant="quiet" onClick={() => setMaxShown(maxShown + MORE_BLOCKS)}>
-          Show {formatCount(Math.min(tasks.length - maxShown, MORE_BLOCKS), 'more task')}
+        <Button variant="quiet" onClick={() => setMaxShown(maxShown + BLOCKS_PER_CLICK)}>
+          Show {formatCount(Math.min(tasks.length - maxShown, BLOCKS_PER_CLICK), 'more task')}
         </Button>
       )}
     </>

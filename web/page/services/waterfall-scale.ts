@@ -33,7 +33,7 @@ export function computeDurationTicks(duration: Millis): Millis[] {
 export const getBarStart = ({ spans }: WaterfallBar): Millis => spans[0]?.from ?? 0;
 
 /** Returns when the task reached its goal: running for a service, or terminated for a job. Null if it has not yet. */
-export function getArrivalTime({ spans }: WaterfallBar, isJob: boolean): Millis | null {
+export function getGoalReachedTime({ spans }: WaterfallBar, isJob: boolean): Millis | null {
   const last = spans.at(-1);
   return last?.stage === 'running' && !isJob ? last.from : (last?.to ?? null);
 }

@@ -10,7 +10,7 @@ import { now } from '../link/time.js';
 import { SegmentedControl } from '../ui/button.js';
 import { formatCount } from '../ui/format.js';
 import { TERMINAL_STATUSES } from './ended.js';
-import { getArrivalTime, getBarStart, computeDurationTicks, formatElapsed } from './waterfall-scale.js';
+import { getGoalReachedTime, getBarStart, computeDurationTicks, formatElapsed } from './waterfall-scale.js';
 
 const STAGES: Record<TaskStage, readonly [word: string, meaning: string]> = {
   waiting: ['Waiting', 'For a node, an address or another service'],
@@ -28,7 +28,7 @@ export function Waterfall({ progress }: { progress: ServiceRolloutProgress }) {
   /** Whether all bars start at 0, so that their lengths can be compared. Otherwise, each starts at its real time. */
   const isAligned = getQueryParam('bars') === 'aligned';
   const endTime = until ?? Math.max(now.value, ...bars.map(({ spans }) => spans.at(-1)?.from ?? 0));
-  const durations = bars.map((bar) => (getArrivalTime(bar, isJob) ?? endTime) - getBarStart(bar));
+  const durations = bars.map((bar) => (getGoalReachedTime(bar, isJob) ?? endTime) - getBarStart(bar));
   const ticks = computeDurationTicks(isAligned ? Math.max(...durations) : endTime - since);
   const axisLength = ticks.at(-1) ?? 1;
   return (

@@ -18,7 +18,7 @@ import { RelativeTime, Differences, Sentence } from '../ui/text.js';
 import { formatCount } from '../ui/format.js';
 import { stripStackPrefix, describeRevisionOrigin, getStackRevisionStatus } from './stack-status.js';
 
-const NAMED_MAX = 3;
+const NAMED_SERVICES_MAX = 3;
 const VERBS = { update: 'changes', create: 'adds', remove: 'removes' } as const;
 
 /** With `keep`, the previous list of changes stays visible while the next one loads. */
@@ -111,7 +111,7 @@ function RevisionItem({
 function describeChanges(stack: string, changes: readonly StackServiceChange[]): string {
   const parts = Object.entries(VERBS).flatMap(([verb, word]) => {
     const names = changes.filter((change) => change.verb === verb).map(({ name }) => stripStackPrefix(stack, name));
-    return names.length === 0 ? [] : `${word} ${formatShortList(names, NAMED_MAX)}`;
+    return names.length === 0 ? [] : `${word} ${formatShortList(names, NAMED_SERVICES_MAX)}`;
   });
   return parts.join('; ') || 'no differences';
 }

@@ -18,9 +18,9 @@ import { StatusBadge } from '../ui/status.js';
 import { stripStackPrefix } from './stack-status.js';
 
 /** How many services of a tier are shown at first. More are shown on request. */
-const MEMBERS_MAX = 24;
+const SERVICES_PER_PAGE = 24;
 /** The most tiers, and the most services in each, that fit side by side. */
-const ACROSS_MAX = 4;
+const SIDE_BY_SIDE_MAX = 4;
 const CONDITION_SUFFIXES = { started: '', healthy: ' (healthy)', completed: ' (completed)' };
 
 interface TierContext {
@@ -59,18 +59,18 @@ export function ServiceTiersCard({ stack }: { stack: string }) {
 
 /** In a wide window, a few small tiers are shown side by side. */
 const fitsSideBySide = (tiers: readonly StackMemberSummary[][]): boolean =>
-  tiers.length > 1 && tiers.length <= ACROSS_MAX && tiers.every(({ length }) => length <= ACROSS_MAX);
+  tiers.length > 1 && tiers.length <= SIDE_BY_SIDE_MAX && tiers.every(({ length }) => length <= SIDE_BY_SIDE_MAX);
 
-function Tier({ members, ...shared }: TierContext & { members: readonly StackMemberSummary[] }) {
-  const [maxShown, setMaxShown] = useState(MEMBERS_MAX);
+function Tier({ members, ...tierContext }: TierContext & { members: readonly StackMemberSummary[] }) {
+  const [maxShown, setMaxShown] = useState(SERVICES_PER_PAGE);
   return (
     <ul class="stacks-tier">
       {members.slice(0, maxShown).map((member) => (
-        <ServiceTile key={member.name} member={member} {...shared} />
+        <ServiceTile key={member.name} member={member} {...tierContext} />
       ))}
       {members.length > maxShown && (
         <li class="stacks-more">
-          <Button variant="quiet" onClick={() => setMaxShown(maxShown + MEMBERS_MAX)}>
+          <Button variant="quiet" onClick={() => setMaxShown(maxShown + SERVICES_PER_PAGE)}>
             Show more of the remaining {members.length - maxShown}
           </Button>
         </li>

@@ -101,7 +101,7 @@ function RelatedLinks({ event: { service, stack, node, volume, time, until, part
   );
 }
 
-const HEADINGS: Record<FailureRelation, string> = {
+const HEADINGS_BY_RELATION: Record<FailureRelation, string> = {
   service: 'The service',
   payload: 'Its secrets and configs',
   dependency: 'What it depends on',
@@ -115,13 +115,13 @@ function EarlierChanges({ failure: { id, time, service, stack, node } }: { failu
   return (
     <div class="story-before" role="group" aria-label="What changed before">
       <WithResponse response={response}>
-        {(suspects) =>
-          suspects.length === 0 ? (
+        {(precedingChanges) =>
+          precedingChanges.length === 0 ? (
             <p class="soft">Nothing was changed in the 6 hours before.</p>
           ) : (
-            [...groupBy(suspects, ({ relation }) => relation)].map(([relation, changes]) => (
+            [...groupBy(precedingChanges, ({ relation }) => relation)].map(([relation, changes]) => (
               <div key={relation}>
-                <strong class="story-relation">{HEADINGS[relation]}</strong>
+                <strong class="story-relation">{HEADINGS_BY_RELATION[relation]}</strong>
                 <ul class="story-parts">
                   {changes.map(({ change }) => (
                     <SubEvent

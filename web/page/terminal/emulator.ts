@@ -34,7 +34,7 @@ export function createTerminal(): Terminal {
 
 /** An effect that calls this runs again when the web UI's theme changes. */
 export function buildTerminalTheme(): ITheme {
-  const tokens: Partial<Record<keyof ITheme, string>> = {
+  const colourVariables: Partial<Record<keyof ITheme, string>> = {
     background: 'surface',
     foreground: 'text',
     cursor: 'accent',
@@ -53,7 +53,9 @@ export function buildTerminalTheme(): ITheme {
     cyan: 'series-2',
     brightCyan: 'series-2',
   };
-  return Object.fromEntries(Object.entries(tokens).map(([name, token]) => [name, resolveThemeColour(token)]));
+  return Object.fromEntries(
+    Object.entries(colourVariables).map(([name, colourVariable]) => [name, resolveThemeColour(colourVariable)]),
+  );
 }
 
 /**

@@ -81,10 +81,10 @@ function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
       ),
     [marks, period, width],
   );
-  const hoveredCluster = useSignal<MarkCluster | undefined>(undefined);
+  const hoveredMarkCluster = useSignal<MarkCluster | undefined>(undefined);
   const setHoveredCluster = (cluster: MarkCluster | undefined): void => {
-    if (cluster === hoveredCluster.value) return;
-    hoveredCluster.value = cluster;
+    if (cluster === hoveredMarkCluster.value) return;
+    hoveredMarkCluster.value = cluster;
     selection.hovered.value = cluster?.marks.flatMap(({ rows }) => rows) ?? [];
   };
   const hoveredRows = new Set(selection.hovered.value);
@@ -95,7 +95,7 @@ function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
       onPick={(position) => {
         const [row] = findClusterAtPointer(clusters, position)?.marks[0].rows ?? [];
         if (row === undefined) return;
-        hoveredCluster.value = undefined;
+        hoveredMarkCluster.value = undefined;
         selection.reveal(row);
       }}
     >
@@ -112,7 +112,7 @@ function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
           style={computeTrackStyle(period, cluster)}
         />
       ))}
-      {hoveredCluster.value && <MarkTip axis={axis} cluster={hoveredCluster.value} />}
+      {hoveredMarkCluster.value && <MarkTip axis={axis} cluster={hoveredMarkCluster.value} />}
     </AxisTrack>
   );
 }

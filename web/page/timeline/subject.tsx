@@ -4,7 +4,7 @@ import { compareNaturally } from '../../../lib/human.js';
 import { setQueryParams } from '../router.js';
 import { nodes, services } from '../link/cluster.js';
 
-const listClusterNames = (): string[] =>
+const listObjectNames = (): string[] =>
   [
     ...new Set([
       ...services.list().flatMap(({ name, stack }) => [name, stack]),
@@ -35,7 +35,7 @@ export function SubjectField({ subject }: { subject: string }) {
         spellcheck={false}
         maxLength={512}
         value={draft}
-        onFocus={() => setNames(listClusterNames())}
+        onFocus={() => setNames(listObjectNames())}
         onInput={({ currentTarget: { value } }) => {
           setDraft(value);
           if (value === '' || names.includes(value)) setQueryParams({ subject: value });

@@ -132,8 +132,8 @@ export const isJob = ({ mode }: Pick<ServiceSummary, 'mode'>): boolean => mode.e
 
 export function getServiceStatus(service: ServiceSummary): DisplayStatus {
   const { name, activity, up, wanted } = service;
-  const special = findProblemStatus('service', name) ?? ACTIVITY_STATUSES[activity];
-  if (special) return special;
+  const problemOrActivityStatus = findProblemStatus('service', name) ?? ACTIVITY_STATUSES[activity];
+  if (problemOrActivityStatus) return problemOrActivityStatus;
   if (isJob(service)) return getJobStatus(service);
   if (up < wanted) return TASK_PHASE_STATUSES.starting;
   return wanted === 0 ? { tone: 'idle', word: 'No tasks' } : TASK_PHASE_STATUSES.running;

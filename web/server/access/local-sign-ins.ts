@@ -77,8 +77,8 @@ export class LocalSignInRegistry implements SignInService {
 
   find(token: string): Promise<GrantHolder> {
     const hash = hashCredential(token);
-    const found = [...this.#entries.values()].find((entry) => entry.hash === hash);
-    return found ? Promise.resolve(found.signIn) : Promise.reject(signInRefusedError());
+    const matchingEntry = [...this.#entries.values()].find((entry) => entry.hash === hash);
+    return matchingEntry ? Promise.resolve(matchingEntry.signIn) : Promise.reject(signInRefusedError());
   }
 
   end(id: string): Promise<void> {

@@ -96,14 +96,14 @@ export const channelActions: ActionHandlers<'add-channel' | 'test-channel' | 're
     async prepare({ channel: ref }, context) {
       const channels = await listChannels(context);
       const { kind, waiting } = requireChannel(channels, ref);
-      const isLast =
+      const isLastAlertChannel =
         kind !== 'deadman' && channels.every((candidate) => candidate.name === ref || candidate.kind === 'deadman');
       return {
-        plan: createPlan(formatSwarmCommand('alert', 'rm', ref), [kind, isLast], {
+        plan: createPlan(formatSwarmCommand('alert', 'rm', ref), [kind, isLastAlertChannel], {
           changes: [createChange('remove', 'channel', ref, { why: kind === ref ? '' : kind })],
           notes: ['its URL is deleted. To add the channel again, you need the URL again'],
           warnings: [
-            ...(isLast ? ['no other channel gets messages, so nobody will get alerts'] : []),
+            ...(isLastAlertChannel ? ['no other channel gets messages, so nobody will get alerts'] : []),
             ...(waiting > 0 ? [`this drops ${formatCount(waiting, 'undelivered message')}`] : []),
           ],
         }),

@@ -62,23 +62,23 @@ export const nodeActions: ActionHandlers<'set-availability'> = {
       const downtimes = new Map(
         [...drainDowntimes, ...moves.flatMap((move) => move.downtimes)].map((downtime) => [downtime.service, downtime]),
       );
-      const moved = moves.map(({ volumes }) => volumes);
+      const movedVolumes = moves.map(({ volumes }) => volumes);
       const update = () => cluster.updateNode({ ref: node.id, version: node.version.index, spec, force: false }, call);
       return {
-        plan: createPlan(command, [node.id, node.spec, moved], {
+        plan: createPlan(command, [node.id, node.spec, movedVolumes], {
           changes: [createChange('update', 'node', displayName, { differences, effects })],
           notes: [note],
           warnings: [
             ...[...downtimes.values()].map(describeDowntime),
             ...moves.flatMap(({ warnings }) => warnings),
-            ...(await listDataLeftWarnings(context, node, spec, moved.flat())),
+            ...(await listDataLeftWarnings(context, node, spec, movedVolumes.flat())),
           ],
         }),
         async run() {
-          const plan = moveVolumes ? await drainWithMoves(context, node, update) : void (await update());
-          const staying = (plan?.unmovable ?? []).map(({ volume }) => volume.name);
+          const movePlan = moveVolumes ? await drainWithMoves(context, node, update) : void (await update());
+          const unmovableVolumes = (movePlan?.unmovable ?? []).map(({ volume }) => volume.name);
           return {
-            text: `node ${displayName} ${done}${staying.length > 0 ? `. These volumes stay: ${formatShortList(staying)}` : ''}`,
+            text: `node ${displayName} ${done}${unmovableVolumes.length > 0 ? `. These volumes stay: ${formatShortList(unmovableVolumes)}` : ''}`,
           };
         },
       };

@@ -30,13 +30,17 @@ export function toRestoreRequest(action: ActionByKind<'restore-stack'>): Restore
   };
 }
 
-const VERBS: Partial<Record<string, PlannedChange['verb']>> = { create: 'create', load: 'create', remove: 'remove' };
+const VERB_BY_STEP_ACTION: Partial<Record<string, PlannedChange['verb']>> = {
+  create: 'create',
+  load: 'create',
+  remove: 'remove',
+};
 
 /** `existingServices` are the services that the restore replaces. `replaces` says whether it overwrites anything. */
 export function buildRestorePlan(
   request: RestoreStackRequest,
   { set, stack, steps, warnings, downtimes, replaces }: RestoreStackResponse & { set: BackupSet },
-  live: readonly Service[],
+  existingServices: readonly Service[],
 ): ActionPlan {
   const time = formatUtcTime(set.time);
   const unchanged = steps.filter(({ action }) => action === 'keep').map(({ kind, name }) => `${kind} ${name}`);
@@ -45,12 +49,14 @@ export function buildRestorePlan(
   const basisInputs = [
     steps.map(({ action, kind, name }) => [action, kind, name]),
     warnings,
-    live.map(({ id, spec_version }) => [id, spec_version.index]),
+    existingServices.map(({ id, spec_version }) => [id, spec_version.index]),
   ];
   return createPlan(formatRestoreCommand(request), basisInputs, {
     changes: steps
       .filter(({ action }) => action !== 'keep')
-      .map(({ action, kind, name, detail }) => createChange(VERBS[action] ?? 'update', kind, name, { why: detail })),
+      .map(({ action, kind, name, detail }) =>
+        createChange(VERB_BY_STEP_ACTION[action] ?? 'update', kind, name, { why: detail }),
+      ),
     notes: [
       `The backup set ${set.id} is from ${time}${set.revision > 0 ? `, with revision ${set.revision}` : ''}`,
       ...(unchanged.length > 0 ? [`Unchanged: ${formatShortList(unchanged)}`] : []),

@@ -77,8 +77,8 @@ export const rollbackActions: ActionHandlers<'roll-back' | 'roll-back-stack'> = 
 async function findDeployingStack(context: WebUiCallContext, service: Service): Promise<string | undefined> {
   const stack = findRollbackScope(service)?.stack;
   if (!stack) return undefined;
-  const last = (await fetchStackHistory(context, stack)).revisions.at(-1);
-  return last?.cause === 'deployed' && isRevisionInProgress(last) ? stack : undefined;
+  const latestRevision = (await fetchStackHistory(context, stack)).revisions.at(-1);
+  return latestRevision?.cause === 'deployed' && isRevisionInProgress(latestRevision) ? stack : undefined;
 }
 
 /** Rolls back the whole stack, since rolling back one service would leave the rest of the deploy's changes running. */

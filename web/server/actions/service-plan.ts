@@ -28,8 +28,8 @@ export const forecastSpecs = (
 ): Promise<ChangeForecast> => fetchForecast({ specs, remove_services: [], networks: [], is_rollback }, context);
 
 export function listServiceEffects({ name }: ServiceSpec, forecast: ChangeForecast): PlannedTaskEffect[] {
-  const outlook = computeServiceImpacts(forecast).get(name);
-  return outlook ? listTaskEffects(outlook, TASKS_NAMED_MAX) : [];
+  const impact = computeServiceImpacts(forecast).get(name);
+  return impact ? listTaskEffects(impact, TASKS_NAMED_MAX) : [];
 }
 
 export async function computeSpecDifferences(
@@ -39,8 +39,13 @@ export async function computeSpecDifferences(
 ): Promise<SettingDifference[]> {
   const networks = await collectItems((await cluster.listNetworks({ filters: {} }, call)).networks);
   // Ignore `force_update`: a restart is not a setting, and is listed among the effects.
-  const unforced = { ...next, task_template: { ...next.task_template, force_update: old.task_template.force_update } };
-  return maskDifferences(diffServiceSpecs(withNetworkNames(old, networks), withNetworkNames(unforced, networks)));
+  const withoutForcedRestart = {
+    ...next,
+    task_template: { ...next.task_template, force_update: old.task_template.force_update },
+  };
+  return maskDifferences(
+    diffServiceSpecs(withNetworkNames(old, networks), withNetworkNames(withoutForcedRestart, networks)),
+  );
 }
 
 export interface ServiceUpdateInput {

@@ -29,18 +29,18 @@ export const signInActions: ActionHandlers<'end-sign-in'> = {
   'end-sign-in': {
     schema: v.object({ kind: v.literal('end-sign-in'), id: nameSchema }),
     async prepare({ id }, context) {
-      const local = listLocalSignIns(context).find((holder) => holder.id === id);
-      const holder = local ?? (await fetchClusterGrants(context)).find((candidate) => candidate.id === id);
+      const localSignIn = listLocalSignIns(context).find((holder) => holder.id === id);
+      const holder = localSignIn ?? (await fetchClusterGrants(context)).find((candidate) => candidate.id === id);
       if (!holder) return createNoOpAction('', 'this sign-in has ended already');
       const { kind, note, noun } = TEXTS_BY_STATE[holder.state];
       return {
-        plan: createPlan(local ? '' : formatSwarmCommand(noun, 'revoke', id), [id, holder.state], {
+        plan: createPlan(localSignIn ? '' : formatSwarmCommand(noun, 'revoke', id), [id, holder.state], {
           changes: [createChange('remove', kind, holder.name, { why: `with the role ${holder.role}` })],
           notes: [note],
           warnings: holder.isOwn ? ['this browser is signed out, and needs a new link'] : [],
         }),
         async run() {
-          if (local) await context.localSignIns?.end(id);
+          if (localSignIn) await context.localSignIns?.end(id);
           else await context.cluster.revokeGrants({ ref: id, with_certificates: true }, context.call);
           return { text: `the ${kind} ${holder.name} has ended` };
         },

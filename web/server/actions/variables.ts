@@ -71,17 +71,18 @@ async function prepareVariableChange(
 ): Promise<PreparedAction> {
   const findSecretId = ({ variables }: VariableList) => variables.find((entry) => entry.name === variable)?.secret_id;
   const { planned, unused, ...lists } = await previewVariables(context, request);
-  const [before, after] = [lists.before, lists.stored].map(findSecretId);
+  const [secretIdBefore, secretIdAfter] = [lists.before, lists.stored].map(findSecretId);
   const { changes, notes, warnings } = await buildStackPlan(context, planned, command);
-  if (before === after && changes.length === 0) return createNoOpAction(command, `variable ${variable} stays as it is`);
+  if (secretIdBefore === secretIdAfter && changes.length === 0)
+    return createNoOpAction(command, `variable ${variable} stays as it is`);
   const variableChange = createChange(
-    before === undefined ? 'create' : after === undefined ? 'remove' : 'update',
+    secretIdBefore === undefined ? 'create' : secretIdAfter === undefined ? 'remove' : 'update',
     'variable',
     variable,
   );
   // Each preview generates a different id for the new value, so the hash that detects an outdated plan uses the
   // displayed differences instead.
-  const basisInputs = [before, changes.map((entry) => [entry.name, entry.differences])];
+  const basisInputs = [secretIdBefore, changes.map((entry) => [entry.name, entry.differences])];
   return {
     plan: createPlan(command, basisInputs, {
       changes: [variableChange, ...changes],
@@ -92,7 +93,9 @@ async function prepareVariableChange(
       const committed = await commitVariables(context, request);
       if (committed.planned.plan.operations.length > 0)
         await submitWithoutWaiting(context, committed.planned, { message: committed.message });
-      return { text: `variable ${variable} of stack ${request.stack} is ${after === undefined ? 'removed' : 'set'}` };
+      return {
+        text: `variable ${variable} of stack ${request.stack} is ${secretIdAfter === undefined ? 'removed' : 'set'}`,
+      };
     },
   };
 }

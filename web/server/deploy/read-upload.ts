@@ -38,7 +38,7 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
   const files = new UploadedFiles(upload.files);
   const { variables: env, errors } = parseEnvFile(upload.variables, {});
   const inputErrors = errors.map(({ line, message }) => createError(`line ${line} of the variables: ${message}`));
-  const texts = upload.compose.flatMap((name): StackFile[] => {
+  const composeFiles = upload.compose.flatMap((name): StackFile[] => {
     try {
       return [{ name, text: files.readText(name) }];
     } catch (failure) {
@@ -46,20 +46,21 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
       return [];
     }
   });
-  const examined = texts.length === upload.compose.length ? examineUpload(upload, texts, files, env) : undefined;
-  const givenName = upload.name || examined?.name;
+  const parsedStack =
+    composeFiles.length === upload.compose.length ? parseUploadedStack(upload, composeFiles, files, env) : undefined;
+  const givenName = upload.name || parsedStack?.name;
   const nameProblem = givenName === undefined ? MISSING_NAME_MESSAGE : findNameError(givenName);
   const name = nameProblem === '' ? (givenName ?? '') : '';
-  const diagnostics = [...inputErrors, ...(examined ? collectDiagnostics(examined, files) : [])];
+  const diagnostics = [...inputErrors, ...(parsedStack ? collectDiagnostics(parsedStack, files) : [])];
   const isValid = name !== '' && diagnostics.every(({ severity }) => severity !== 'error');
-  const specs = examined && isValid ? convertProject(examined.project, name) : undefined;
+  const specs = parsedStack && isValid ? convertProject(parsedStack.project, name) : undefined;
   const sizeError = specs && findSizeError(specs);
   if (sizeError) diagnostics.unshift(createError(swarmError('PAGE_STACK_TOO_LARGE', { why: sizeError }).message));
   const { used, wanted } = files.report;
   const checked: UploadCheckResult = {
     name,
     nameProblem: truncateToBytes(nameProblem, DIAGNOSTIC_BYTES_MAX),
-    services: Object.keys(examined?.project.services ?? {}).length,
+    services: Object.keys(parsedStack?.project.services ?? {}).length,
     remarks: diagnostics
       .slice(0, DIAGNOSTICS_MAX)
       .map((entry) => ({ ...entry, text: truncateToBytes(withUserPaths(entry.text), DIAGNOSTIC_BYTES_MAX) })),
@@ -67,8 +68,11 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
     used,
     wanted: wanted.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_upload_files_max),
   };
-  if (!examined || !specs || sizeError) return { checked };
-  const localValues = findLocalValues({ ...createFileAccess(files), env: Object.fromEntries(env) }, examined.project);
+  if (!parsedStack || !specs || sizeError) return { checked };
+  const localValues = findLocalValues(
+    { ...createFileAccess(files), env: Object.fromEntries(env) },
+    parsedStack.project,
+  );
   return { checked, ready: { specs, env, localValues } };
 }
 
@@ -79,15 +83,15 @@ const createFileAccess = (files: UploadedFiles) => ({
   fileExists: (path: string) => files.has(path),
 });
 
-function examineUpload(
+function parseUploadedStack(
   { name, stored }: UploadToRead,
-  texts: StackFile[],
+  composeFiles: StackFile[],
   files: UploadedFiles,
   env: Map<string, string>,
 ): ExaminedStack {
   return examineStack({
-    files: texts,
-    workingDir: dirname(toVirtualPath(texts[0]?.name ?? '')),
+    files: composeFiles,
+    workingDir: dirname(toVirtualPath(composeFiles[0]?.name ?? '')),
     env: Object.fromEntries(env),
     ...createFileAccess(files),
     readData: (path) => files.readBytes(path),
@@ -143,14 +147,14 @@ function findSizeError({ services, networks, secrets, configs }: StackSpecs): st
     page_stack_bytes_max: maxSettingsBytes,
     page_upload_bytes_max: maxDataBytes,
   } = limits;
-  const payloads = [...secrets, ...configs];
-  if (services.length + networks.length + payloads.length > maxObjects)
+  const secretsAndConfigs = [...secrets, ...configs];
+  if (services.length + networks.length + secretsAndConfigs.length > maxObjects)
     return `it has more than ${maxObjects} services, networks, secrets and configs`;
   if (services.reduce((sum, { mode }) => sum + countReplicas(mode), 0) > limits.page_stack_replicas_max)
     return `it has more than ${limits.page_stack_replicas_max} replicas`;
-  if (payloads.reduce((sum, { data }) => sum + data.length, 0) > maxDataBytes)
+  if (secretsAndConfigs.reduce((sum, { data }) => sum + data.length, 0) > maxDataBytes)
     return `its secrets and configs have more than ${maxDataBytes} bytes`;
-  const settings = JSON.stringify([services, networks, payloads.map((entry) => ({ ...entry, data: null }))]);
+  const settings = JSON.stringify([services, networks, secretsAndConfigs.map((entry) => ({ ...entry, data: null }))]);
   return settings.length > maxSettingsBytes ? `its settings have more than ${maxSettingsBytes} bytes` : undefined;
 }
 

@@ -11,9 +11,9 @@ import type { UploadCheckResult, StackUpload } from '../../protocol/deploy.js';
  * The stack file loader makes paths absolute. The virtual working folder is nested this deep so that "../file" and
  * "/file" resolve to different paths.
  */
-const DEPTH = 16;
+const VIRTUAL_FOLDER_DEPTH = 16;
 const SEGMENT = '.upload';
-const VIRTUAL_FOLDER = `/${SEGMENT}`.repeat(DEPTH);
+const VIRTUAL_FOLDER = `/${SEGMENT}`.repeat(VIRTUAL_FOLDER_DEPTH);
 /** Matches the prefix of a path in or above the virtual folder, as it appears in the loader's messages. */
 const VIRTUAL_PREFIX = /\/?((?:\.upload\/)+)/g;
 
@@ -66,8 +66,8 @@ export class UploadedFiles {
     const file = this.#files.get(toVirtualPath(name)) ?? this.#files.get(resolve(name));
     if (file && this.#used.has(file.path)) return file.path;
     const suffix = `/${normalize(name)}`;
-    const [only, other] = [...this.#used].filter((path) => path.endsWith(suffix));
-    return other === undefined ? only : undefined;
+    const [firstMatch, secondMatch] = [...this.#used].filter((path) => path.endsWith(suffix));
+    return secondMatch === undefined ? firstMatch : undefined;
   }
 }
 
@@ -82,5 +82,5 @@ function toUserPath(path: string): string {
 /** Replaces the virtual paths in a message of the loader with the paths that the user knows. */
 export const withUserPaths = (text: string): string =>
   text.replace(VIRTUAL_PREFIX, (_, levels: string) =>
-    '../'.repeat(Math.max(0, DEPTH - levels.length / (SEGMENT.length + 1))),
+    '../'.repeat(Math.max(0, VIRTUAL_FOLDER_DEPTH - levels.length / (SEGMENT.length + 1))),
   );

@@ -25,7 +25,7 @@ const SERVER_OPTIONS = {
 const TLS_OPTIONS = { minVersion: 'TLSv1.2', handshakeTimeout: limits.page_request_ms } as const;
 const PLAIN_TEXT = 'text/plain; charset=utf-8';
 /** While the web UI is unavailable, browsers are told to reload after this many seconds. */
-const REFRESH_S = 5;
+const RELOAD_AFTER_SECONDS = 5;
 
 export interface WebUiListenerOptions {
   /** How browsers reach the web UI: on loopback, directly over TLS, or through a reverse proxy. */
@@ -65,8 +65,8 @@ export class WebUiListener {
       void this.#handleUpgrade(request, socket, head);
     });
     server.on('tlsClientError', ({ code }: NodeJS.ErrnoException, socket: Socket) => {
-      const accepted = this.#connections.findRawSocket(socket);
-      if (code === 'ERR_SSL_HTTP_REQUEST' && accepted) writeRawError(accepted, swarmError('PAGE_NEEDS_TLS', {}));
+      const rawSocket = this.#connections.findRawSocket(socket);
+      if (code === 'ERR_SSL_HTTP_REQUEST' && rawSocket) writeRawError(rawSocket, swarmError('PAGE_NEEDS_TLS', {}));
     });
   }
 
@@ -89,7 +89,7 @@ export class WebUiListener {
       await this.#options.getServer().handleRequest(request, response);
     } catch (error) {
       const { code, httpStatus, message } = this.#toSwarmError(error);
-      if (code === 'PAGE_UNAVAILABLE') response.setHeader('refresh', REFRESH_S);
+      if (code === 'PAGE_UNAVAILABLE') response.setHeader('refresh', RELOAD_AFTER_SECONDS);
       response.writeHead(httpStatus, { 'content-type': PLAIN_TEXT, 'cache-control': 'no-store' }).end(`${message}\n`);
     }
   }

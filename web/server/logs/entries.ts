@@ -36,7 +36,7 @@ export class LinePositioner {
   }
 }
 
-const EVENT_TYPES = [
+const SHOWN_TIMELINE_TYPES = [
   'service',
   'update',
   'canary',
@@ -65,7 +65,7 @@ export function readEvents(
   onEntry: (at: LogEntryPosition, event?: LogEvent) => void,
 ): Promise<void> {
   const request = { since: '', until: '', limit: 0, follow: false, after: '', events: false, only_new: false };
-  return cluster.timeline({ ...request, ...range, subjects: [source.name], types: EVENT_TYPES }, call, {
+  return cluster.timeline({ ...request, ...range, subjects: [source.name], types: SHOWN_TIMELINE_TYPES }, call, {
     write({ entries }) {
       for (const entry of entries) {
         const at = `${parseLogStamp(entry.time) ?? FIRST_STAMP} #${entry.key}`;

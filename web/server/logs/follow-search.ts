@@ -41,23 +41,28 @@ export async function followSearch(
   const notices = new Set<string>();
   for (let caughtUpAt = clock.monotonic(); ;) {
     const polledAt = clock.now();
-    const { lines, next, origins, ...found } = await findLines({ ...query, since }, 'later', context);
+    const {
+      lines,
+      next: nextPageStart,
+      origins,
+      ...searchMetadata
+    } = await findLines({ ...query, since }, 'later', context);
     const { size: noticeCount } = notices;
-    for (const notice of found.notices) if (notices.size < NOTICES_MAX) notices.add(notice);
+    for (const notice of searchMetadata.notices) if (notices.size < NOTICES_MAX) notices.add(notice);
     const entries: LogEntry[] = lines.filter(({ at }) => !sentPositions.has(at));
     sentPositions = new Set(lines.map(({ at }) => at));
-    since = next ?? pickLater(since, toLogStamp(polledAt - LINE_DELAY_MAX_MS));
-    if (next !== undefined && clock.monotonic() - caughtUpAt >= LAG_MAX_MS) {
-      entries.push({ is: 'event', at: `${next} !`, tone: 'gap', text: SKIPPED_MESSAGE });
-      since = pickLater(next, toLogStamp(clock.now()));
+    since = nextPageStart ?? pickLater(since, toLogStamp(polledAt - LINE_DELAY_MAX_MS));
+    if (nextPageStart !== undefined && clock.monotonic() - caughtUpAt >= LAG_MAX_MS) {
+      entries.push({ is: 'event', at: `${nextPageStart} !`, tone: 'gap', text: SKIPPED_MESSAGE });
+      since = pickLater(nextPageStart, toLogStamp(clock.now()));
     }
-    if (since !== next) caughtUpAt = clock.monotonic();
+    if (since !== nextPageStart) caughtUpAt = clock.monotonic();
     if (entries.length > 0 || notices.size > noticeCount) {
       const tasks = listLogTasks(entries, query, mirror.state, origins);
       const chunk = { entries: entries.sort(compareByPosition), tasks, notices: [...notices] };
-      if (!channel.write({ ...chunk, ...(next === undefined && { searchedAt: polledAt }) }))
+      if (!channel.write({ ...chunk, ...(nextPageStart === undefined && { searchedAt: polledAt }) }))
         await waitForDrain(channel);
     }
-    await sleep(clock, since === next ? CATCH_UP_INTERVAL_MS : POLL_INTERVAL_MS, call.signal);
+    await sleep(clock, since === nextPageStart ? CATCH_UP_INTERVAL_MS : POLL_INTERVAL_MS, call.signal);
   }
 }

@@ -24,7 +24,7 @@ export async function searchEngines(
 ): Promise<Pick<SearchLogsResponse, 'lines' | 'notes'>> {
   const { source, of, pattern, ignoresCase, since } = query;
   if (of === 'requests' || parseLiteralPattern(pattern) === undefined) throw swarmError('PAGE_SEARCH_TOO_NEW', {});
-  const [literal, period] = [new RegExp(pattern, ignoresCase ? 'i' : ''), parseLogTimeRange(query)];
+  const [literal, timeRange] = [new RegExp(pattern, ignoresCase ? 'i' : ''), parseLogTimeRange(query)];
   const tail = computeTail(source, mirror.state);
   const lines: LogLine[] = [];
   const notes = [
@@ -34,7 +34,11 @@ export async function searchEngines(
     if (response.notice) notes.push(response.notice);
     for (const line of response.lines ?? []) {
       const timestamp = parseLogStamp(line.timestamp) ?? FIRST_STAMP;
-      if (timestamp >= period.since && timestamp < period.until && literal.test(stripColours(line.data.toString())))
+      if (
+        timestamp >= timeRange.since &&
+        timestamp < timeRange.until &&
+        literal.test(stripColours(line.data.toString()))
+      )
         lines.push({ ...line, timestamp });
     }
     return true;

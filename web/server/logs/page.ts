@@ -39,35 +39,47 @@ export async function readLogPage(request: LogPageRequest, context: WebUiCallCon
   const { state } = context.mirror;
   const isEarlier = toward === 'earlier';
   const queryRange = { start: query.since || FIRST_STAMP, end: query.until || LAST_STAMP };
-  const remaining = isEarlier
+  const unreadRange = isEarlier
     ? { ...queryRange, end: from ?? queryRange.end }
     : { ...queryRange, start: from ?? queryRange.end };
   const searchedAt = context.clock.now();
-  const found = await findLines({ ...query, ...toTimeBounds(remaining) }, toward, context);
+  const searchResult = await findLines({ ...query, ...toTimeBounds(unreadRange) }, toward, context);
   const narrowTo = (edge: LogEntryPosition | null): PositionRange =>
-    edge === null ? remaining : isEarlier ? { ...remaining, start: edge } : { ...remaining, end: edge };
-  const linesEdge = found.next === undefined ? null : isEarlier ? incrementLogStamp(found.next) : found.next;
+    edge === null ? unreadRange : isEarlier ? { ...unreadRange, start: edge } : { ...unreadRange, end: edge };
+  const linesEdge =
+    searchResult.next === undefined ? null : isEarlier ? incrementLogStamp(searchResult.next) : searchResult.next;
   const timeline = isSearch(query)
     ? { events: [] }
-    : await readPageEvents(narrowTo(linesEdge), found, request, context);
+    : await readPageEvents(narrowTo(linesEdge), searchResult, request, context);
   const edge = timeline.edge ?? linesEdge;
-  const window = narrowTo(edge);
-  const gaps = found.gaps.flatMap((gap) => toGapEvent(window, gap, state) ?? []).slice(0, GAPS_MAX);
-  const entries = [...found.lines, ...timeline.events, ...gaps]
-    .filter(({ at }: LogEntry) => at >= window.start && at < window.end)
+  const pageRange = narrowTo(edge);
+  const gaps = searchResult.gaps.flatMap((gap) => toGapEvent(pageRange, gap, state) ?? []).slice(0, GAPS_MAX);
+  const entries = [...searchResult.lines, ...timeline.events, ...gaps]
+    .filter(({ at }: LogEntry) => at >= pageRange.start && at < pageRange.end)
     .sort(compareByPosition);
 
   const { source } = query;
   const isUnfiltered = from === null && !isSearch(query) && query.of === 'output' && query.since + query.until === '';
-  if (isUnfiltered && entries.length + found.notices.length === 0 && listSourceServices(source, state).length === 0) {
+  if (
+    isUnfiltered &&
+    entries.length + searchResult.notices.length === 0 &&
+    listSourceServices(source, state).length === 0
+  ) {
     if (source.kind === 'service') state.requireService(source.name); // throws with a suggested name
     throw swarmError('NOT_FOUND', { kind: source.kind, ref: source.name });
   }
   const [tasks, subject] = [
-    listLogTasks(entries, query, state, found.origins),
-    describeLogSubject(query, state, found.origins),
+    listLogTasks(entries, query, state, searchResult.origins),
+    describeLogSubject(query, state, searchResult.origins),
   ];
-  return { entries, edge, notices: found.notices, tasks, subject, ...(window.end === LAST_STAMP && { searchedAt }) };
+  return {
+    entries,
+    edge,
+    notices: searchResult.notices,
+    tasks,
+    subject,
+    ...(pageRange.end === LAST_STAMP && { searchedAt }),
+  };
 }
 
 /**
@@ -81,7 +93,7 @@ const toTimeBounds = ({ start, end }: PositionRange): { since: string; until: st
 
 /** Returns `edge` if there are too many events, in which case the page must end at that position. */
 async function readPageEvents(
-  window: PositionRange,
+  pageRange: PositionRange,
   { origins }: LogSearchPage,
   { query: { source }, toward }: LogPageRequest,
   context: WebUiCallContext,
@@ -93,7 +105,7 @@ async function readPageEvents(
     { ...context, call: { ...call, signal: AbortSignal.any([call.signal, limitReached.signal]) } },
     {
       source,
-      ...toTimeBounds(window),
+      ...toTimeBounds(pageRange),
       ...(toward === 'earlier' && { limit: EVENTS_MAX }),
       hasLines: (id) => origins.has(id),
     },
@@ -106,7 +118,7 @@ async function readPageEvents(
     if (!limitReached.signal.aborted) throw error;
   });
   const edge = limitReached.signal.aborted ? positions.at(toward === 'earlier' ? 0 : -1) : undefined;
-  return edge !== undefined && edge > window.start && edge < window.end ? { events, edge } : { events };
+  return edge !== undefined && edge > pageRange.start && edge < pageRange.end ? { events, edge } : { events };
 }
 
 const GAP_CAUSES: Record<LogGap['cause'], string> = {
@@ -121,9 +133,9 @@ const GAP_CAUSES: Record<LogGap['cause'], string> = {
  * Returns an event at the end of the gap, or as close to it as the page's range allows. Returns undefined if the gap is
  * outside that range.
  */
-function toGapEvent(window: PositionRange, gap: LogGap, state: MirrorState): LogEvent | undefined {
+function toGapEvent(pageRange: PositionRange, gap: LogGap, state: MirrorState): LogEvent | undefined {
   const [since, until] = [parseLogStamp(gap.since) ?? FIRST_STAMP, parseLogStamp(gap.until) ?? LAST_STAMP];
-  const { start, end } = window;
+  const { start, end } = pageRange;
   if (until < getPositionTime(start) || since >= end) return undefined;
   const time = until < getPositionTime(end) ? until : since;
   const serviceSuffix = gap.service_name === '' ? '' : ` of ${gap.service_name}`;

@@ -5,7 +5,7 @@
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { getNodeName } from '../../../model/node/name.js';
 import type { UsageLine } from '../../../model/usage/history.js';
-import type { ResourceFill, NodeUsageSummary } from '../../protocol/nodes.js';
+import type { ResourceUtilization, NodeUsageSummary } from '../../protocol/nodes.js';
 import type { WebUiCallContext } from '../context.js';
 
 /**
@@ -25,14 +25,14 @@ export async function fetchNodeUsage({ cluster, call, clock, mirror }: WebUiCall
     const lines = linesByName.get(node.id) ?? linesByName.get(getNodeName(node)) ?? [];
     const usage: NodeUsageSummary = { id: node.id };
     for (const measure of MEASURES) {
-      const fill = findLatestSample(lines.find((line) => line.measure === measure));
-      if (fill) usage[measure] = fill;
+      const utilization = findLatestSample(lines.find((line) => line.measure === measure));
+      if (utilization) usage[measure] = utilization;
     }
     return usage;
   });
 }
 
-function findLatestSample(line: UsageLine | undefined): ResourceFill | undefined {
+function findLatestSample(line: UsageLine | undefined): ResourceUtilization | undefined {
   const index = line?.means.findLastIndex((mean) => !Number.isNaN(mean)) ?? -1;
   const [used, total] = [line?.means[index], line?.limits[index]];
   return used !== undefined && total ? { used, total } : undefined;

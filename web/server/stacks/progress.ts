@@ -101,7 +101,7 @@ function buildProgress(revision: StackRevision, { rollback, names, verdicts }: D
 
 function toServiceProgress(verdict: ConvergenceVerdict): Omit<ServiceProgress, 'name'> {
   const { phase, running, wanted, message } = verdict;
-  const pause = verdict.pause ?? verdict.awaited;
+  const waitReason = verdict.pause ?? verdict.awaited;
   const text = formatProgressSummary(verdict);
   if (hasSucceeded(verdict)) return { phase: 'done', text, share: 1, remarks: [] };
   const share = wanted === 0 ? 0 : running / wanted;
@@ -110,7 +110,7 @@ function toServiceProgress(verdict: ConvergenceVerdict): Omit<ServiceProgress, '
       phase,
       text,
       share,
-      remarks: [...listProgressBlockers(verdict).slice(0, REMARKS_MAX), ...(pause ? [pause] : [])],
+      remarks: [...listProgressBlockers(verdict).slice(0, REMARKS_MAX), ...(waitReason ? [waitReason] : [])],
     };
   return { phase: phase === 'awaits_promotion' ? phase : 'failed', text, share, remarks: message ? [message] : [] };
 }

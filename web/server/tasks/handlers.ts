@@ -94,11 +94,11 @@ const toResourceAmounts = (
   memory: resources?.memory_bytes ?? 0,
 });
 
-const OTHERS_MAX = 5;
+const OTHER_SLOT_TASKS_MAX = 5;
 
 function listOtherSlotTasks(task: Task, state: MirrorState): Task[] {
   return [...state.tasks.byService(task.service_id)]
     .filter((other) => other.id !== task.id && getSlotKey(other) === getSlotKey(task))
     .sort((a, b) => b.created_at.localeCompare(a.created_at))
-    .slice(0, OTHERS_MAX);
+    .slice(0, OTHER_SLOT_TASKS_MAX);
 }

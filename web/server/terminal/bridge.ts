@@ -33,14 +33,14 @@ export async function bridgeShell(
 ): Promise<void> {
   const { stream } = shell;
   const resize = createResizer(shell);
-  let unconfirmed = 0;
+  let unconfirmedInputBytes = 0;
   const writeInput = (keys: Buffer): void => {
-    unconfirmed += keys.length;
-    if (unconfirmed > UNCONFIRMED_BYTES_MAX)
+    unconfirmedInputBytes += keys.length;
+    if (unconfirmedInputBytes > UNCONFIRMED_BYTES_MAX)
       throw swarmError('LIMIT_REACHED', { what: 'the unconfirmed input of a terminal', limit: UNCONFIRMED_BYTES_MAX });
     if (keys.length === 1 && keys[0] === CTRL_C) output.skipBacklog();
     stream.write(keys, () => {
-      unconfirmed -= keys.length;
+      unconfirmedInputBytes -= keys.length;
       tab.write({ is: 'confirmation', bytes: keys.length });
     });
   };

@@ -9,7 +9,7 @@ import type { WebUiCallContext } from '../context.js';
 import { parseTimeField } from './read-timeline.js';
 
 /** Enough for a day in steps of five minutes. */
-const POINTS = 300;
+const POINTS_PER_LINE = 300;
 const TOP_SERVICES_MAX = 5;
 
 /** `names` selects the measures that the chart shows, and gives the label of each line. */
@@ -44,7 +44,7 @@ export async function fetchCharts(
       kind: isClusterWide ? 'service' : request.kind,
       since: parseTimeField('since', request.since, clock) || formatRfc3339(0),
       until: parseTimeField('until', request.until, clock),
-      points: POINTS,
+      points: POINTS_PER_LINE,
       measures: isClusterWide ? COMPARISON_CHARTS.map(({ measure }) => measure) : [],
     },
     call,

@@ -29,8 +29,8 @@ export async function findPrecedingChanges(
   const { mirror, call } = context;
   await mirror.waitUntilLoaded(call.signal);
   const service = [...mirror.state.services.values()].find(({ spec }) => spec.name === failure.service);
-  const surroundings = buildFailureContext(failure, service?.spec);
-  const { secrets, configs, dependencies } = surroundings;
+  const failureContext = buildFailureContext(failure, service?.spec);
+  const { secrets, configs, dependencies } = failureContext;
   const relatedNames = [failure.service, failure.stack, failure.node, ...secrets, ...configs, ...dependencies].filter(
     Boolean,
   );
@@ -39,17 +39,17 @@ export async function findPrecedingChanges(
   const readChanges = (subjects: string[], since: string) =>
     readTimelineHistory(context, { types: [...POSSIBLE_CAUSE_TYPES], subjects, since, until, limit: ENTRIES_MAX });
   // Query the related objects separately: in a busy cluster, the latest entries overall may include none of theirs.
-  const [overall, related, ofService] = await Promise.all([
+  const [clusterHistory, relatedHistory, serviceHistory] = await Promise.all([
     readChanges([], since),
     readChanges(relatedNames, since),
     failure.service === '' ? undefined : readChanges([failure.service], ''),
   ]);
-  const lastServiceChange = ofService?.entries.findLast(
+  const lastServiceChange = serviceHistory?.entries.findLast(
     ({ key, subject }) => key < failure.id && subject?.kind === 'service',
   );
-  return listPrecedingChanges(failure.id, surroundings, [
-    ...overall.entries,
-    ...related.entries,
+  return listPrecedingChanges(failure.id, failureContext, [
+    ...clusterHistory.entries,
+    ...relatedHistory.entries,
     ...(lastServiceChange ? [lastServiceChange] : []),
   ]).map(({ relation, entry }) => ({ relation, change: toTimelineEvent({ entry, parts: [] }) }));
 }

@@ -28,7 +28,7 @@ const BATCH_DELAY_MS: Millis = 200;
 /**
  * How many entries are read for each requested event, since deploys and repetitions merge many entries into one event.
  */
-const ENTRIES_PER_ITEM = 40;
+const ENTRIES_PER_EVENT = 40;
 
 export async function streamTimelineEvents(
   request: TimelineEventsRequest,
@@ -55,7 +55,7 @@ async function streamUntilFull(
   const history = await readInitialEntries(
     context,
     query,
-    Math.min(limits.page_entries_max, request.most * ENTRIES_PER_ITEM),
+    Math.min(limits.page_entries_max, request.most * ENTRIES_PER_EVENT),
   );
   const tracker = new UpdateTracker(request, history.cutAt);
   tracker.add(history.entries);
@@ -63,8 +63,8 @@ async function streamUntilFull(
   /** `quiet`: nothing waits to be sent. `gathering`: a batch is being collected. `behind`: the socket is full. */
   let state: 'quiet' | 'gathering' | 'behind' = 'quiet';
   let cancel: Cancel | undefined;
-  const full = new AbortController();
-  const signal = AbortSignal.any([call.signal, full.signal]);
+  const entryLimitReached = new AbortController();
+  const signal = AbortSignal.any([call.signal, entryLimitReached.signal]);
   const send = (): void => {
     const update = signal.aborted ? undefined : tracker.takeUpdate();
     state = !update || channel.write(update) ? 'quiet' : 'behind';
@@ -73,7 +73,7 @@ async function streamUntilFull(
   let entryCount = 0;
   const onEntries = (entries: TimelineEntry[]): void => {
     tracker.add(entries);
-    if ((entryCount += entries.length) > limits.page_entries_max) return full.abort();
+    if ((entryCount += entries.length) > limits.page_entries_max) return entryLimitReached.abort();
     if (state === 'quiet') [state, cancel] = ['gathering', clock.after(BATCH_DELAY_MS, send)];
   };
   send();
@@ -87,7 +87,7 @@ async function streamUntilFull(
     cancel?.();
   }
   send();
-  return full.signal.aborted ? 'full' : 'over';
+  return entryLimitReached.signal.aborted ? 'full' : 'over';
 }
 
 /**

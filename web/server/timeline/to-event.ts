@@ -53,16 +53,17 @@ export function toTimelineEvent({ entry, parts }: TimelineItem): TimelineEvent {
  * first.
  */
 function withDeployParts(deploy: TimelineEvent, parts: readonly TimelineItem[]): TimelineEvent {
-  const end = parts.find(({ entry }) => entry.subject?.kind === 'stack');
-  const getPriority = (part: TimelineItem): number => (part === end ? 2 : Number(getEntryTone(part.entry) === 'bad'));
+  const finalPart = parts.find(({ entry }) => entry.subject?.kind === 'stack');
+  const getPriority = (part: TimelineItem): number =>
+    part === finalPart ? 2 : Number(getEntryTone(part.entry) === 'bad');
   const kept = new Set(parts.toSorted((a, b) => getPriority(b) - getPriority(a)).slice(0, PARTS_MAX));
   const services = new Set(parts.map(({ entry }) => entry.service).filter((name) => name !== ''));
-  const tone = end ? getEntryTone(end.entry) : 'plain';
+  const tone = finalPart ? getEntryTone(finalPart.entry) : 'plain';
   return {
     ...deploy,
     tone,
     note: truncateToWidth(
-      end && tone !== 'good' ? describeEntry(end.entry) : formatShortList([...services]),
+      finalPart && tone !== 'good' ? describeEntry(finalPart.entry) : formatShortList([...services]),
       NOTE_WIDTH,
     ),
     until: parseTime((parts.at(-1) as TimelineItem).entry.time),

@@ -37,24 +37,27 @@ export async function changeVariables(
   const context = createClusterContext(app);
   const printNote = (line: string): void => void (flags.quiet || app.io.err(`${line}\n`));
   const preview = await previewVariables(context, { ...request, isStaged: flags.stage });
-  const isNew = !preview.planned.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
-  printDeployTarget(app, { stack, isNew }, flags);
-  const { before } = preview;
+  const isNewStack = !preview.planned.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  printDeployTarget(app, { stack, isNew: isNewStack }, flags);
+  const { before: variablesBefore } = preview;
   if (!flags.dryRun) await checkPlan(context, preview.planned, flags);
-  const { planned, stored, message, unused } = flags.dryRun
-    ? preview
-    : await commitVariables(context, { ...request, isStaged: flags.stage });
+  const {
+    planned,
+    stored: variablesAfter,
+    message,
+    unused: unusedNames,
+  } = flags.dryRun ? preview : await commitVariables(context, { ...request, isStaged: flags.stage });
 
   /** The variables that got a new value. Each value is stored under a new `secret_id`. */
-  const changed = stored.variables.filter(
+  const changed = variablesAfter.variables.filter(
     ({ name, secret_id }) =>
       set.some((variable) => variable.name === name) &&
-      !before.variables.some((variable) => variable.secret_id === secret_id),
+      !variablesBefore.variables.some((variable) => variable.secret_id === secret_id),
   );
   const changedNames = changed.map(({ name }) => name);
   const unchanged = set.map(({ name }) => name).filter((name) => !changedNames.includes(name));
   const plainNames = changed.filter(({ is_plain }) => is_plain).map(({ name }) => name);
-  app.result.add({ set: changedNames, unchanged: unchanged, removed: remove, revision: null });
+  app.result.add({ set: changedNames, unchanged, removed: remove, revision: null });
   const lists = {
     [flags.dryRun ? 'To store' : 'Stored']: changedNames,
     Unchanged: unchanged,
@@ -67,7 +70,7 @@ export async function changeVariables(
       `Plain, and not sealed: ${formatShortList(plainNames, LISTED_NAMES_MAX)}. Keys such as "image" get a plain value with the next deploy`,
     );
   /** Variables that no service gets now, and that only a later deploy can use. */
-  const pendingNames = flags.stage ? changedNames : unused.filter((name) => !plainNames.includes(name));
+  const pendingNames = flags.stage ? changedNames : unusedNames.filter((name) => !plainNames.includes(name));
   if (pendingNames.length > 0)
     printNote(`For the next deploy, if its files use them: ${formatShortList(pendingNames, LISTED_NAMES_MAX)}`);
 

@@ -101,10 +101,10 @@ export async function unsealWhereRequired(
       stored: await app.cluster.setStackVariables({ stack, set, remove, imported_file, dry_run: true }),
     });
   const examined = await examine(request);
-  const { misplaced } = examined.project.source.stored;
+  const { misplaced: misplacedNames } = examined.project.source.stored;
   const set = request.set.map((setting) => {
     const { name, value, generate, visibility } = setting;
-    if (!misplaced.has(name)) return setting;
+    if (!misplacedNames.has(name)) return setting;
     if (visibility === 'as_before' && !generate && maskValue(name, value) === value)
       return { ...setting, visibility: 'plain' as const };
     app.warn([
@@ -112,7 +112,7 @@ export async function unsealWhereRequired(
     ]);
     return setting;
   });
-  const { project, problems } = misplaced.size > 0 ? await examine({ ...request, set }) : examined;
+  const { project, problems } = misplacedNames.size > 0 ? await examine({ ...request, set }) : examined;
   if (problems.length > 0) return { ...request, set };
   const services = convertProject({ ...project, secrets: {}, configs: {} }, request.stack).services.map(
     makeServiceSpec,

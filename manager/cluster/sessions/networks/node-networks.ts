@@ -33,7 +33,7 @@ export interface NetworkDelta {
 export class NodeNetworkCursor {
   readonly #projection: NetworkProjection;
   readonly #nodeId: string;
-  readonly #source: string;
+  readonly #recordSourceId: string;
   /** Called when the node begins or ceases to get the records of a group. */
   onGroupChange: (group: RecordGroup, isMember: boolean) => void = () => undefined;
   /** Set if the agent supports the compact encoding of records. */
@@ -57,7 +57,7 @@ export class NodeNetworkCursor {
   constructor(projection: NetworkProjection, nodeId: string, source: string) {
     this.#projection = projection;
     this.#nodeId = nodeId;
-    this.#source = source;
+    this.#recordSourceId = source;
   }
 
   get groups(): ReadonlySet<RecordGroup> {
@@ -92,14 +92,14 @@ export class NodeNetworkCursor {
     for (const group of this.#groups)
       projection.findLog(group)?.addChanges(fields, this.#nodeId, previousGroups.has(group) ? this.#index : undefined);
     this.#index = projection.index;
-    const all = fields.removals.concat(fields.updates, last);
+    const encodedFields = fields.removals.concat(fields.updates, last);
     const packed = this.packer?.take() ?? [];
     const onlyAdds = !fields.replaces && fields.removals.length === 0;
     const keepsScope = this.#isScopeSent;
-    this.#isScopeSent ||= all.length + packed.length > 0;
+    this.#isScopeSent ||= encodedFields.length + packed.length > 0;
     const scope = { groups: [...this.#groups], network_ids: [...this.#networks.keys()] };
-    const position = { source: this.#source, index: this.#index, ...scope };
-    return { fields: all, packed, onlyAdds, position, keepsScope, resumes };
+    const position = { source: this.#recordSourceId, index: this.#index, ...scope };
+    return { fields: encodedFields, packed, onlyAdds, position, keepsScope, resumes };
   }
 
   /**
@@ -110,7 +110,7 @@ export class NodeNetworkCursor {
     const resumePosition = this.#resumePosition;
     this.#resumePosition = undefined;
     const projection = this.#projection;
-    if (resumePosition?.source !== this.#source || resumePosition.index > projection.index) return false;
+    if (resumePosition?.source !== this.#recordSourceId || resumePosition.index > projection.index) return false;
     const needed = projection.computeNodeGroups(this.#nodeId);
     const canResumeGroup = (group: RecordGroup) =>
       needed.has(group) && projection.findLog(group)?.hasChangesSince(resumePosition.index);

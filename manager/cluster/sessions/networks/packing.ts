@@ -83,21 +83,21 @@ export class SharedPackingDictionary {
 
 /** Packs the records of one session. */
 export class SessionPacker {
-  readonly #packing: SharedPackingDictionary;
+  readonly #sharedDictionary: SharedPackingDictionary;
   #dictionary: number | undefined;
   /** Indexed by a word's number: 1 if the word was sent to the agent. */
   #sentWords = new Uint8Array();
   readonly #items: Uint8Array[] = [];
   /** The bytes that follow `#items`. The range grows as long as each added record is adjacent to it in memory. */
-  #range: PageRange | undefined;
+  #openRange: PageRange | undefined;
 
   constructor(packing: SharedPackingDictionary) {
-    this.#packing = packing;
+    this.#sharedDictionary = packing;
   }
 
   /** Adds the record, preceded by the words that the agent lacks. Returns false if the record cannot be packed. */
   add(version: PackableRecord, pages: PackedPages): boolean {
-    const { number: dictionary, packer } = this.#packing.dictionary;
+    const { number: dictionary, packer } = this.#sharedDictionary.dictionary;
     if (dictionary !== this.#dictionary) {
       this.#endRange(); // its records use the old dictionary's words
       this.#sentWords.fill(0);
@@ -111,10 +111,10 @@ export class SessionPacker {
     if (!version.packed) return false;
     const { words, page, start, end } = version.packed;
     for (const word of words) if (this.#markWordSent(word.number)) this.#items.push(word.definition);
-    if (this.#range?.page === page && this.#range.end === start) this.#range.end = end;
+    if (this.#openRange?.page === page && this.#openRange.end === start) this.#openRange.end = end;
     else {
       this.#endRange();
-      this.#range = { page, start, end };
+      this.#openRange = { page, start, end };
     }
     return true;
   }
@@ -125,8 +125,8 @@ export class SessionPacker {
   }
 
   #endRange(): void {
-    if (this.#range) this.#items.push(this.#range.page.subarray(this.#range.start, this.#range.end));
-    this.#range = undefined;
+    if (this.#openRange) this.#items.push(this.#openRange.page.subarray(this.#openRange.start, this.#openRange.end));
+    this.#openRange = undefined;
   }
   /** Returns false if the word was sent before. */
   #markWordSent(number: number): boolean {

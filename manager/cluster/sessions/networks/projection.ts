@@ -232,9 +232,9 @@ export class NetworkProjection {
     // When a service has dropped an alias, the alias disappears with the last task that has it.
     const service = this.#view.services.get(task.service_id);
     if (!service) return;
-    const had = action !== 'create' && hasOlderAliases(old ?? task, service);
-    const has = action !== 'remove' && hasOlderAliases(task, service);
-    if (had !== has) this.#putService(service);
+    const hadOlderAliases = action !== 'create' && hasOlderAliases(old ?? task, service);
+    const hasOlderAliasesNow = action !== 'remove' && hasOlderAliases(task, service);
+    if (hadOlderAliases !== hasOlderAliasesNow) this.#putService(service);
   }
   /** `expects_task` tells proxies to queue requests, since the service will soon have a task. */
   #refreshExpectsTask(serviceId: string): void {
@@ -256,7 +256,7 @@ export class NetworkProjection {
       old !== undefined && [runsProxy, isBehindNat].some((predicate) => predicate(old) !== predicate(node));
     if (changesRole || !isSameMessage(old?.attachments, node.attachments)) this.#changes.nodes.add(node.id);
     // Whether the node's tasks get traffic depends on its status, and their DNS names depend on its description.
-    if (!old || !isSameState(old.status, node.status) || !isSameHost(old.description, node.description)) {
+    if (!old || !isSameAvailability(old.status, node.status) || !isSameHost(old.description, node.description)) {
       const tasks = [...this.#view.tasks.byNode(node.id)];
       this.#putTasks(new Set(tasks.flatMap((task) => [task, ...listAbandonedInSlot(task, this.#view)])));
     }
@@ -366,7 +366,7 @@ export class NetworkProjection {
   }
 }
 
-const isSameState = (a: NodeStatus, b: NodeStatus): boolean =>
+const isSameAvailability = (a: NodeStatus, b: NodeStatus): boolean =>
   (a.state === 'down') === (b.state === 'down') && a.host_reachable === b.host_reachable;
 
 function isSameHost(a: NodeDescription | null, b: NodeDescription | null): boolean {

@@ -57,10 +57,10 @@ class LogEntry implements PackableRecord {
    * Adds what the node needs of this entry. An endpoint has one value for its own node (`record.own`) and one for the
    * others, which do not get it while it `isLocal`. `hasEarlier`: the node may have an earlier version.
    */
-  addTo(fields: EncodedChanges, nodeId: string, hasEarlier: boolean, pages: PackedPages): void {
+  addTo(changes: EncodedChanges, nodeId: string, hasEarlier: boolean, pages: PackedPages): void {
     const { record } = this;
-    const { removals, updates, packer } = fields;
-    fields.replaces ||= hasEarlier && this.replaces;
+    const { removals, updates, packer } = changes;
+    changes.replaces ||= hasEarlier && this.replaces;
     if (this.homeNodeId !== nodeId) {
       if (!this.isShared) {
         if (hasEarlier && this.wasShared) removals.push(this.removal);
@@ -137,11 +137,11 @@ export class RecordLog {
   /**
    * Adds the changes for a node that has the records as they were at `index`. With `index` undefined, adds all records.
    */
-  addChanges(fields: EncodedChanges, nodeId: string, index: number | undefined): void {
+  addChanges(changes: EncodedChanges, nodeId: string, index: number | undefined): void {
     const first = index === undefined ? 0 : this.#entries.findLastIndex((entry) => entry.index <= index) + 1;
     for (let position = first; position < this.#entries.length; position++) {
       const entry = this.#entries[position];
-      if (entry?.isLatest) entry.addTo(fields, nodeId, index !== undefined, this.#pages);
+      if (entry?.isLatest) entry.addTo(changes, nodeId, index !== undefined, this.#pages);
     }
   }
   /** Adds the removals of everything that a node may have had at `index`. */

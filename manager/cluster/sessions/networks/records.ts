@@ -119,14 +119,14 @@ export function isServing(task: Task, view: StoreView): boolean {
   const { state, host_reachable } = node.status;
   if (state !== 'down') return isReadyAndDesired(task) && (host_reachable || !task.status.unheard);
   const isNeeded = isReadyAndDesired(task) || awaitsReplacement(task, view);
-  return host_reachable && isNeeded && hasTrueCopies(task, view) && !isServedElsewhere(task, view);
+  return host_reachable && isNeeded && hasAuthoritativeVolumes(task, view) && !isServedElsewhere(task, view);
 }
 
 /**
  * Whether the volumes on the task's node are still the authoritative copies. Writes would be lost once a copy on
  * another node begins to replace them: by a move, a restore, or the promotion of a database's standby.
  */
-function hasTrueCopies(task: Task, view: StoreView): boolean {
+function hasAuthoritativeVolumes(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service || findVolumeStopReason(task, service, view)) return false;
   return !listVolumesUsedByTask(task, view).some((volume) => isRelocating(volume) || isPromoting(volume));
@@ -199,12 +199,12 @@ function listAliases(networkId: string, aliases: readonly string[], olderTasks: 
  * Returns the node's peer record, and the endpoints of its containers that were started by hand. `needsWireguard`: some
  * network is encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes needlessly.
  */
-export function buildNodeRecords(node: Node, view: StoreView, encrypts: boolean): ProjectedRecord[] {
+export function buildNodeRecords(node: Node, view: StoreView, needsWireguard: boolean): ProjectedRecord[] {
   const addr = getDataPathAddr(node);
   if (!isValidHostAddress(addr)) return [];
   const [ingress_address = '', ingress_address6 = ''] = listIngressAddresses(node, view).map(stripPrefixLength);
   const ingress_mac = ingress_address === '' ? '' : computeBridgeMac(ingress_address);
-  const wireguard_key = encrypts ? (node.description?.wireguard_key ?? '') : '';
+  const wireguard_key = needsWireguard ? (node.description?.wireguard_key ?? '') : '';
   const addresses = { addr, ingress_address, ingress_address6, ingress_mac };
   const encryption = getClusterEncryptionMode(view.cluster()) === 'off' ? 'unable' : getEncryptionState(node);
   const other_addrs = wireguard_key === '' ? [] : listAlternateAddresses(node);

@@ -64,14 +64,14 @@ export class NetworkDistributor {
    * Sessions that get no more records of a group, but have not acknowledged that. Their nodes may still use the old
    * records.
    */
-  readonly #leaving = new Set<{ session: SessionOutbox; group: RecordGroup }>();
+  readonly #unsubscribing = new Set<{ session: SessionOutbox; group: RecordGroup }>();
   /**
    * By task id: until when a stopping task keeps serving (`computeLingerTime`). Every manager tracks this, since the
    * task's node may move to any manager.
    */
   readonly #lingerDeadlines = new Map<string, Millis>();
   #projection: NetworkProjection | undefined;
-  #lastSweep = { at: 0, index: 0 };
+  #lastPrune = { at: 0, index: 0 };
 
   constructor(options: NetworkDistributorOptions) {
     const { sendToLeader } = options;
@@ -138,7 +138,7 @@ export class NetworkDistributor {
     for (const { networkAcks: progress } of changed) progress.recordChange();
     const withdrawals = commit.events.flatMap((event) => this.#handleTaskEvent(event) ?? []);
     this.#withdrawals.begin(withdrawals, commit.index);
-    this.#sweep();
+    this.#pruneOldRemovals();
     return changed;
   }
   /**
@@ -190,7 +190,7 @@ export class NetworkDistributor {
   }
   *#listSessionsInNetworks(networkIds: readonly string[]): Iterable<SessionOutbox> {
     for (const id of networkIds) yield* this.#subscribers.get(id) ?? [];
-    for (const { session, group } of this.#leaving) if (networkIds.includes(group)) yield session;
+    for (const { session, group } of this.#unsubscribing) if (networkIds.includes(group)) yield session;
     for (const session of this.#awaitingFullSet)
       if (this.projection.isNodeInNetworks(session.nodeId, networkIds)) yield session;
   }
@@ -202,8 +202,8 @@ export class NetworkDistributor {
   #trackLeaving(session: SessionOutbox, group: RecordGroup): void {
     if (session.networkAcks.isSettled([])) return;
     const leaving = { session, group };
-    this.#leaving.add(leaving);
-    session.networkAcks.onSettled([], () => this.#leaving.delete(leaving));
+    this.#unsubscribing.add(leaving);
+    session.networkAcks.onSettled([], () => this.#unsubscribing.delete(leaving));
   }
 
   /** Returns the withdrawal that the event begins, if the task's node has its session with this manager. */
@@ -246,11 +246,11 @@ export class NetworkDistributor {
     return tasks.filter((task) => isRouted(task, this.#options.view)).map(({ id }) => id);
   }
 
-  #sweep(): void {
+  #pruneOldRemovals(): void {
     const now = this.#options.clock.monotonic();
-    if (now - this.#lastSweep.at < REMOVAL_RETENTION) return;
-    this.projection.pruneRemovals(this.#lastSweep.index);
-    this.#lastSweep = { at: now, index: this.projection.index };
+    if (now - this.#lastPrune.at < REMOVAL_RETENTION) return;
+    this.projection.pruneRemovals(this.#lastPrune.index);
+    this.#lastPrune = { at: now, index: this.projection.index };
   }
 }
 

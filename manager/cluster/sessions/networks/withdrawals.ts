@@ -23,7 +23,7 @@ import { computeMinPeriod, MANAGER_LOSS_PERIODS } from '../timing.js';
  * The cap on a routed task's extra wait after the answer. The task still needs some, since it may have clients that do
  * not come through the proxy.
  */
-const ROUTED_SETTLE_MAX: Millis = 2_000;
+const ROUTED_EXTRA_WAIT_MAX: Millis = 2_000;
 
 export interface WithdrawalTrackerOptions {
   clock: Clock;
@@ -103,10 +103,10 @@ export class WithdrawalTracker {
     const { clock } = this.#options;
     for (const waiting of this.#questions.get(questionId)?.waiting ?? []) {
       const elapsed = clock.monotonic() - waiting.since;
-      const slownessMax =
-        waiting.routedIds.length > 0 ? ROUTED_SETTLE_MAX : limits.endpoint_withdrawal_ms_max - elapsed;
-      const confirmationDelay = Math.min(elapsed, slownessMax);
-      const settleTime = Math.max(limits.endpoint_settle_ms, confirmationDelay, waiting.linger - elapsed);
+      const extraWaitMax =
+        waiting.routedIds.length > 0 ? ROUTED_EXTRA_WAIT_MAX : limits.endpoint_withdrawal_ms_max - elapsed;
+      const extraWait = Math.min(elapsed, extraWaitMax);
+      const settleTime = Math.max(limits.endpoint_settle_ms, extraWait, waiting.linger - elapsed);
       waiting.cancel();
       waiting.cancel = clock.after(settleTime, () => this.complete(waiting.id));
     }

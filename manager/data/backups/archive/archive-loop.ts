@@ -89,8 +89,8 @@ export class ArchiveLoop extends KeyedLoop<ArchiveReconcileOptions> {
     task: (event) => {
       if (this.#memoryByVolume.size === 0 || !hasRelevantChange(event, pickTaskFields)) return;
       const { object: task } = event;
-      const used = listVolumesUsedByTask(task, this.options.store.view).map(({ id }) => id);
-      for (const id of [...used, task.service_labels[ARCHIVE_LABEL] ?? ''])
+      const usedVolumeIds = listVolumesUsedByTask(task, this.options.store.view).map(({ id }) => id);
+      for (const id of [...usedVolumeIds, task.service_labels[ARCHIVE_LABEL] ?? ''])
         if (this.#memoryByVolume.has(id)) this.enqueue(id);
     },
   };

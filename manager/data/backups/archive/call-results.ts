@@ -107,17 +107,22 @@ function handleListResult(
   { result }: Extract<ArchiveCallResult, { kind: 'list' }>,
 ): ArchiveStep {
   const { chain } = status;
-  const bases = result.backups.flatMap(({ base }) => base ?? []);
-  const obsolete = listObsoleteParts(result.parts, bases, chain).map(({ snapshot }) => snapshot);
+  const baseBackups = result.backups.flatMap(({ base }) => base ?? []);
+  const obsolete = listObsoleteParts(result.parts, baseBackups, chain).map(({ snapshot }) => snapshot);
   // A restore uses the last base backup that is not suspect (unusually small). After the managers were restored from a
   // backup, that base backup may belong to a chain that they no longer know.
-  const last = result.backups.findLast(({ time, suspect }) => !suspect && parseTime(time) <= now);
+  const lastGoodBackup = result.backups.findLast(({ time, suspect }) => !suspect && parseTime(time) <= now);
   const { last_good_at: lastGoodAt, last_snapshot: snapshot, suspect } = volume.backup_status;
-  const isOvertaken =
-    last && last.base?.chain !== chain && last.snapshot !== snapshot && last.time > lastGoodAt && !suspect;
-  if (isOvertaken) return { status: { has_base: false, began_because: 'the target has a later backup of other data' } };
+  const hasLaterBackupOfOtherChain =
+    lastGoodBackup &&
+    lastGoodBackup.base?.chain !== chain &&
+    lastGoodBackup.snapshot !== snapshot &&
+    lastGoodBackup.time > lastGoodAt &&
+    !suspect;
+  if (hasLaterBackupOfOtherChain)
+    return { status: { has_base: false, began_because: 'the target has a later backup of other data' } };
   return {
-    status: { restorable_from: bases.find((base) => base.chain === chain)?.ended ?? '' },
+    status: { restorable_from: baseBackups.find((base) => base.chain === chain)?.ended ?? '' },
     ...(obsolete.length > 0 && { progress: { needless: obsolete } }),
   };
 }
@@ -129,15 +134,15 @@ function handleListResult(
  */
 export function listObsoleteParts(
   parts: readonly ArchivePart[],
-  bases: readonly BaseBackup[],
+  baseBackups: readonly BaseBackup[],
   chain: string,
 ): ArchivePart[] {
   /** For each chain, the first WAL segment that is still needed. "" keeps the whole chain. */
-  const chainStarts = [...groupBy(bases, (base) => base.chain)].map(([chain, chainBases]) => ({
+  const chainStarts = [...groupBy(baseBackups, (base) => base.chain)].map(([chain, chainBases]) => ({
     chain,
     first: chainBases.map(({ first }) => first).sort()[0] ?? '',
   }));
-  if (!bases.some((base) => base.chain === chain)) chainStarts.push({ chain, first: '' });
+  if (!baseBackups.some((base) => base.chain === chain)) chainStarts.push({ chain, first: '' });
   const needed = new Set(chainStarts.flatMap((start) => listPartsSinceBase(start, parts)));
   return parts.filter((part) => !needed.has(part));
 }

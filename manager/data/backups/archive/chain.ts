@@ -35,8 +35,9 @@ export function findChainBreak(
   if (status.chain === '') return 'first';
   if (status.identity === '') return 'ended';
   if (status.generation !== volume.generation || status.identity !== report.identity) return 'data';
-  const isEmptied = status.has_base && isNewRepository(volume.backup_status, baseRepository);
-  if (isEmptied || status.repository !== getRepositoryAddress(toArchiveRepository(baseRepository))) return 'target';
+  const isRepositoryReset = status.has_base && isNewRepository(volume.backup_status, baseRepository);
+  if (isRepositoryReset || status.repository !== getRepositoryAddress(toArchiveRepository(baseRepository)))
+    return 'target';
   // The segment is compared too, because a chain from an older version has no fingerprint (WAL checksum) yet.
   if (report.history === 'other' || report.segment < status.next_segment) return 'rewound';
   // Under heavy load, a database may have removed the segment that would prove its history. That is only a gap if its
@@ -77,8 +78,8 @@ export function detectDatabaseReplacement(
 ): Partial<ArchiveStatus> {
   const [former, current] = [status.facts['system'], facts['system']];
   if (current === status.replaced_system) return { replaced_at: '', replaced_system: '' };
-  const isFirstLoss = status.replaced_at === '' && volume.backup_status.last_good_at !== '';
-  return former && former !== current && isFirstLoss
+  const isFirstReplacement = status.replaced_at === '' && volume.backup_status.last_good_at !== '';
+  return former && former !== current && isFirstReplacement
     ? { replaced_at: formatRfc3339(now), replaced_system: former }
     : {};
 }

@@ -103,30 +103,35 @@ function decideWhileServing(state: ArchiveState, policy: BackupPolicy, task: Tas
 function decideWhileIdle(state: ArchiveState): ArchiveStep {
   const { view, volume, status, progress } = state;
   const isNeeded = needsArchive(volume);
-  const followed = view.tasks.get(status.task_id);
-  const hasTaskTerminated = !followed || isTerminal(followed.status.state);
+  const streamedTask = view.tasks.get(status.task_id);
+  const hasTaskTerminated = !streamedTask || isTerminal(streamedTask.status.state);
   // A database that is stopping sends the rest of its WAL first, so keep the receiver.
-  if (followed && !hasTaskTerminated && !isOnLostNode(followed, view) && !findServingTask(view, volume, status.service))
-    return SLEEP;
+  if (
+    streamedTask &&
+    !hasTaskTerminated &&
+    !isOnLostNode(streamedTask, view) &&
+    !findServingTask(view, volume, status.service)
+  )
+    return WAIT_FOR_CHANGE;
   const changes = hasTaskTerminated || !isNeeded ? buildReceiverRemoval(view, volume.id) : [];
   if (changes.length > 0) return { changes };
-  if (!volume.backup_status.archive) return SLEEP;
-  const isOver = !isNeeded && volume.in_use && status.left_nodes.length === 0;
+  if (!volume.backup_status.archive) return WAIT_FOR_CHANGE;
+  const canRemoveStatus = !isNeeded && volume.in_use && status.left_nodes.length === 0;
   return (
     (hasTaskTerminated && status.task_id !== '' ? fingerprintReceivedWal(state) : undefined) ??
     (isNeeded
       ? shipRemainder(state, hasTaskTerminated)
-      : (updateStatus(state, markReceiverLeft(status)) ?? releaseSlot(state))) ??
+      : (updateStatus(state, markReceiverLeft(status)) ?? dropReplicationSlot(state))) ??
     cleanUpFormerNode(state) ?? {
-      ...SLEEP,
-      status: isOver ? null : { failure: progress.failure ?? '', ...(hasTaskTerminated && { task_id: '' }) },
+      ...WAIT_FOR_CHANGE,
+      status: canRemoveStatus ? null : { failure: progress.failure ?? '', ...(hasTaskTerminated && { task_id: '' }) },
       ...(progress.failure && { next: limits.archive_interval_ms }),
     }
   );
 }
 
 /** Ends the reconciliation until something changes in the store. */
-const SLEEP: ArchiveStep = { memory: { waitsSince: undefined }, next: 'on change' };
+const WAIT_FOR_CHANGE: ArchiveStep = { memory: { waitsSince: undefined }, next: 'on change' };
 
 const updateStatus = ({ status }: ArchiveState, change: Partial<ArchiveStatus>): OptionalStep =>
   isSameMessage({ ...status, ...change }, status) ? undefined : { status: change };
@@ -149,8 +154,8 @@ function createPassword({ view, volume: { id }, random }: ArchiveState): Archive
 function fingerprintReceivedWal(state: ArchiveState): OptionalStep {
   const { view, volume, status, memory } = state;
   const node = view.nodes.get(status.node_id);
-  const canSeal = node && isNodeUp(view, node.id) && getNodeLevel(node) >= WAL_VERIFICATION_LEVEL;
-  return canSeal && !memory.isSealed && status.generation === volume.generation
+  const canFingerprint = node && isNodeUp(view, node.id) && getNodeLevel(node) >= WAL_VERIFICATION_LEVEL;
+  return canFingerprint && !memory.isSealed && status.generation === volume.generation
     ? callOnce(state, { kind: 'seal' })
     : undefined;
 }
@@ -269,11 +274,11 @@ function shipIfChanged(
   { position, oldest, receiver, logBytes, segmentBytes }: DatabaseReport,
 ): OptionalStep {
   const { status, memory } = state;
-  const catchUp = updateStatus(state, markAllStored(status));
+  const statusUpdate = updateStatus(state, markAllStored(status));
   const isStarting = receiver === 'absent' && status.next_segment >= oldest && status.failure === '';
-  if (isStarting && !catchUp) return undefined;
+  if (isStarting && !statusUpdate) return undefined;
   const content = receiver === 'current' ? `${status.chain} ${status.node_id} ${position}` : '';
-  if (content !== '' && content === memory.shipped) return catchUp;
+  if (content !== '' && content === memory.shipped) return statusUpdate;
   // A receiver pauses when its spool reaches `logBytes`, so a part must stay well below that size.
   const segmentsMax = Math.ceil(Math.min(limits.archive_part_bytes, logBytes / 4) / segmentBytes);
   return callOnce(state, { kind: 'ship', content, segmentsMax });
@@ -320,8 +325,8 @@ const scheduleNextReconciliation = ({ progress, now }: ArchiveState): ArchiveSte
 });
 
 /** Drops the replication slot. Otherwise the database would keep WAL that nobody reads. */
-function releaseSlot({ view, volume, status: { service, chain } }: ArchiveState): OptionalStep {
+function dropReplicationSlot({ view, volume, status: { service, chain } }: ArchiveState): OptionalStep {
   if (!volume.in_use || chain === '' || !view.services.byName(service)) return undefined;
   const task = findServingTask(view, volume, service);
-  return task ? { call: { kind: 'release', task } } : SLEEP;
+  return task ? { call: { kind: 'release', task } } : WAIT_FOR_CHANGE;
 }

@@ -43,9 +43,9 @@ const computeShortHash = (text: string): string => createHash('sha256').update(t
  * characters, and is then shortened and hashed.
  */
 export function getReceiverName(volumeId: string): string {
-  const isPlain = /^[a-z\d][a-z\d_-]{0,38}[a-z\d]$/.test(volumeId);
+  const isValidInName = /^[a-z\d][a-z\d_-]{0,38}[a-z\d]$/.test(volumeId);
   const readable = volumeId.replace(/[^a-z\d_]+/gi, '-').slice(0, 27);
-  return `swarm-archive-${isPlain ? volumeId : `${readable}-${computeShortHash(volumeId)}`}`;
+  return `swarm-archive-${isValidInName ? volumeId : `${readable}-${computeShortHash(volumeId)}`}`;
 }
 
 /**
@@ -102,7 +102,7 @@ export function listReceiverTasks(view: StoreView, volumeId: string, nodeId: str
 export function chooseReceiverNode(view: StoreView, volume: Volume, database: Task, target: BackupTarget): Node {
   const status = getArchiveStatus(volume);
   const service = view.services.get(database.service_id);
-  const isPasswordReserved = findReservingTarget(view, target) !== undefined;
+  const isPasswordForManagersOnly = findReservingTarget(view, target) !== undefined;
   const hasReceiver = ({ id }: Node): boolean =>
     listReceiverTasks(view, volume.id, id).some((task) => isRunningAsDesired(task, view));
   const isEligible = (node: Node): boolean =>
@@ -110,7 +110,7 @@ export function chooseReceiverNode(view: StoreView, volume: Volume, database: Ta
     (node.spec.availability === 'active' || hasReceiver(node)) &&
     getNodeLevel(node) >= ARCHIVE_LEVEL &&
     supportsAnyPlatform(database.spec.placement?.platforms ?? [], node) &&
-    (isOrBecomesManager(node) || !isPasswordReserved) &&
+    (isOrBecomesManager(node) || !isPasswordForManagersOnly) &&
     (node.id === database.node_id || !areReceiversOff(node.spec.labels)) &&
     !status.left_nodes.includes(node.id);
   // The receiver's node gets all data and the target's password. The service's own nodes and the managers are already

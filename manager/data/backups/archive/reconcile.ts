@@ -61,7 +61,7 @@ async function executeSteps(
     return step;
   };
 
-  const recover = (error: unknown, call?: ArchiveCall): Promise<ArchiveStep> => {
+  const commitFailure = (error: unknown, call?: ArchiveCall): Promise<ArchiveStep> => {
     if (!(error instanceof SwarmError) || error.code === 'VOLUME_CHANGED') throw error;
     signal.throwIfAborted();
     const reason = getErrorMessage(error);
@@ -72,13 +72,13 @@ async function executeSteps(
 
   for (;;) {
     signal.throwIfAborted();
-    let step = await commit(decideArchiveStep).catch(recover);
+    let step = await commit(decideArchiveStep).catch(commitFailure);
     const { call } = step;
     if (call) {
       progress.called = [...progress.called, call];
       step = await performCall({ view: store.view, callNode, clock, signal }, volume, call).then(
         (result) => commit((state) => handleCallResult(state, result)),
-        (error: unknown) => recover(error, call),
+        (error: unknown) => commitFailure(error, call),
       );
     }
     if (step.next !== undefined) return step.next;

@@ -98,7 +98,15 @@ function buildReport(
   { task, volume, fingerprint: knownFingerprint }: ArchivedDatabase,
   examination: ArchiveExamination,
 ): DatabaseReport {
-  const { system, folder, position, segment, port, current, segment_bytes: segmentBytes } = examination;
+  const {
+    system,
+    folder,
+    position,
+    segment,
+    port,
+    current: isReceiverCurrent,
+    segment_bytes: segmentBytes,
+  } = examination;
   const isInVolume = task.spec.container_spec.mounts.some(
     ({ source, target }) =>
       resolveStableVolumeName(source, task) === volume.name && `${folder}/`.startsWith(target.replace(/\/*$/, '/')),
@@ -115,7 +123,7 @@ function buildReport(
     history: compareHistory(examination, knownFingerprint),
     segment,
     oldest: timeline + examination.oldest,
-    receiver: current === null ? 'absent' : current ? 'current' : 'behind',
+    receiver: isReceiverCurrent === null ? 'absent' : isReceiverCurrent ? 'current' : 'behind',
     port,
     logBytes: Math.max(examination.limit_mb * 2 ** 20, limits.archive_log_bytes_min, 4 * segmentBytes),
     segmentBytes,

@@ -13,8 +13,8 @@ import type { ReplicationSettings } from '../driver.js';
 const MIB = 2 ** 20;
 export const quoteLiteral = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
-const SLOT = `pg_replication_slots WHERE slot_name = '${RECEIVER_ROLE}'`;
-const LIMIT = `pg_settings WHERE name = 'max_slot_wal_keep_size'`;
+const FROM_RECEIVER_SLOT = `pg_replication_slots WHERE slot_name = '${RECEIVER_ROLE}'`;
+const FROM_WAL_LIMIT_SETTING = `pg_settings WHERE name = 'max_slot_wal_keep_size'`;
 const SEGMENT_BYTES = `pg_size_bytes(current_setting('wal_segment_size'))`;
 
 /** Returns the password as PostgreSQL stores it (RFC 5803). The result is deterministic, so that it can be compared. */
@@ -37,10 +37,10 @@ export function buildReplicationRoleSql(
 ): string {
   const role = `pg_authid WHERE rolname = '${name}'`;
   const verifier = quoteLiteral(computeScramVerifier(password));
-  const byDisk = `greatest(${limits.archive_log_bytes_min / MIB}, least(${limits.archive_log_default_bytes / MIB}, :free_kb / 4096))`;
+  const limitFromFreeDisk = `greatest(${limits.archive_log_bytes_min / MIB}, least(${limits.archive_log_default_bytes / MIB}, :free_kb / 4096))`;
   const desiredLimit =
-    logBytes > 0 ? Math.ceil(logBytes / MIB) : `CASE setting WHEN '-1' THEN ${byDisk} ELSE setting::int END`;
-  return `SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${desiredLimit} END AS limit_mb, setting AS old_mb FROM ${LIMIT} \\gset
+    logBytes > 0 ? Math.ceil(logBytes / MIB) : `CASE setting WHEN '-1' THEN ${limitFromFreeDisk} ELSE setting::int END`;
+  return `SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${desiredLimit} END AS limit_mb, setting AS old_mb FROM ${FROM_WAL_LIMIT_SETTING} \\gset
 SELECT :limit_mb < 0 AS unlimited, :limit_mb <> :old_mb AS differs \\gset
 \\if :unlimited
   DO $$ BEGIN RAISE 'the command of its service sets max_slot_wal_keep_size to -1, so the WAL could fill the disk'; END $$;
@@ -61,8 +61,8 @@ export function buildPreparationSql({ keepFrom, ...settings }: ReplicationSettin
   return `
 \\o /dev/null
 ${buildReplicationRoleSql(RECEIVER_ROLE, settings)}
-SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT} AND (wal_status = 'lost' OR restart_lsn IS NULL);
-SELECT pg_create_physical_replication_slot('${RECEIVER_ROLE}', true) WHERE NOT EXISTS (SELECT FROM ${SLOT});
+SELECT pg_drop_replication_slot(slot_name) FROM ${FROM_RECEIVER_SLOT} AND (wal_status = 'lost' OR restart_lsn IS NULL);
+SELECT pg_create_physical_replication_slot('${RECEIVER_ROLE}', true) WHERE NOT EXISTS (SELECT FROM ${FROM_RECEIVER_SLOT});
 ${/^[\dA-F]{24}$/.test(keepFrom) ? buildAdvanceSlotSql(keepFrom) : ''}
 \\o`;
 }
@@ -73,7 +73,7 @@ ${/^[\dA-F]{24}$/.test(keepFrom) ? buildAdvanceSlotSql(keepFrom) : ''}
  */
 function buildAdvanceSlotSql(segment: string): string {
   const start = `('${segment.slice(8, 16)}/' || to_hex(${parseInt(segment.slice(16), 16)} * ${SEGMENT_BYTES}))::pg_lsn`;
-  return `SELECT pg_replication_slot_advance(slot_name, ${start}) FROM ${SLOT} AND restart_lsn < ${start};`;
+  return `SELECT pg_replication_slot_advance(slot_name, ${start}) FROM ${FROM_RECEIVER_SLOT} AND restart_lsn < ${start};`;
 }
 
 /** The JSON that the SQL of `buildExaminationSql` prints. */
@@ -129,7 +129,7 @@ ${READ_WAL_END}
 \\set libc \`${PRINT_LIBC_COMMAND}\`
 \\if :{?limit_mb}
 \\else
-  SELECT setting AS limit_mb FROM ${LIMIT} \\gset
+  SELECT setting AS limit_mb FROM ${FROM_WAL_LIMIT_SETTING} \\gset
 \\endif
 \\o /dev/null
 ${[0.1, 0.5, 3].map((seconds) => `SELECT pg_sleep(${seconds}) WHERE NOT ${isCurrent};`).join('\n')}
@@ -153,6 +153,6 @@ SELECT json_build_object(
 
 /** Drops the slot and the role. `max_slot_wal_keep_size` is left alone, since the user may have set it. */
 export const REMOVAL_SQL = `
-SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT};
+SELECT pg_drop_replication_slot(slot_name) FROM ${FROM_RECEIVER_SLOT};
 DROP ROLE IF EXISTS ${RECEIVER_ROLE};
 SELECT pg_reload_conf();`;

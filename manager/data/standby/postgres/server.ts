@@ -93,8 +93,15 @@ export async function examinePrimary(exec: PrimaryExec, id: string, knownHistory
 async function examineOffline(exec: PrimaryExec): Promise<PrimaryExamination | undefined> {
   const [port, setting = ''] = (await exec(toShellCommand(EXAMINE_OFFLINE_SCRIPT), '')).output.split('|');
   const rule = sql.parseRule(setting);
-  const unknown = { lagBytes: 0, hasGap: false, history: '', hasDiverged: false, dataBytes: 0, logicalSlots: [] };
-  return rule && { rule, replica: undefined, port: Number(port), obstacle: '', ...unknown };
+  const unmeasuredFields = {
+    lagBytes: 0,
+    hasGap: false,
+    history: '',
+    hasDiverged: false,
+    dataBytes: 0,
+    logicalSlots: [],
+  };
+  return rule && { rule, replica: undefined, port: Number(port), obstacle: '', ...unmeasuredFields };
 }
 
 const isValidName = (text: string): boolean => /^\w{1,63}$/.test(text);
@@ -191,10 +198,12 @@ export function buildStandbyProgram(
   primary: ContainerSpec,
   { id, host, port, passwordFile }: { id: string; host: string; port: number; passwordFile: string },
 ): Pick<ContainerSpec, 'command' | 'args' | 'env'> {
-  const follow = toShellCommand(STANDBY_SCRIPT, id, host, port, limits.standby_silence_ms, passwordFile);
+  const standbyCommand = toShellCommand(STANDBY_SCRIPT, id, host, port, limits.standby_silence_ms, passwordFile);
   const args = primary.args.length > 0 ? primary.args : ['postgres'];
   const env = primary.env.filter((variable) => !variable.startsWith('POSTGRES_'));
-  return needsEntryPoint(primary) ? { command: [], args: [...follow, ...args], env } : { command: follow, args, env };
+  return needsEntryPoint(primary)
+    ? { command: [], args: [...standbyCommand, ...args], env }
+    : { command: standbyCommand, args, env };
 }
 
 /**
@@ -203,9 +212,9 @@ export function buildStandbyProgram(
  * point, which may need the primary's secrets, or may ignore its arguments.
  */
 export function needsEntryPoint({ args, mounts, project_mounts, configs }: ContainerSpec): boolean {
-  const supplied = [
+  const mountedPaths = [
     ...[...mounts.filter(({ type }) => type !== 'tmpfs'), ...project_mounts].map(({ target }) => target),
     ...configs.map(({ file }) => file?.name ?? ''),
   ].flatMap((target) => (target === '' ? [] : posix.resolve('/', target)));
-  return listSettingsPaths(args).some((path) => !supplied.some((target) => isWithinFolder(path, target)));
+  return listSettingsPaths(args).some((path) => !mountedPaths.some((target) => isWithinFolder(path, target)));
 }

@@ -15,7 +15,7 @@ import {
 import type { SyncRule } from '../pair.js';
 
 const SETTING = 'synchronous_standby_names';
-const SLOTS = `pg_replication_slots WHERE starts_with(slot_name, '${STANDBY_ROLE}_')`;
+const FROM_STANDBY_SLOTS = `pg_replication_slots WHERE starts_with(slot_name, '${STANDBY_ROLE}_')`;
 /** The value that the next start would use. The running server may not have read it yet. */
 const STORED_SETTING = `coalesce((SELECT setting FROM pg_file_settings WHERE name = '${SETTING}' ORDER BY seqno DESC LIMIT 1), '')`;
 /** Makes comparing and changing the setting atomic. */
@@ -38,8 +38,8 @@ export function buildAdmissionSql(id: string, password: string): string {
   return `
 \\o /dev/null
 ${buildReplicationRoleSql(STANDBY_ROLE, { password, logBytes: 0 })}
-SELECT pg_drop_replication_slot(slot_name) FROM ${SLOTS} AND slot_name <> ${slot} AND NOT active;
-SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${slot});
+SELECT pg_drop_replication_slot(slot_name) FROM ${FROM_STANDBY_SLOTS} AND slot_name <> ${slot} AND NOT active;
+SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELECT FROM ${FROM_STANDBY_SLOTS} AND slot_name = ${slot});
 \\o`;
 }
 
@@ -132,7 +132,7 @@ const buildFieldExpressions = (
   matches: knownFingerprint
     ? `${buildDigestBeforeSql(quoteLiteral(knownFingerprint.segment), knownFingerprint.end)} = ${quoteLiteral(knownFingerprint.digest)}`
     : 'true',
-  is_slot_lost: `EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${quoteLiteral(`${STANDBY_ROLE}_${id}`)} AND wal_status = 'lost')`,
+  is_slot_lost: `EXISTS (SELECT FROM ${FROM_STANDBY_SLOTS} AND slot_name = ${quoteLiteral(`${STANDBY_ROLE}_${id}`)} AND wal_status = 'lost')`,
   clone: 'application_name',
   flushed: 'flush_lsn',
   // The primary's position is read after the standby's. It is the insert position, since the replay of a segment switch
@@ -196,6 +196,6 @@ SELECT 'ALTER SYSTEM RESET ${SETTING}' WHERE ${STORED_SETTING} = ${formatRuleSet
 SELECT pg_reload_conf();`;
 
 export const REMOVAL_SQL = `
-SELECT pg_drop_replication_slot(slot_name) FROM ${SLOTS};
+SELECT pg_drop_replication_slot(slot_name) FROM ${FROM_STANDBY_SLOTS};
 DROP ROLE IF EXISTS ${STANDBY_ROLE};
 SELECT pg_reload_conf();`;

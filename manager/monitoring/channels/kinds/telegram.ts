@@ -3,7 +3,7 @@ import { truncateToBytes } from '../../../../lib/truncate.js';
 import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
 import type { ChannelDriver } from '../types.js';
 
-const BOT = /^(.*\/bot[^/]+)(?:\/sendMessage)?\/?$/i;
+const BOT_PATH = /^(.*\/bot[^/]+)(?:\/sendMessage)?\/?$/i;
 /** Telegram treats "@name" as a mention in plain text too. An invisible word joiner prevents that. */
 const MENTION = /(?<![\p{L}\p{N}_])@/gu;
 
@@ -11,12 +11,14 @@ export const telegram: ChannelDriver = {
   protocols: HTTP_PROTOCOLS,
   recognizes: ({ hostname }) => hostname === 'api.telegram.org',
   findUrlProblem: ({ pathname, searchParams }) =>
-    BOT.test(pathname) && searchParams.get('chat_id') ? undefined : 'it must end with /botTOKEN/sendMessage?chat_id=ID',
+    BOT_PATH.test(pathname) && searchParams.get('chat_id')
+      ? undefined
+      : 'it must end with /botTOKEN/sendMessage?chat_id=ID',
   minInterval: 3_000, // 20 a minute in a group
   send(attempt) {
     const { searchParams: query, pathname } = attempt.url;
     const url = new URL(attempt.url);
-    url.pathname = pathname.replace(BOT, '$1/sendMessage');
+    url.pathname = pathname.replace(BOT_PATH, '$1/sendMessage');
     url.search = '';
     const thread = query.get('message_thread_id');
     const body = JSON.stringify({

@@ -30,12 +30,12 @@ export const toLogOrigin = (task: Task): LogOrigin => ({
 
 /** Throws the errors of `TaskLogReader.read` and `LogLineFilter`. */
 export async function* searchEngineLogs(
-  source: LogReadDependencies & { sieve: LogLineFilter },
+  dependencies: LogReadDependencies & { sieve: LogLineFilter },
   task: Task,
   search: ValidatedLogSearch,
   signal: AbortSignal,
 ): AsyncGenerator<PartialSearchResponse> {
-  const batches = readMatchingLines(source, task, search, signal);
+  const batches = readMatchingLines(dependencies, task, search, signal);
   if (search.spans > 0) {
     yield { counts: await countPerSpan(batches, search) };
     return;
@@ -50,20 +50,25 @@ const getLineLimit = ({ limit, task_limit }: ValidatedLogSearch): number =>
   Math.min(limit || Infinity, task_limit || Infinity);
 
 async function* readMatchingLines(
-  source: LogReadDependencies & { sieve: LogLineFilter },
+  dependencies: LogReadDependencies & { sieve: LogLineFilter },
   task: Task,
   search: ValidatedLogSearch,
   signal: AbortSignal,
 ): AsyncGenerator<LogLine[]> {
   const { pattern, stdout, stderr, until: end } = search.filter;
   const { since: begin, until } = parseLogTimeRange(search.filter);
-  const purgedBefore = findPurgeCutoff(source.store.view.cluster()?.log_purges ?? [], task.service_name);
+  const purgedBefore = findPurgeCutoff(dependencies.store.view.cluster()?.log_purges ?? [], task.service_name);
   const since = purgedBefore > begin ? purgedBefore : begin;
   // The engine applies `tail` before our filters, so it can only be used without them. -1 means all lines.
   const canUseTail = search.newest_first && search.spans === 0 && pattern === '' && end === '' && stdout && stderr;
   const tail = canUseTail && getLineLimit(search) < Infinity ? getLineLimit(search) : -1;
-  for await (const batch of readExistingLines(source, task, { follow: false, tail, since, stdout, stderr }, signal)) {
-    const lines = await source.sieve(batch.filter(({ timestamp }) => timestamp >= since && timestamp < until));
+  for await (const batch of readExistingLines(
+    dependencies,
+    task,
+    { follow: false, tail, since, stdout, stderr },
+    signal,
+  )) {
+    const lines = await dependencies.sieve(batch.filter(({ timestamp }) => timestamp >= since && timestamp < until));
     yield lines.map((line) => ({ ...line, task_id: task.id, node_id: task.node_id }));
     if (batch.some(({ timestamp }) => timestamp >= until)) return;
   }
@@ -91,22 +96,22 @@ async function* readNewestFirst(
   lineLimit: number,
 ): AsyncGenerator<PartialSearchResponse> {
   const getLineBytes = ({ data }: LogLine): number => data.length + LINE_OVERHEAD_BYTES;
-  const last: LogLine[] = [];
+  const lastLines: LogLine[] = [];
   let [bytes, isTruncated] = [0, false];
   for await (const lines of batches) {
     for (const line of lines) {
-      last.push({ ...line, data: Buffer.from(line.data) }); // a copy, so that the whole read buffer is not retained
+      lastLines.push({ ...line, data: Buffer.from(line.data) }); // a copy, so that the whole read buffer is not retained
       bytes += getLineBytes(line);
     }
     let dropped = 0;
-    for (const line of last) {
-      if (last.length - dropped <= lineLimit && bytes <= limits.log_reversed_bytes_max) break;
+    for (const line of lastLines) {
+      if (lastLines.length - dropped <= lineLimit && bytes <= limits.log_reversed_bytes_max) break;
       bytes -= getLineBytes(line);
       dropped++;
     }
-    last.splice(0, dropped);
-    if (dropped > 0) isTruncated = last.length < lineLimit;
+    lastLines.splice(0, dropped);
+    if (dropped > 0) isTruncated = lastLines.length < lineLimit;
   }
-  const message = `${formatTaskName(task)}: only its last ${last.length} lines were read, since its node runs an older version`;
-  yield { lines: last.reverse(), missing: isTruncated ? [{ node_id: task.node_id, message }] : [] };
+  const message = `${formatTaskName(task)}: only its last ${lastLines.length} lines were read, since its node runs an older version`;
+  yield { lines: lastLines.reverse(), missing: isTruncated ? [{ node_id: task.node_id, message }] : [] };
 }

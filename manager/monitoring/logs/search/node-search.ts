@@ -20,9 +20,9 @@ import { formatNodeName } from '../../../rules/volumes/find.js';
 import type { StoreView } from '../../../store/types.js';
 import type { PartialSearchResponse, ValidatedLogSearch } from './request.js';
 
-const MESSAGE_BYTES = 1024;
+const MESSAGE_BYTES_MAX = 1024;
 /** A truncated line ends with a remark, which needs some room. */
-const LINE_BYTES = limits.log_line_bytes_max + 100;
+const LINE_BYTES_MAX = limits.log_line_bytes_max + 100;
 
 /**
  * The node is read no faster than the caller consumes. Throws the errors of `CallNode`, and NODE_CALL_BROKEN for an
@@ -34,15 +34,15 @@ export async function* searchNodeLogs(
   search: ValidatedLogSearch,
   signal: AbortSignal,
 ): AsyncGenerator<PartialSearchResponse> {
-  const check = createResponseValidator(view, nodeId, search);
+  const validate = createResponseValidator(view, nodeId, search);
   const responses = new PassThrough({ objectMode: true, highWaterMark: 0 });
   // A destroyed stream never calls back a writer that waits for room.
   let resume = (): void => undefined;
   responses.on('close', () => resume());
   const download = createSearchDecoder(async (response) => {
-    const found = check(response);
+    const validated = validate(response);
     if (responses.destroyed) return;
-    await new Promise<void>((resolve) => responses.write(found, (resume = () => resolve())));
+    await new Promise<void>((resolve) => responses.write(validated, (resume = () => resolve())));
   });
   let failure: { error: unknown } | undefined;
   void callNode(nodeId, 'logs-search', search, { signal, download })
@@ -61,9 +61,9 @@ function createResponseValidator(
   const { scope, filter, spans } = search;
   const { since, until } = parseLogTimeRange(filter);
   const node = formatNodeName(view, node_id);
-  const tasks = new Set<string>();
+  const announcedTaskIds = new Set<string>();
 
-  const stamp = is.rule('a time with nanoseconds', isStamp);
+  const timestampRule = is.rule('a time with nanoseconds', isStamp);
   const originFields = is.fields<LogOrigin>({
     task_id: is.name,
     node_id: is.anything, // the manager knows the node by its certificate
@@ -75,26 +75,28 @@ function createResponseValidator(
   const isRequestedTask = is.rule('a task of this node that was asked for', (origin: LogOrigin) => {
     const task = view.tasks.get(origin.task_id);
     if (task && (task.node_id !== node_id || task.service_name !== origin.service_name)) return false;
-    return scopeIncludesOrigin(scope, origin) && tasks.add(origin.task_id).size <= limits.log_search_tasks_max;
+    return (
+      scopeIncludesOrigin(scope, origin) && announcedTaskIds.add(origin.task_id).size <= limits.log_search_tasks_max
+    );
   });
-  const line = is.fields<LogLine>({
-    task_id: is.rule('a task that the node has named', (id) => tasks.has(id)),
+  const lineRule = is.fields<LogLine>({
+    task_id: is.rule('a task that the node has named', (id) => announcedTaskIds.has(id)),
     node_id: is.anything,
     timestamp: is.rule('a time in the period', (time) => isStamp(time) && time >= since && time < until),
     stream: is.oneOf(['stdout', 'stderr']),
-    data: is.rule(`${LINE_BYTES} bytes at most`, ({ length }) => length <= LINE_BYTES),
+    data: is.rule(`${LINE_BYTES_MAX} bytes at most`, ({ length }) => length <= LINE_BYTES_MAX),
   });
-  const gap = is.fields<LogGap>({
+  const gapRule = is.fields<LogGap>({
     node_id: is.anything,
     service_name: is.orEmpty(is.name),
-    since: stamp,
-    until: stamp,
+    since: timestampRule,
+    until: timestampRule,
     cause: is.anything,
   });
   const response = is.fields<SearchLogsResponse>({
     origins: is.list((origin, field) => originFields(origin, field) ?? isRequestedTask(origin, field), Infinity),
-    lines: is.list(line, spans > 0 ? 0 : Infinity),
-    gaps: is.list(gap, Infinity),
+    lines: is.list(lineRule, spans > 0 ? 0 : Infinity),
+    gaps: is.list(gapRule, Infinity),
     missing: is.anything,
     counts: is.rule('a count for each span', ({ length }) => length === 0 || length === spans),
     notes: is.anything,
@@ -108,7 +110,7 @@ function createResponseValidator(
     }
     const withNodeId = <Item>(items: Item[]): Item[] => items.map((item) => ({ ...item, node_id }));
     const prefixWithNode = (text: string): string =>
-      truncateToBytes(text.includes(node) ? text : `${node}: ${text}`, MESSAGE_BYTES);
+      truncateToBytes(text.includes(node) ? text : `${node}: ${text}`, MESSAGE_BYTES_MAX);
     return {
       origins: withNodeId(received.origins),
       lines: withNodeId(received.lines),

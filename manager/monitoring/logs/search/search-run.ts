@@ -47,7 +47,7 @@ interface SearchTarget {
 const EMPTY_RESPONSE: SearchLogsResponse = { origins: [], lines: [], gaps: [], missing: [], counts: [], notes: [] };
 
 export class LogSearchRun {
-  readonly #source: LogSearchDependencies;
+  readonly #dependencies: LogSearchDependencies;
   readonly #search: ValidatedLogSearch;
   readonly #reader: LogReader<SearchLogsResponse>;
   /** The targets that are being read, by the controller that aborts each. */
@@ -58,7 +58,7 @@ export class LogSearchRun {
   readonly #reportedFailures = new Set<string>();
 
   constructor(source: LogSearchDependencies, search: ValidatedLogSearch, reader: LogReader<SearchLogsResponse>) {
-    this.#source = source;
+    this.#dependencies = source;
     this.#search = search;
     this.#reader = reader;
     this.#counts = new Array<number>(search.spans).fill(0);
@@ -66,7 +66,7 @@ export class LogSearchRun {
 
   /** Throws LOG_PATTERN_INVALID, LOG_PATTERN_SLOW, LIMIT_REACHED. */
   async run(): Promise<void> {
-    const { store, clock } = this.#source;
+    const { store, clock } = this.#dependencies;
     const search = this.#search;
     const lineFilter = createLineFilter(await compilePattern(search.filter), clock);
     const { places: targets, older: olderNodes } = this.#listTargets(lineFilter);
@@ -88,7 +88,7 @@ export class LogSearchRun {
   }
 
   #listTargets(lineFilter: LogLineFilter): { places: SearchTarget[]; older: Node[] } {
-    const { store, callNode } = this.#source;
+    const { store, callNode } = this.#dependencies;
     const { view } = store;
     const search = this.#search;
     const listMatchingTasks = ({ id }: Node): Task[] =>
@@ -101,13 +101,13 @@ export class LogSearchRun {
       (parseLogStamp(node.status.down_since) ?? search.filter.since) < search.filter.since &&
       listMatchingTasks(node).length === 0;
     const nodes = [...view.nodes.values()].filter((node) => node.description && !wasDownThroughout(node));
-    const byVersion = groupBy(nodes, (node) => (getNodeLevel(node) >= KEPT_LOGS_LEVEL ? 'keeping' : 'older'));
-    const olderNodes = byVersion.get('older') ?? [];
-    const nodeTargets = (byVersion.get('keeping') ?? []).map((node): SearchTarget => ({
+    const nodesByCapability = groupBy(nodes, (node) => (getNodeLevel(node) >= KEPT_LOGS_LEVEL ? 'keeping' : 'older'));
+    const olderNodes = nodesByCapability.get('older') ?? [];
+    const nodeTargets = (nodesByCapability.get('keeping') ?? []).map((node): SearchTarget => ({
       node,
       read: (signal) => searchNodeLogs({ callNode, view }, node.id, search, signal),
     }));
-    const source = { ...this.#source, sieve: lineFilter };
+    const source = { ...this.#dependencies, sieve: lineFilter };
     /** A search for the proxies' HTTP request logs (`filter.requests`) finds nothing in engines. */
     const engineTargets = (search.filter.requests ? [] : olderNodes).flatMap((node) =>
       listMatchingTasks(node).map((task): SearchTarget => ({
@@ -139,7 +139,7 @@ export class LogSearchRun {
 
   /** Yields the lines of a target. The rest of its responses goes to the reader at once, and so does its failure. */
   async *#readTarget(target: SearchTarget): AsyncGenerator<LogLine[]> {
-    const { store, clock } = this.#source;
+    const { store, clock } = this.#dependencies;
     const { id: nodeId } = target.node;
     const release = this.#reader.connections?.acquire();
     const stop = new AbortController();
@@ -182,7 +182,7 @@ export class LogSearchRun {
 
   /** Returns a filter for the lines of one target. A node that has just come back may not know of a purge yet. */
   #createPurgeFilter(): (origins: SearchLogsResponse['origins'], lines: LogLine[]) => LogLine[] {
-    const purges = this.#source.store.view.cluster()?.log_purges ?? [];
+    const purges = this.#dependencies.store.view.cluster()?.log_purges ?? [];
     const { since } = parseLogTimeRange(this.#search.filter);
     const purged = new Map<string, LogStamp>();
     return (origins, lines) => {
@@ -203,7 +203,7 @@ export class LogSearchRun {
   /** The store knows of a dead node long before its connection ends. */
   #abortUnreachableTargets(): void {
     for (const [stop, { node }] of this.#openTargets) {
-      const unreachableError = findNodeAwayError(this.#source.store.view, node.id, getNodeName(node));
+      const unreachableError = findNodeAwayError(this.#dependencies.store.view, node.id, getNodeName(node));
       if (unreachableError) stop.abort(unreachableError);
     }
   }
@@ -218,12 +218,13 @@ export class LogSearchRun {
     await this.#sendResponse({ missing: [{ node_id: node.id, message }] });
   }
 
-  async #sendResponse(found: PartialSearchResponse): Promise<void> {
-    if (!isEmpty(found)) await this.#reader.send({ ...EMPTY_RESPONSE, ...found });
+  async #sendResponse(response: PartialSearchResponse): Promise<void> {
+    if (!isEmpty(response)) await this.#reader.send({ ...EMPTY_RESPONSE, ...response });
   }
 }
 
-const isEmpty = (found: PartialSearchResponse): boolean => Object.values(found).every(({ length }) => length === 0);
+const isEmpty = (response: PartialSearchResponse): boolean =>
+  Object.values(response).every(({ length }) => length === 0);
 
 function describeOlderNodes(olderNodes: readonly Node[]): string {
   const names = formatShortList(olderNodes.map(getNodeName).sort());

@@ -4,7 +4,7 @@
  */
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
-const TYPES = { create: 'grant.created', update: 'grant.used', remove: 'grant.removed' } as const;
+const ENTRY_TYPES = { create: 'grant.created', update: 'grant.used', remove: 'grant.removed' } as const;
 
 export function deriveGrantEntries({
   action,
@@ -12,7 +12,7 @@ export function deriveGrantEntries({
 }: StoreEventOfKind<'grant'>): TimelineEntryDraft[] {
   return [
     {
-      type: TYPES[action],
+      type: ENTRY_TYPES[action],
       subject: { kind: 'grant', id, name },
       facts: { role, credential, stacks: stacks.join(', ') },
     },

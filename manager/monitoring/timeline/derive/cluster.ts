@@ -77,9 +77,9 @@ export function deriveClusterEntries(
     const { from, to } = current.last_outage;
     entries.push({ subject, type: 'cluster.outage', facts: { from, to }, affected: listAllNames(view) });
   }
-  const purges = new Map(old.log_purges.map(({ service_name, until }) => [service_name, until]));
+  const oldPurgeTimes = new Map(old.log_purges.map(({ service_name, until }) => [service_name, until]));
   for (const { service_name, until } of current.log_purges)
-    if (purges.get(service_name) !== until) entries.push(toPurgeEntry(view, service_name));
+    if (oldPurgeTimes.get(service_name) !== until) entries.push(toPurgeEntry(view, service_name));
   const [hostsBefore, hostsAfter] = [getMaintenanceHosts(old), getMaintenanceHosts(current)];
   for (const host of hostsAfter)
     if (!hostsBefore.has(host)) entries.push({ subject, type: 'maintenance.started', facts: { host } });

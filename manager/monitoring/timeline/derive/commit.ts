@@ -18,7 +18,7 @@ import { deriveClusterEntries } from './cluster.js';
 import { deriveDnsZoneEntries } from './dns.js';
 import { toDockerEvent } from './docker-events.js';
 import { deriveNodeEntries } from './nodes.js';
-import { deriveNetworkEntries, derivePayloadEntries, deriveVariableEntries } from './resources.js';
+import { deriveNetworkEntries, deriveSecretOrConfigEntries, deriveVariableEntries } from './resources.js';
 import { deriveRunEntries } from './runs.js';
 import { deriveDeployEntries, deriveServiceEntries, deriveTaskEntries } from './services.js';
 import { deriveStackBackupEntries } from './stack-backups.js';
@@ -69,7 +69,7 @@ function deriveEventEntries(event: StoreEvent, context: DerivationContext): Time
       return deriveNodeEntries(event, context);
     case 'secret':
     case 'config':
-      return derivePayloadEntries(event);
+      return deriveSecretOrConfigEntries(event);
     case 'network':
       return deriveNetworkEntries(event);
     case 'volume':

@@ -13,7 +13,7 @@ import { isPayloadListed, isPayloadRemoved } from '../../../store/references.js'
 import type { StoreEvent } from '../../../store/types.js';
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
-type PayloadEvent = StoreEventOfKind<'secret' | 'config'>;
+type SecretOrConfigEvent = StoreEventOfKind<'secret' | 'config'>;
 
 const labelDiffRules = at('labels', mapping(STACK_LABEL));
 
@@ -30,7 +30,7 @@ const getSubjectFields = (
  * recovered. Users see a removal when they ask for it, and a creation when it is recovered.
  */
 export function toUserVisibleEvent(
-  event: PayloadEvent,
+  event: SecretOrConfigEvent,
 ): { action: StoreEvent['action']; object: Secret | Config } | undefined {
   const { action, object } = event;
   if (action !== 'update') return isPayloadListed(object) ? event : undefined;
@@ -38,7 +38,7 @@ export function toUserVisibleEvent(
   return isPayloadRemoved(object) ? { action: 'remove', object: event.old } : event;
 }
 
-export function derivePayloadEntries(event: PayloadEvent): TimelineEntryDraft[] {
+export function deriveSecretOrConfigEntries(event: SecretOrConfigEvent): TimelineEntryDraft[] {
   const { kind } = event;
   const visible = toUserVisibleEvent(event);
   if (!visible) return [];

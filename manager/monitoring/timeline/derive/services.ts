@@ -27,7 +27,7 @@ export function deriveServiceEntries(
 ): TimelineEntryDraft[] {
   const { id, spec } = event.object;
   const stack = spec.labels[STACK_LABEL] ?? '';
-  const deploy = findAdvancedDeploy(context, stack);
+  const deploy = findDeployInCommit(context, stack);
   const common = {
     subject: { kind: 'service', id, name: spec.name },
     service: spec.name,
@@ -124,7 +124,7 @@ function describeJobStart(old: Service | undefined, { job_status: run, run_skipp
 }
 
 /** Returns the deploy that writes the stack's services in this commit. */
-function findAdvancedDeploy({ events }: DerivationContext, stack: string): StackRevision | undefined {
+function findDeployInCommit({ events }: DerivationContext, stack: string): StackRevision | undefined {
   for (const event of events) {
     if (event.kind !== 'stack_revision' || event.action !== 'update' || event.object.stack !== stack) continue;
     if (event.object.steps_done > event.old.steps_done) return event.object;

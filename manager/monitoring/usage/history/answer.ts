@@ -21,7 +21,7 @@ import type { UsageArchive } from './archive.js';
 import { COARSE_TIER, FINE_TIER, YieldBudget, type UsagePointBlock } from './block.js';
 import { getMeasureColumns, PointAggregator, sumPoints } from './point.js';
 import { chooseTimeGrid, listRequestKeys, selectSeries, type TimeGrid, type UsageQuery } from './query.js';
-import { REQUEST_MEANS, REQUEST_PEAKS, TIME_UNIT } from './request-point.js';
+import { REQUEST_MEANS, REQUEST_PEAKS, LATENCY_UNIT_SECONDS } from './request-point.js';
 
 /** The points of the series with these keys, added up. In the column `maxColumn`, the maximum is taken instead. */
 interface SeriesSum {
@@ -49,17 +49,17 @@ export async function runUsageQuery(
     requestKeys: requestMeasureCount > 0 ? listRequestKeys(series, storedKeys) : [],
   }));
 
-  const routed = selected.filter(({ requestKeys }) => requestKeys.length > 0);
-  const lineCount = selected.length * resourceMeasureCount + routed.length * requestMeasureCount;
+  const seriesWithRequests = selected.filter(({ requestKeys }) => requestKeys.length > 0);
+  const lineCount = selected.length * resourceMeasureCount + seriesWithRequests.length * requestMeasureCount;
   const pointsPerLineMax = Math.floor(limits.usage_answer_points_max / lineCount);
   const points = Math.max(1, Math.min(query.points, pointsPerLineMax));
   const needsCoarseTier = coversAny(coarseRanges, since, fineRanges[0]?.start ?? Infinity);
-  const steps = chooseTimeGrid({ since, until, points }, needsCoarseTier ? COARSE_TIER.step : FINE_TIER.step);
-  const [tier, ranges] = steps.step % COARSE_TIER.step === 0 ? [COARSE_TIER, coarseRanges] : [FINE_TIER, fineRanges];
+  const grid = chooseTimeGrid({ since, until, points }, needsCoarseTier ? COARSE_TIER.step : FINE_TIER.step);
+  const [tier, ranges] = grid.step % COARSE_TIER.step === 0 ? [COARSE_TIER, coarseRanges] : [FINE_TIER, fineRanges];
 
   const yieldBudget = new YieldBudget();
   const createSum = (keys: string[], maxColumn?: number): SeriesSum | undefined =>
-    keys.length > 0 ? { keys, maxColumn, buckets: new PointAggregator(steps.count) } : undefined;
+    keys.length > 0 ? { keys, maxColumn, buckets: new PointAggregator(grid.count) } : undefined;
   const sums = selected.map((series) => ({
     ...series,
     resources: createSum(resourceMeasureCount > 0 ? series.keys : []),
@@ -67,11 +67,11 @@ export async function runUsageQuery(
   }));
   const allSums = sums.flatMap(({ resources, requests }) => [resources, requests]).filter((sum) => sum !== undefined);
   const neededKeys = new Set(allSums.flatMap(({ keys }) => keys));
-  for (const { start } of filterOverlapping(ranges, steps.start, until)) {
+  for (const { start } of filterOverlapping(ranges, grid.start, until)) {
     signal.throwIfAborted();
     const block = await archive.read(tier, start, (key) => neededKeys.has(key));
     for (const sum of allSums) {
-      addBlock(sum, block, steps, until);
+      addBlock(sum, block, grid, until);
       if (yieldBudget.shouldYield(sum.keys.length * block.steps)) await nextTurn();
     }
   }
@@ -82,14 +82,14 @@ export async function runUsageQuery(
         ? requests && buildRequestLine(requests.buckets, measure)
         : resources && buildResourceLine(resources.buckets, measure);
     series.push({ kind, name, stack, lines: measures.flatMap((measure) => buildLine(measure) ?? []) });
-    if (yieldBudget.shouldYield(steps.count * measures.length)) await nextTurn();
+    if (yieldBudget.shouldYield(grid.count * measures.length)) await nextTurn();
   }
-  const measured = series.filter(({ lines }) => lines.length > 0);
+  const nonEmptySeries = series.filter(({ lines }) => lines.length > 0);
   return {
-    start: formatRfc3339(steps.start),
-    step_seconds: steps.step / 1000,
-    points: steps.count,
-    series: measured.length > 0 || query.ref === '' ? measured : series,
+    start: formatRfc3339(grid.start),
+    step_seconds: grid.step / 1000,
+    points: grid.count,
+    series: nonEmptySeries.length > 0 || query.ref === '' ? nonEmptySeries : series,
   };
 }
 
@@ -146,9 +146,13 @@ function buildLatencyLine(buckets: PointAggregator): UsageLine | undefined {
     buckets.listValues(REQUEST_MEANS.timed),
     buckets.listValues(REQUEST_MEANS.waited),
   ];
-  const means = timedRate.map((count, i) => (count > 0 ? ((latencySumRate[i] ?? NaN) * TIME_UNIT) / count : NaN));
+  const means = timedRate.map((count, i) =>
+    count > 0 ? ((latencySumRate[i] ?? NaN) * LATENCY_UNIT_SECONDS) / count : NaN,
+  );
   // Rounding may put a mean above its peak.
-  const peaks = buckets.listValues(REQUEST_PEAKS.latency).map((peak, i) => Math.max(peak * TIME_UNIT, means[i] ?? NaN));
+  const peaks = buckets
+    .listValues(REQUEST_PEAKS.latency)
+    .map((peak, i) => Math.max(peak * LATENCY_UNIT_SECONDS, means[i] ?? NaN));
   const line = { measure: 'latency', means, peaks, limits: [] };
   return withOverallStats(line, (i) => (timedRate[i] ?? 0) * buckets.getMinutes(i, REQUEST_MEANS.timed));
 }

@@ -16,18 +16,18 @@ import { buildRequestPoint } from './request-point.js';
 
 export function buildMinuteBlock({ at, nodes, services, requests }: MinuteUsage, view: StoreView): UsagePointBlock {
   const block = new UsagePointBlock({ start: at, step: MINUTE, covered: Buffer.of(1) });
-  const measured = [...nodes].flatMap(([id, minute]) => {
+  const measuredNodes = [...nodes].flatMap(([id, minute]) => {
     const node = view.nodes.get(id);
     return node ? [{ node, ...minute }] : [];
   });
-  for (const [name, namesakes] of groupBy(measured, ({ node }) => getNodeName(node))) {
-    for (const { node, mean, peak, last } of namesakes) {
+  for (const [name, sameNameNodes] of groupBy(measuredNodes, ({ node }) => getNodeName(node))) {
+    for (const { node, mean, peak, last } of sameNameNodes) {
       const disks = [last.engine_disk, last.state_disk].flatMap((disk) => (disk?.total ? [disk] : []));
       const [disk] = disks.sort((a, b) => b.used / b.total - a.used / a.total);
       const cpu = (node.description?.resources?.nano_cpus ?? 0) / 1e9 || undefined;
       const limit = { cpu, memory: last.memory_total, disk: disk?.total };
       const points = buildMinutePoint({ ...mean, disk: disk?.used }, { ...peak, disk: disk?.used }, limit);
-      block.chunks.set(buildSeriesKey('node', namesakes.length > 1 ? node.id : name), { stack: '', points });
+      block.chunks.set(buildSeriesKey('node', sameNameNodes.length > 1 ? node.id : name), { stack: '', points });
     }
   }
   for (const [id, { mean, peak }] of services) {

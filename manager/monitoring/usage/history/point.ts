@@ -37,29 +37,29 @@ export function buildMinutePoint(mean: MeasureValues, peak: MeasureValues, limit
   );
 }
 
-const MISSING = 0;
-const ZERO = 1;
+const MISSING_CODE = 0;
+const ZERO_CODE = 1;
 /**
  * A value is encoded as a float with 6 bits of exponent and 10 of fraction: from 2^-16 to 2^48, exact to 1 part in
  * 2,048.
  */
 const DROPPED_BITS = 13;
-const LOWEST = (127 - 16) << 10;
-const float = new Float32Array(1);
-const bits = new Uint32Array(float.buffer);
+const LOWEST_EXPONENT_OFFSET = (127 - 16) << 10;
+const scratchFloat = new Float32Array(1);
+const scratchBits = new Uint32Array(scratchFloat.buffer);
 
 /** NaN is encoded as a missing value. */
 export function encodeValue(value: number): number {
-  if (Number.isNaN(value)) return MISSING;
-  float[0] = Math.max(value, 0);
-  const rounded = ((bits[0] ?? 0) + 2 ** (DROPPED_BITS - 1)) >>> DROPPED_BITS;
-  return Math.min(Math.max(rounded - LOWEST, ZERO), 0xffff);
+  if (Number.isNaN(value)) return MISSING_CODE;
+  scratchFloat[0] = Math.max(value, 0);
+  const rounded = ((scratchBits[0] ?? 0) + 2 ** (DROPPED_BITS - 1)) >>> DROPPED_BITS;
+  return Math.min(Math.max(rounded - LOWEST_EXPONENT_OFFSET, ZERO_CODE), 0xffff);
 }
 
 export function decodeValue(code: number): number {
-  if (code <= ZERO) return code === ZERO ? 0 : NaN;
-  bits[0] = (code + LOWEST) << DROPPED_BITS;
-  return float[0] ?? NaN;
+  if (code <= ZERO_CODE) return code === ZERO_CODE ? 0 : NaN;
+  scratchBits[0] = (code + LOWEST_EXPONENT_OFFSET) << DROPPED_BITS;
+  return scratchFloat[0] ?? NaN;
 }
 
 /**
@@ -86,8 +86,8 @@ export class PointAggregator {
       column < POINT_WIDTH;
       column++, from++, to++
     ) {
-      const code = points[from] ?? MISSING;
-      if (code === MISSING) continue;
+      const code = points[from] ?? MISSING_CODE;
+      if (code === MISSING_CODE) continue;
       weights[to] = (weights[to] ?? 0) + minutes;
       const before = values[to] ?? 0;
       values[to] = column < PEAKS_OFFSET ? before + decodeValue(code) * minutes : Math.max(before, decodeValue(code));
@@ -134,8 +134,8 @@ export function sumPoints(series: readonly Uint16Array[], steps: number, maxColu
     for (let column = MEANS_OFFSET; column < POINT_WIDTH; column++) {
       let [total, knownCount] = [0, 0];
       for (const points of parts) {
-        const code = points[at + column] ?? MISSING;
-        if (code === MISSING) continue;
+        const code = points[at + column] ?? MISSING_CODE;
+        if (code === MISSING_CODE) continue;
         if (column === maxColumn) total = Math.max(total, decodeValue(code));
         else total += decodeValue(code) * (column < PEAKS_OFFSET ? getMinutes(points) / minutes : 1);
         knownCount++;

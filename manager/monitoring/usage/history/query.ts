@@ -79,11 +79,11 @@ export function chooseTimeGrid(
     const start = roundDown(since, step);
     return { start, step, count: Math.ceil((until - start) / step) };
   };
-  const round = ROUND_MINUTES.map((minutes) => withStep(minutes * MINUTE));
+  const roundGrids = ROUND_MINUTES.map((minutes) => withStep(minutes * MINUTE));
   const start = roundDown(since, DAY);
   const step = Math.ceil((until - start) / points / DAY) * DAY;
   const inDays = { start, step, count: Math.ceil((until - start) / step) };
-  return round.find(({ step, count }) => step % unit === 0 && count <= points) ?? inDays;
+  return roundGrids.find(({ step, count }) => step % unit === 0 && count <= points) ?? inDays;
 }
 
 /** A series of the response: the sum of the stored series with these keys. */
@@ -122,9 +122,9 @@ export function selectSeries(
     stack,
     keys: [key],
   }));
-  const members = groupBy(singleSeries, ({ stack }) => stack);
-  members.delete('');
-  const stacks = [...members].map(([name, services]): SelectedSeries => ({
+  const servicesByStack = groupBy(singleSeries, ({ stack }) => stack);
+  servicesByStack.delete('');
+  const stacks = [...servicesByStack].map(([name, services]): SelectedSeries => ({
     kind: 'stack',
     name,
     stack: '',
@@ -137,12 +137,15 @@ export function selectSeries(
     const node = kind === 'node' && view.nodes.get(name);
     return node ? getNodeName(node) : name;
   };
-  const named = all.filter((series) => getDisplayName(series) === ref);
-  if (named.length > 0)
-    return named.flatMap((series) => [series, ...((series.kind === 'stack' && members.get(ref)) || [])]);
+  const matchingByName = all.filter((series) => getDisplayName(series) === ref);
+  if (matchingByName.length > 0)
+    return matchingByName.flatMap((series) => [
+      series,
+      ...((series.kind === 'stack' && servicesByStack.get(ref)) || []),
+    ]);
   const key = listKeysForId(view, ref, kinds).find((each) => known.has(each));
-  const found = singleSeries.filter(({ keys }) => keys[0] === key);
-  if (found.length > 0) return found;
+  const matchingById = singleSeries.filter(({ keys }) => keys[0] === key);
+  if (matchingById.length > 0) return matchingById;
   const suggestion = suggestName(
     ref,
     all.map(({ name }) => name),

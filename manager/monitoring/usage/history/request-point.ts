@@ -26,7 +26,7 @@ export const REQUEST_PEAKS = { requests: PEAKS_OFFSET, errors: PEAKS_OFFSET + 1,
  * Latencies are stored in microseconds. In seconds, a few fast requests would be below the smallest value that a point
  * can hold.
  */
-export const TIME_UNIT = 1e-6;
+export const LATENCY_UNIT_SECONDS = 1e-6;
 
 export function buildRequestPoint({ mean, periods }: RequestMinute): Uint16Array {
   const point = new Uint16Array(POINT_WIDTH);
@@ -35,11 +35,11 @@ export function buildRequestPoint({ mean, periods }: RequestMinute): Uint16Array
   point[REQUEST_MEANS.requests] = encodeValue(mean.requests);
   point[REQUEST_MEANS.errors] = encodeValue(mean.errors);
   point[REQUEST_MEANS.timed] = encodeValue(mean.timed);
-  point[REQUEST_MEANS.waited] = encodeValue(mean.waited / TIME_UNIT);
+  point[REQUEST_MEANS.waited] = encodeValue(mean.waited / LATENCY_UNIT_SECONDS);
   point[REQUEST_PEAKS.requests] = encodePeak(periods.map(({ requests }) => requests));
   point[REQUEST_PEAKS.errors] = encodePeak(periods.map(({ errors }) => errors));
   point[REQUEST_PEAKS.latency] = encodePeak(
-    periods.flatMap((period) => computeMeanLatency(period) ?? []).map((time) => time / TIME_UNIT),
+    periods.flatMap((period) => computeMeanLatency(period) ?? []).map((time) => time / LATENCY_UNIT_SECONDS),
   );
   return point;
 }

@@ -27,7 +27,7 @@ export class AcmeSession {
   readonly #mutex = new Mutex();
   #directory: { content: Promise<AcmeDirectory>; until: Millis } | undefined;
   #nonce: string | undefined;
-  #lastOutage: AuthorityFailure | undefined;
+  #lastUnavailableError: AuthorityFailure | undefined;
 
   constructor(settings: AcmeSettings, clock: Clock, signal: AbortSignal) {
     this.#settings = settings;
@@ -74,13 +74,14 @@ export class AcmeSession {
 
   /** If one request finds the authority unavailable, the requests queued behind it fail with the same error. */
   #runExclusive(request: () => Promise<OutboundResponse>): Promise<OutboundResponse> {
-    const outageBefore = this.#lastOutage;
+    const errorWhenQueued = this.#lastUnavailableError;
     return this.#mutex.run(async () => {
-      if (this.#lastOutage && this.#lastOutage !== outageBefore) throw this.#lastOutage;
+      if (this.#lastUnavailableError && this.#lastUnavailableError !== errorWhenQueued)
+        throw this.#lastUnavailableError;
       try {
         return this.#requireSuccess(await request());
       } catch (error) {
-        if (error instanceof AuthorityFailure && error.kind === 'unavailable') this.#lastOutage = error;
+        if (error instanceof AuthorityFailure && error.kind === 'unavailable') this.#lastUnavailableError = error;
         throw error;
       }
     });

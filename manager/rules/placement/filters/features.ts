@@ -27,7 +27,7 @@ const checksRoutedPort = ({ spec: { ready }, ports, route_ports }: Task): boolea
 export const createFeatureLevelFilter =
   (features: FeatureDetector): PlacementFilter =>
   (task) => {
-    const used = [
+    const usedFeatures = [
       // The task's confinement (the restrictions of the role `deploy`) is exempt: an older node enforces the parts that
       // it knows. That node may have the task's data, so it must still get the task. `prepared_ahead` is exempt too: it
       // only needs the node to keep a task `ready`, which every version does.
@@ -35,18 +35,18 @@ export const createFeatureLevelFilter =
       ...(checksRoutedPort(task) ? [READY_BY_ROUTE] : []),
       ...(hasForeignTemplate(task.spec.container_spec) ? [FOREIGN_TEMPLATES] : []),
     ];
-    used.sort((a, b) => b.level - a.level);
-    const needed = used[0]?.level;
-    if (needed === undefined) return undefined;
+    usedFeatures.sort((a, b) => b.level - a.level);
+    const neededLevel = usedFeatures[0]?.level;
+    if (neededLevel === undefined) return undefined;
     const formatFeaturesAbove = (level: number): string =>
-      used.flatMap((feature) => (feature.level > level ? feature.name : [])).join(', ');
+      usedFeatures.flatMap((feature) => (feature.level > level ? feature.name : [])).join(', ');
     return {
       key: formatFeaturesAbove(0),
       dependsOnNodeOnly: true,
-      fits: ({ node }) => getNodeLevel(node) >= needed,
+      fits: ({ node }) => getNodeLevel(node) >= neededLevel,
       listRejections: ({ node }) => [
-        `its swarmd is too old for ${formatFeaturesAbove(getNodeLevel(node))}: it has feature level ${getNodeLevel(node)}, and needs level ${needed}`,
+        `its swarmd is too old for ${formatFeaturesAbove(getNodeLevel(node))}: it has feature level ${getNodeLevel(node)}, and needs level ${neededLevel}`,
       ],
-      explain: (count) => `swarmd too old for ${formatFeaturesAbove(needed - 1)} on ${formatNodeCount(count)}`,
+      explain: (count) => `swarmd too old for ${formatFeaturesAbove(neededLevel - 1)} on ${formatNodeCount(count)}`,
     };
   };
