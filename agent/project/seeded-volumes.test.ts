@@ -38,7 +38,7 @@ function rig(t: TestContext) {
   const volume = { Name: 'v', Driver: 'local', Mountpoint: top, Labels: null, Options: null };
   const marks: string[] = [];
   const work = {
-    engine: { named: () => Promise.resolve(volume) },
+    engine: { findVolume: () => Promise.resolve(volume) },
     mark: (_: string, mark: string, replaces?: string) => {
       marks.push(mark);
       return writeMark(volume, mark, replaces);
