@@ -3,7 +3,7 @@ import test from 'node:test';
 import { SimClock, type Clock } from '../lib/clock.js';
 import { setResponseTimeout } from './pause.js';
 
-test('afterListening: a timeout does not end because this process stood still', async () => {
+test('setResponseTimeout: a timeout does not end because this process stood still', async () => {
   const clock = new SimClock();
   const stalls = [5_000];
   const stalling: Clock = {

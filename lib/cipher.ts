@@ -35,10 +35,10 @@ export interface Cipher {
 
 /** The data is sealed with a missing key, so the log and the keys do not belong together. */
 export class MissingSealKeyError extends Error {
-  override readonly name = 'SealedElse';
+  override readonly name = 'MissingSealKeyError';
 }
 
 /** The data was modified, or was sealed for another record. */
 export class BrokenSealError extends Error {
-  override readonly name = 'SealBroken';
+  override readonly name = 'BrokenSealError';
 }

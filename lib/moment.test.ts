@@ -10,7 +10,7 @@ test('moment: a day must exist in its month', () => {
   assert.equal(parsePointInTime('2026-02', 0), Date.UTC(2026, 1));
 });
 
-test('momentOf takes seconds since 1970, but no number that looks like a time of day, a year or a date', () => {
+test('parsePointInTime takes seconds since 1970, but no number that looks like a time of day, a year or a date', () => {
   assert.deepEqual(
     ['0', '1', '1767225600.25'].map((text) => parsePointInTime(text, 0)),
     [0, 1000, 1767225600250],

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { isSameMessage } from './objects.js';
 
-test('sameMessage agrees with isDeepStrictEqual', () => {
+test('isSameMessage agrees with isDeepStrictEqual', () => {
   const values = (): unknown[] => [
     ...[null, undefined, 0, -0, NaN, '', '0', false, [], [0], [0, 1], [[]], [{}], {}, { length: 0 }],
     ...[{ a: undefined }, { b: undefined }, { a: 1 }, { a: 1, b: 2 }, { b: 2, a: 1 }, { a: { b: [1] } }],

@@ -52,7 +52,7 @@ test('test file: no test downloads Node.js, whatever the environment of the run 
   const mirror = JSON.stringify(new URL('../cli/hosts/runtime/origin.js', import.meta.url));
   const { file, told } = await started(
     t,
-    `throw new Error('mirror: ' + (await import(${mirror})).nodejsOrigin(process.env));`,
+    `throw new Error('mirror: ' + (await import(${mirror})).getNodejsOrigin(process.env));`,
   );
   await file.ended;
   assert.match(JSON.stringify(told.at(-1)), /mirror: off/);

@@ -3,7 +3,7 @@
  * from it.
  */
 export class TemplateError extends Error {
-  override readonly name = 'TemplateFault';
+  override readonly name = 'TemplateError';
   /** The offset in the template's source. */
   readonly at: number;
 

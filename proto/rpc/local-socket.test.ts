@@ -272,7 +272,7 @@ test('an error shows whether a call without an answer may have been executed', a
   const silence = (calls: ControlClient, ref: string, timeoutMs = 60_000): Promise<unknown> =>
     local.unary(calls, 'GetNode', { ref }, { timeoutMs }).then(() => assert.fail(), local.classifyUnansweredCall);
   assert.equal(await silence(commands, ''), undefined, 'an answer, though it says the same of somebody else');
-  assert.deepEqual(await silence(commands, 'n1', 50), { sent: true, late: true });
+  assert.deepEqual(await silence(commands, 'n1', 50), { sent: true, timedOut: true });
 
   const mute = net.createServer().listen(join(dir, 'mute.sock'));
   const other = local.createLocalClient<ControlClient>('Control', join(dir, 'mute.sock'));
@@ -283,14 +283,14 @@ test('an error shows whether a call without an answer may have been executed', a
     for (const socket of sockets) socket.destroy();
     mute.close();
   });
-  assert.deepEqual(await silence(other, 'n1', 50), { sent: false, late: true });
+  assert.deepEqual(await silence(other, 'n1', 50), { sent: false, timedOut: true });
 
   const arrived = once(events, 'arrived');
   const cut = silence(commands, 'n1');
   await arrived;
   await server.close({ graceMs: 0 });
-  assert.deepEqual(await cut, { sent: true, late: false });
-  assert.deepEqual(await silence(commands, 'n1'), { sent: false, late: false }, `nobody listens at ${path}`);
+  assert.deepEqual(await cut, { sent: true, timedOut: false });
+  assert.deepEqual(await silence(commands, 'n1'), { sent: false, timedOut: false }, `nobody listens at ${path}`);
 });
 
 test('only its owner and group may open the socket', async (t) => {

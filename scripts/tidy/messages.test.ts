@@ -8,7 +8,7 @@ test('messages: product code may not decide by their text', () => {
   for (const code of [
     "status?.message.startsWith('waiting')",
     'BEGINNINGS.some((begin) => message.startsWith(begin))',
-    "messageOf(error).endsWith('gone')",
+    "getErrorMessage(error).endsWith('gone')",
     'task.status.err === STOPPED',
     'operation.progress?.step === STAGED',
     "message.split('. Warning: ')",

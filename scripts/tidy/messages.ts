@@ -25,10 +25,10 @@ const FOREIGN = new Set([
   '/endpoint .* already exists in network/i',
   '/is not connected to/',
   "'page not found'",
-  'CONFLICT',
+  'NETWORK_CONFLICT_PATTERN',
   'NAME_TAKEN',
-  'NO_SOCKET',
-  'VERSION_REFUSAL',
+  'NO_SOCKET_ERROR',
+  'VERSION_ERROR',
   // The system, Node.js and LevelDB
   '/EADDRINUSE/',
   '/EADDRNOTAVAIL/',
@@ -85,7 +85,7 @@ function textComparedIn(node: ts.Node): ts.Node | undefined {
 function isMessage(node: ts.Node): boolean {
   if (ts.isIdentifier(node)) return MESSAGE.test(node.text);
   if (ts.isPropertyAccessExpression(node)) return isMessage(node.name) || /\bprogress\??\.step$/.test(node.getText());
-  return ts.isCallExpression(node) && ts.isIdentifier(node.expression) && node.expression.text === 'messageOf';
+  return ts.isCallExpression(node) && ts.isIdentifier(node.expression) && node.expression.text === 'getErrorMessage';
 }
 
 /** The empty text is none: it says that there is no message. */

@@ -51,7 +51,7 @@ test('grouped: by role, and by a label that every object seems to have', () => {
   assert.deepEqual(titles('nonsense'), [['', 'a', 'b', 'c']]);
 });
 
-test('scaleOf: a few more tasks during an update do not turn chips into cells', () => {
+test('chooseScale: a few more tasks during an update do not turn chips into cells', () => {
   const places = (nodes: number, tasks: number) =>
     Array<NodeWithTasks>(nodes).fill({ node: node('a'), tasks: Array<TaskSummary>(tasks).fill(task('web', 'a')) });
   assert.equal(chooseScale(places(12, 12)), 'chips');
