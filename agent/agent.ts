@@ -459,7 +459,7 @@ export class Agent {
     // `live-restore`.
     const keepsContainers = await this.#options.engine.info().then(
       ({ liveRestore }) => liveRestore,
-      () => false, // an unneeded withdrawal ends when the engine is back
+      () => false, // if unknown, withdraw: that ends when the engine is back
     );
     await (keepsContainers ? this.#sessions?.announceEngineRestart() : this.#withdrawal?.run());
   }

@@ -17,7 +17,7 @@ export interface DataPathAddresses {
   local: string;
   /** Whether `local` is a temporary substitute for the intended address, which this host does not have yet. */
   isStandIn?: boolean;
-  /** Whether the user named an interface, whose address may change. */
+  /** Whether the user specified a network interface instead of an IP address. The interface's address may change. */
   isOfInterface?: boolean;
 }
 

@@ -35,7 +35,10 @@ export interface LocalNodeInfo {
   /** This node's public WireGuard key. */
   wireguardKey: string;
   encryption?: EncryptionStatus | undefined;
-  /** Why tasks in overlay networks, or in encrypted networks, cannot start on this node. "" if they can. */
+  /**
+   * Error messages that say why tasks cannot start on this node: `networks` for tasks in overlay networks, `encryption`
+   * for tasks in encrypted networks. "" means no error.
+   */
   problems: { networks: string; encryption: string };
   tlsInfo?: TlsInfoInput | undefined;
   /** The address at which this node serves the Docker API, or "". */
@@ -49,7 +52,7 @@ export interface LocalNodeInfo {
   /** The status of this node's reverse proxy for HTTP. */
   proxy?: ProxyStatus | undefined;
   dataPathMtu?: number;
-  /** The results of probing the overlay network paths to other nodes. */
+  /** Which other nodes this node can reach over the overlay networks, according to its probes. */
   paths?: PathStatus | undefined;
   /** Which services have run on this node with which writable volumes and folders. */
   writeRecords?: readonly WriteRecord[];

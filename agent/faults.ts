@@ -20,7 +20,10 @@ export interface FaultTrackerOptions {
   clock: Clock;
   /** Called when `confirmed` has changed. */
   onChange: () => void;
-  /** Must run the checks again. May be undefined if they run every few seconds anyway. */
+  /**
+   * Must run the checks again, so that they can confirm a new fault. May be undefined if they run every few seconds
+   * anyway.
+   */
   recheck?: () => void;
 }
 
@@ -92,8 +95,8 @@ export const createRetryingFault = (code: FaultCode, text: string): FaultKind =>
 
 /**
  * Returns the kind of fault for a missing optional component of the host. Networks still work without it, so it causes
- * no alert. `loss` says what does not work, and `packaging` describes the packages of the host's Linux distribution,
- * for the advice.
+ * no alert. The fault's text says what does not work. `packaging` describes the packages of the host's Linux
+ * distribution, for the advice.
  */
 export const createDegradedFault = (
   part: OptionalPartName,

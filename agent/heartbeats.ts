@@ -11,15 +11,18 @@ import type { Millis } from '../lib/clock.js';
 const SILENT_INTERVALS = 4;
 
 /**
- * Time is counted in calls of `tick`. There are no calls while this process is stalled, so the manager is not blamed
- * for that time.
+ * Measures time by counting calls of `tick`, not by the clock. While this process is stalled there are no calls, so our
+ * own stall does not make the manager look unresponsive.
  */
 export class HeartbeatPacer {
   /** How late the managers are in processing messages, as their last heartbeat response reported. */
   delay: Millis = 0;
   /** Half of the heartbeat period, so that one late heartbeat does no harm. */
   interval: Millis = 0;
-  /** The number of intervals since the oldest unanswered heartbeat, including the interval in which it was sent. */
+  /**
+   * The number of intervals since the oldest unanswered heartbeat, including the interval in which it was sent. 0 if no
+   * response is outstanding.
+   */
   #unansweredIntervals = 0;
   #skippedHeartbeats = 0;
 
@@ -31,7 +34,7 @@ export class HeartbeatPacer {
     return this.#unansweredIntervals > SILENT_INTERVALS + (2 * this.delay) / this.interval;
   }
 
-  /** Any message from the manager counts. */
+  /** Call it for any message from the manager, not only for heartbeat responses. */
   recordResponse(): void {
     this.#unansweredIntervals = 0;
   }

@@ -1,8 +1,8 @@
 /**
- * One connection to a manager, from the first packet to the end of its session. A session begins when the manager
- * accepts this node with a "welcome" message. If the manager takes too long, the connection is reported as slow, and
- * the agent may try another manager meanwhile. A slow connection is closed only if the manager's host does not answer,
- * or if the manager has sent nothing for a further PEER_SILENCE_MAX.
+ * One connection from this node's agent to a manager, from the first packet to the end of its session. A session begins
+ * when the manager accepts this node with a "welcome" message. If the manager takes too long, the connection is
+ * reported as slow, and the agent may try another manager meanwhile. A slow connection is closed only if the manager's
+ * host does not answer, or if the manager has sent nothing for a further PEER_SILENCE_MAX.
  */
 import { alignToTick } from '../lib/timer-alignment.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../lib/clock.js';
@@ -29,7 +29,9 @@ export interface ManagerConnectionEvents {
   onSlow(outcome: ConnectionOutcome): void;
   /** Called when a manager that was slow sends a message again. */
   onRecovered(): void;
-  /** Called once, also after `end`. No other call follows. */
+  /**
+   * Called exactly once when the connection ends, even if the caller ended it with `end`. No other callback follows.
+   */
   onEnd(outcome: ConnectionOutcome): void;
 }
 

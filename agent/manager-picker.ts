@@ -5,8 +5,9 @@
  * Attempts are made in rounds. A round tries each address once, without delay: first the leader that another manager
  * has named, then the known managers in their order, and last the manager that was just lost. After such a loss, the
  * order starts at a random position, so that the agents of one manager spread over the others. There is a growing
- * backoff only between rounds. So an agent finds another manager within milliseconds, unless a large cluster asks it to
- * wait. The effort stays bounded if managers redirect to each other, are dead, or have no leader.
+ * backoff only between rounds. So an agent finds another manager within milliseconds, unless the managers of a large
+ * cluster have asked agents to spread their reconnections over time. The effort stays bounded if managers redirect to
+ * each other, are dead, or have no leader.
  */
 import type { Backoff } from '../lib/backoff.js';
 import type { Millis } from '../lib/clock.js';

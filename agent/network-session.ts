@@ -1,9 +1,10 @@
 /**
  * Handles the network messages of the agent's session with a manager. It passes changes on to the node's networks and
- * proxy, acknowledges them once they are applied, and responds to diagnostic checks. It also reports standalone
+ * reverse proxy, acknowledges them once they are applied, and responds to diagnostic checks. It also reports standalone
  * containers (`docker run --network`), and the removed tasks to which the proxy still has open requests.
  *
- * If a change cannot be applied, the error is reported, and again after each retry for as long as the session lasts.
+ * If a change cannot be applied, the manager is sent the error. It is sent again after each failed retry, for as long
+ * as the session lasts.
  */
 import type { Clock, Millis } from '../lib/clock.js';
 import { getErrorMessage } from '../lib/errors.js';
@@ -21,7 +22,7 @@ import type { PathController } from './network/paths/path-controller.js';
 import type { NetworkApplyResult } from './network/record-reconciler.js';
 import type { SessionSender } from './session-receiver.js';
 
-/** The node checks its networks this often anyway, which fixes most problems. */
+/** The longest delay between retries. The node checks its networks this often anyway, which fixes most problems. */
 const RETRY_DELAY_MAX: Millis = 10_000;
 const RETRY_DELAY_MIN: Millis = 1_000;
 
@@ -31,7 +32,7 @@ export interface SessionNetworks {
   waitUntilApplied(): Promise<NetworkApplyResult>;
   /** Returns the applied state, as the facts that `swarm network verify` compares (model/network/facts.ts). */
   readAppliedFacts(): Promise<NetworkFact[]>;
-  /** Tests this node's connectivity to other nodes, and knows the tasks that it cannot reach. */
+  /** Tests this node's connectivity to other nodes, and knows the tasks that it cannot reach (`avoidedTasks`). */
   readonly paths: Pick<PathController, 'test' | 'avoidedTasks'>;
   /** Finds programs of the host that listen on these ports. */
   findListeners(ports: readonly string[]): Promise<PortListener[]>;
@@ -115,12 +116,14 @@ export class NetworkSessionHandler {
     this.#tasksWithOpenRequests = taskIds;
     this.#send({ open_requests: { task_ids: [...taskIds] } });
   }
+  /** Reports the standalone containers that are attached to the cluster's networks, if they have changed. */
   reportAttached(containers: readonly AttachedContainer[]): void {
     if (this.#standaloneContainers && isSameMessage([...this.#standaloneContainers], [...containers])) return;
     this.#standaloneContainers = containers;
     this.#sendStandaloneContainers(containers);
   }
 
+  /** Finds the programs that listen on these ports, other than this node's own proxy. */
   async #findForeignListeners(ports: readonly string[]): Promise<PortListener[]> {
     return (await this.#networks.findListeners(ports)).filter((listener) => !this.#proxy?.ownsListener(listener));
   }
@@ -151,7 +154,8 @@ export class NetworkSessionHandler {
     retryDelay = RETRY_DELAY_MIN,
   ): void {
     void applied.then(({ err, isStopped }) => {
-      // The later changes are applied together with these, and get their own acknowledgement.
+      // Do not report this error if newer changes have arrived: they are applied together with these, and get their own
+      // acknowledgement.
       if (receivedCount !== this.#receivedCount && err !== '') return;
       if (err !== '' || this.#ackedCount < this.#ackRequestedCount) reply({ network_ack: { sequence, err } });
       if (err === '') this.#ackedCount = Math.max(this.#ackedCount, receivedCount);

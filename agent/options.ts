@@ -34,8 +34,8 @@ export interface AgentOptions {
   /** Opens the agent's databases. Default: LevelDB on the host's disk. */
   databases?: DatabaseFactory;
   /**
-   * Returns the storage for the records of which services have written to which directories: `createJournalFile(…)`.
-   * Undefined: the records are kept only in memory.
+   * Returns the storage for the journal that records which services have written to which host directories:
+   * `createJournalFile(…)`. Undefined: the journal is kept only in memory.
    */
   journalStorage?: (engineFolder: string) => JournalStorage;
   /** Folder for the files of tasks' secrets and configs. A tmpfs is mounted there unless it is already on a tmpfs. */
@@ -54,7 +54,7 @@ export interface AgentOptions {
   listeners?: readonly OwnListener[];
   /** The privileges beyond a plain container that the administrator allows tasks (`swarmd --allow`). */
   allowed: readonly string[];
-  /** Returns the requirements for a node that this host does not meet. */
+  /** Returns the requirements for being a node that this host fails to meet. */
   shortcomings?: FindShortcomings | undefined;
   /** Returns the space on the disk that contains a folder. Undefined: no images are removed to free space. */
   disk?: (folder: string) => DiskSpace;
@@ -65,9 +65,13 @@ export interface AgentOptions {
   /** Default: a name server that answers containers at the gateways of their networks. */
   nameServer?: NetworksOptions['nameServer'];
   /**
-   * Sends a packet that tests the overlay network path to another node. Undefined: the node does not test its paths.
+   * Sends a packet that tests the overlay network path to another node. Undefined: the node does not test these network
+   * paths.
    */
   sendProbe?: NetworksOptions['sendProbe'];
+  /**
+   * Sends a TCP SYN packet, with which the node resets connections to tasks that are gone. Undefined: it resets none.
+   */
   sendSyn?: NetworksOptions['sendSyn'];
   /** Runs the system's programs that configure networks. */
   commands: CommandRunner;
@@ -76,7 +80,10 @@ export interface AgentOptions {
    * manager. Called repeatedly.
    */
   ownPort: () => number | undefined;
-  /** Finds the address of this node's end of overlay networks. Called until it finds an address. */
+  /**
+   * Finds this node's address for overlay network traffic (Docker's "data path address"). Called until it finds an
+   * address.
+   */
   dataPath: () => Promise<DataPathAddresses>;
   clock: Clock;
   random: Random;

@@ -1,6 +1,7 @@
 /**
- * The interface between an agent and its "owner", the node that runs it. The agent passes on the managers' updates
- * about the node, and asks the owner for the node's part of its description.
+ * The callbacks from an agent to its "owner", the part of swarmd that runs the agent and manages the node's role and
+ * certificate. The agent passes on the managers' updates about the node, and asks the owner for details of the node
+ * description that it sends to the managers. A session is the agent's connection to one manager.
  */
 import type { Millis } from '../lib/clock.js';
 import type { NodeFault } from '../proto/gen/swarm/v1/NodeFault.js';
@@ -25,8 +26,8 @@ export interface NodeUpdate extends AgentSessionInfo {
   /** The root certificates (PEM) that this node must trust. The node's certificate must be signed by the first root. */
   roots: string;
   /**
-   * If the node's certificate is not signed by that first root, the node requests a new one at some moment within this
-   * time.
+   * For a rotation of the root CA: if the node's certificate is not signed by the first of `roots`, the node requests a
+   * new certificate within this time.
    */
   rootsWithin: Millis;
 }

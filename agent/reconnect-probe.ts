@@ -5,8 +5,8 @@
 import { pause, type Clock, type Millis } from '../lib/clock.js';
 
 /**
- * The time between two probes of one manager, and the timeout of each probe. If connecting takes longer, only the
- * regular connection attempts succeed.
+ * The time between two probes of one manager, and the timeout of each probe. A manager that takes longer to accept a
+ * connection is never found by a probe, so the agent reaches it only through its normal reconnection attempts.
  */
 const PROBE_INTERVAL: Millis = 250;
 /** The time between two probes of a manager that is reachable. */

@@ -64,7 +64,10 @@ export class StatusReporter {
       this.#notifyIfStored();
     });
   }
-  /** Called when a session begins. Sends all statuses that were never acknowledged, some of them again. */
+  /**
+   * Called when the agent has connected to a manager. Sends all statuses that were never acknowledged, some of them
+   * again.
+   */
   connect(send: (report: StatusReportInput) => void): void {
     this.disconnect();
     this.#send = send;
@@ -85,10 +88,14 @@ export class StatusReporter {
     this.#sendSoon();
   }
 
+  /** Whether at least one pending status is not delayed. */
   get #isDue(): boolean {
     return this.#pending.size > this.#deferred.size;
   }
-  /** Keeps the task's earlier timers, so the delay of a replaced status may end first. */
+  /**
+   * Starts a timer that ends the task's delay. Timers of the task's earlier statuses keep running, and the first timer
+   * to fire ends the delay.
+   */
   #defer(taskId: string, delay: Millis): void {
     const timer = this.#clock.after(delay, () => this.expedite(taskId));
     this.#deferred.set(taskId, [...(this.#deferred.get(taskId) ?? []), timer]);

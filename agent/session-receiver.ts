@@ -74,7 +74,7 @@ export class SessionReceiver {
     const reply: SessionSender = (message) => connection.send(message);
     const unpacker = new RecordUnpacker();
     let sequence = 0;
-    let parts: Assignments[] = []; // of an incomplete full set
+    let parts: Assignments[] = []; // parts of a full set
     const onAssignments = (assignments: Assignments): void => {
       const isExpected = assignments.kind !== 'increment' || (sequence > 0 && parts.length === 0);
       const isInSequence = assignments.sequence === sequence + 1 && isExpected;
@@ -128,9 +128,9 @@ function joinParts(parts: readonly Assignments[]): Assignments {
 }
 
 /**
- * Returns the position of this node's network records after a message. Its `index` is an index of the managers' store,
- * and its `source` names the raft group and the manager's version. A position with an empty `source` updates only the
- * index.
+ * Returns how far this node has received the network records after a message. The position's `index` is an index of the
+ * cluster store, and its `source` names the raft group and the manager's version. If the received `source` is empty,
+ * the previous source still applies, and only the index is updated.
  */
 function computeNetworkPosition(
   { networks, network_position: received }: Assignments,

@@ -3,8 +3,9 @@
  * manager answers with a `welcome`. The session then carries heartbeats, status reports, and changes of the node's
  * description.
  *
- * There is at most one session at a time, and at most one further connection attempt to each manager. A session never
- * continues after a gap in its sequence numbers, and a slow manager is not given up before another has taken over.
+ * There is at most one session at a time, and at most one further connection attempt to each manager. A session ends if
+ * a message is missing from its numbered sequence. If a manager is slow, its connection stays open until another
+ * manager has accepted the agent.
  *
  * While no manager answers, the agent keeps trying (manager-picker.ts), and the tasks keep running. While the engine is
  * unreachable there is no session: this node cannot run anything then, and the managers must see it as down.
@@ -54,16 +55,16 @@ export class SessionClient {
   #session: ManagerConnection | undefined;
   /** The connections that are waiting for a welcome. At most one of them is not slow. */
   readonly #attempts = new Set<ManagerConnection>();
-  /** The connections on which the node has sent its shutdown notice (`farewell`). */
+  /** The connections on which the node has sent a `farewell`, the last message of a session, which says why it ends. */
   readonly #announced = new WeakSet<ManagerConnection>();
   #nextAttemptAt = -Infinity;
   #probe: AbortController | undefined;
   /**
-   * Why the last attempt failed. `isLeaderless` means that a manager in this round knew no leader, which is the more
-   * useful reason.
+   * Why the last attempt failed. `isLeaderless` means that a manager in this round of attempts knew no leader. That
+   * tells the user more than a later connection error.
    */
   #lastFailure = { message: '', isUnreachable: false, isLeaderless: false };
-  /** A series of failures is logged once. */
+  /** Only the first failure of a series is logged as a warning. */
   #isFailureLogged = false;
   #disconnectReason = '';
   #isCutOff = false;
@@ -78,8 +79,8 @@ export class SessionClient {
   /**
    * Sets the node's description, which is sent with each hello, and at once if a session is open. Undefined while the
    * engine is unreachable. If the node's certificate now is signed by a different root CA, the session is renewed.
-   * Otherwise managers would end all connections of the old root when that root is removed, and a thousand nodes would
-   * reconnect at once.
+   * Otherwise the session would keep using the old certificate. When the old root is removed, the managers would end
+   * all such sessions, and a thousand nodes would reconnect at once.
    */
   setDescription(description: NodeDescription | undefined): void {
     const issuer = this.#description?.tls_info?.issuer;
@@ -184,7 +185,9 @@ export class SessionClient {
     }
     return 'idle';
   }
-  /** A round tries each manager once. `isDead` means that none could be reached. */
+  /**
+   * Pauses after a round of attempts, in which each manager was tried once. `isDead` means that none could be reached.
+   */
   #endRound({ pause, isDead }: { pause: Millis; isDead: boolean }): void {
     const { message, isUnreachable, isLeaderless } = this.#lastFailure;
     this.#disconnectReason = isLeaderless ? NO_LEADER_REASON : message;

@@ -1,7 +1,7 @@
 /**
  * Monitors this host's "shortcomings": the requirements for a node that it does not meet, as `swarm node inspect` and
- * `swarm status` show them. The check starts programs, and hosts seldom change. So it runs after the start, each hour,
- * and when another part of the agent notices a change.
+ * `swarm status` show them. The check starts programs, and hosts seldom change. So it runs when the agent starts, each
+ * hour, and when another part of the agent notices a change.
  */
 import { BackgroundWorker, type NextRun } from '../lib/background-worker.js';
 import { HOUR, pause, type Clock, type Millis } from '../lib/clock.js';
@@ -14,8 +14,8 @@ const CHECK_INTERVAL: Millis = HOUR;
 /** Shorter, because an administrator who has fixed a fault is waiting for its alert to end. */
 const CHECK_INTERVAL_WITH_FAULTS: Millis = 60_000;
 /**
- * The longest time that the first check waits for a session. After a crash of the daemon, the node is marked down
- * unless it has a session within seconds, and the check's programs would delay the session.
+ * The longest time that the first check waits for the agent's session with a manager. After a crash of the daemon, the
+ * node is marked down unless it has a session within seconds, and the check's programs would delay the session.
  */
 const FIRST_CHECK_DELAY_MAX: Millis = 2_000;
 

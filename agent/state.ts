@@ -155,8 +155,8 @@ async function withStateError<T>(path: string, work: () => Promise<T>): Promise<
 }
 
 /**
- * Removes the registry credentials, which must never reach the disk. A manager sends them again. The empty value shows
- * that the task has credentials.
+ * Removes the registry credentials, which must never reach the disk. After a restart, a manager sends them again.
+ * `pull_options` stays, with an empty value, to show that the task needs credentials.
  */
 function withoutCredentials(task: Task): Task {
   const { container_spec } = task.spec;

@@ -58,7 +58,10 @@ export class GrpcLink implements ManagerLink {
   #connection: TcpConnection | undefined;
   #onAccepted: (() => void) | undefined;
 
-  /** `addr` is only used in messages. Closing the link also closes the client. */
+  /**
+   * `addr` is only used in messages. `daemonStart` tells the manager which run of this daemon is calling. Closing the
+   * link also closes the client. gRPC keepalive pings are sent `seldom`, since the agent monitors the manager itself.
+   */
   constructor(addr: string, createClient: (options: ConnectOptions) => Client, start?: DaemonIncarnation) {
     this.#metadata = start ? incarnationToMetadata(start) : new Metadata();
     this.#addr = addr;

@@ -1,7 +1,8 @@
 /**
- * What the agent needs from its end of tunnels. A tunnel is a connection that the node opens to a manager on request,
- * so that the manager can send it requests. The object that serves those requests also owns the node's volume
- * components, so tasks get them from here.
+ * The interface through which the agent uses its end of tunnels, and the factory of the real implementation. A tunnel
+ * is a connection that the node opens to a manager when asked, so that the manager can send requests to the node, as
+ * for `swarm exec` or a volume copy. The object that serves those requests also owns the node's helpers for volumes, so
+ * tasks get those helpers from here.
  */
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskRuntime } from './backups/deps.js';
@@ -18,15 +19,22 @@ export interface AgentTunnels {
   /** Connects to the manager that has requested a tunnel, and serves its requests. */
   open(request: TunnelRequest): void;
   /**
-   * Checks and writes the marks that identify the authoritative copy of a volume. Also knows which volumes are
-   * incomplete, because a copy is running or was interrupted.
+   * Checks and writes volume marks: random ids that tell the authoritative copy of a volume from other volumes of the
+   * same name. Also knows which volumes are incomplete, because copying is in progress or was interrupted.
    */
   readonly volumeWork: Pick<VolumeGuard, 'check' | 'mark' | 'removeLeftovers'>;
-  /** This field and the following are missing if the engine has no volumes, as in some tests. */
+  /**
+   * Resolves the volume driver options of a task's mounts. This field and the following ones are missing if the engine
+   * has no volumes, as in some tests.
+   */
   readonly driverOptions?: TaskMountResolver;
+  /** Provides the files and folders that a deploy has uploaded from the stack's folder for a task to mount. */
   readonly projectMounts?: TaskProjectMounts;
+  /** Gives a PostgreSQL standby's volume, cloned from the primary, to the container's user. */
   readonly chownClone?: ChownClone;
+  /** Retains volumes whose data would otherwise be removed with a task's container. */
   readonly keptVolumes?: Pick<VolumeRetainer, 'withRetention'>;
+  /** Finds the anonymous volumes to which a container has written. */
   readonly anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'>;
   close(): void;
 }

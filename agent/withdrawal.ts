@@ -1,7 +1,7 @@
 /**
- * Withdraws this node's tasks from service before its host or its engine stops them, so that no node sends them new
- * connections. It reports the tasks as withdrawn, and then sends a request that the leader answers once all nodes have
- * applied the change.
+ * Withdraws this node's tasks from load balancing before a shutdown of its host or its engine stops them, so that no
+ * node sends them new connections. It reports the tasks as withdrawn, and then sends a request that the leader answers
+ * once all nodes have applied the change.
  *
  * It never stops a task. Without a session with a manager it does not wait, since the whole cluster may be shutting
  * down.
@@ -14,7 +14,10 @@ import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
 import type { StatusReporter } from './reporter.js';
 import type { TaskWorker } from './worker.js';
 
-/** How long to wait for the other nodes if the leader's version cannot confirm withdrawals. They usually need 0.1 s. */
+/**
+ * A leader of an older version cannot confirm withdrawals. This node then waits this long for the other nodes, which
+ * usually need 0.1 s.
+ */
 const UNCONFIRMED_WAIT: Millis = 1_000;
 
 export interface TaskWithdrawerOptions {

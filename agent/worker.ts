@@ -98,7 +98,10 @@ export class TaskWorker {
   #cancelStrayRetry: Cancel = () => undefined;
   #hasFullSet = false;
   #isHalted = false;
-  /** Whether the tasks are reported as withdrawn, because the engine is about to stop or has not come back since. */
+  /**
+   * Whether the tasks are reported as withdrawn (to be taken out of load balancing), because the engine is about to
+   * stop, or has stopped and not come back.
+   */
   #isWithdrawn = false;
 
   /** `tasks` are the tasks that were saved before a restart. They continue from there, with or without a manager. */
@@ -214,7 +217,10 @@ export class TaskWorker {
     const found = tasks.find(({ status }) => status.container_status?.container_id === containerId);
     return found ? this.#options.preparer.createRedactor(found.task) : keepText;
   }
-  /** Returns the tasks whose containers are running, including those that are not healthy yet. */
+  /**
+   * Returns the tasks whose containers are running, including those that are not healthy yet. A pid of 0 means that no
+   * process runs.
+   */
   listRunningTasks(): RunningTask[] {
     return [...this.#entries.values()].flatMap(({ task, status }) => {
       const { container_id: id = '', pid = 0 } = status.container_status ?? {};
@@ -230,7 +236,8 @@ export class TaskWorker {
     const { state } = this.#options;
     const entry = this.#entries.get(task.id);
     if (!entry) {
-      // `unheard` only says that the managers lost contact with the node. It is no part of the task's own status.
+      // The managers set `unheard` when they lose contact with the node. It is no part of the task's own status, so it
+      // is cleared here.
       const status = task.status.unheard ? { ...task.status, unheard: false, ...NO_ERROR } : task.status;
       const newEntry: TaskEntry = { task, status, isConfirmed: true, runner: undefined };
       this.#entries.set(task.id, newEntry);
@@ -318,6 +325,9 @@ export class TaskWorker {
     for (const { runner } of this.#entries.values()) if (runner) yield runner;
     yield* this.#removing.values();
   }
+  /**
+   * Returns the name of another task's container that must be gone before this task can start, or "" if there is none.
+   */
   #findBlockingContainer(task: Task): string {
     for (const other of this.#listRunners()) {
       if (other.isLingering && hasToWaitFor(task, other.task, other.status.state))

@@ -15,9 +15,9 @@ const BUILT_IN_NETWORK = /^(|default|bridge|host|none|container:.*)$/;
 const POLL_INTERVAL: Millis = 200;
 
 /**
- * Returns the engine's name for the network that a client names. Networks that exist only in the engine (`own`) keep
- * their names. A node creates the cluster's networks in its engine after a short delay, so this polls until the network
- * exists. Throws NETWORK_NOT_FOUND, NOT_ATTACHABLE, NETWORK_UNUSABLE.
+ * Returns the engine's name for the network that a client names. Networks that exist only in the engine
+ * (`localNetworks.own`) keep their names. A node creates the cluster's networks in its engine after a short delay, so
+ * this polls until the network exists. Throws NETWORK_NOT_FOUND, NOT_ATTACHABLE, NETWORK_UNUSABLE.
  */
 export async function resolveAttachableNetwork(exchange: ApiExchange, ref: string): Promise<string> {
   if (BUILT_IN_NETWORK.test(ref)) return ref;
@@ -42,7 +42,8 @@ interface NetworkLookup {
 
 /**
  * Looks the network up once. If this host cannot read the cluster's state, it does not know whether the network will
- * ever appear, so the timeout is the shorter `attach_guess_ms`.
+ * ever appear, so it waits only for `attach_guess_ms`, which is shorter than the usual `attach_wait_ms`. It does not
+ * wait at all if the engine has a network of that name, or if the host is not an active node.
  */
 async function lookUpNetwork(
   exchange: ApiExchange,

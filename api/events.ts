@@ -1,6 +1,6 @@
 /**
  * The cluster's events in the format of Docker's `/events`. They are derived from the timeline (the cluster's event
- * history and audit log), which is followed once, however many clients listen.
+ * history and audit log). The feed keeps one stream of the timeline open, and shares it among all clients.
  */
 import { millisToNanos, parseTime, formatRfc3339, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
@@ -50,10 +50,10 @@ export class EventFeed {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #listeners = new Set<(encoded: EncodedEvent) => void>();
-  /** Derives events from a watch of the store, if the manager is too old to serve the timeline. */
+  /** Derives events from a watch of the cluster store, if the manager is too old to serve the timeline. */
   readonly #fallbackWatcher: WatchEventSource;
   readonly #recent: EncodedEvent[] = [];
-  /** Where the next timeline stream begins. */
+  /** Where the next timeline stream begins. `only_new` skips all past entries. */
   #resumePosition: Partial<TimelineRequest> = { only_new: true };
   #isClosed = false;
   /** Aborts the current stream, and the retry delay after it. */
@@ -162,7 +162,8 @@ export class EventFeed {
     try {
       return this.#reads();
     } catch (error) {
-      // The next manager may belong to another cluster.
+      // This host has no manager to read from. The next one may belong to another cluster, so forget the position in
+      // the timeline.
       this.#resumePosition = { only_new: true };
       this.#fallbackWatcher.reset();
       throw error;

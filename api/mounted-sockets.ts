@@ -1,7 +1,8 @@
 /**
- * Keeps swarmd's Docker API sockets usable in containers that bind-mount the socket file itself. Most containers get a
- * symlink into the socket's folder instead, but in some no symlink can be written (see engine/docker-socket.ts). A
- * mount of the file goes stale when swarmd restarts and recreates the socket, so the current socket is mounted over it.
+ * Keeps swarmd's Docker API sockets usable in containers that bind-mount the socket file itself. Most containers get
+ * the socket's folder mounted, and a symlink in place of the file. This class is for those in which no symlink can be
+ * written. A mount of the file goes stale when swarmd restarts and recreates the socket, so the current socket is
+ * mounted over it.
  *
  * Owns: the mounts of these sockets in running containers. Watches: the engine, for containers that start. Writes:
  * starts containers that the engine could not start at boot, since swarmd had not created the sockets' folder yet.
@@ -114,7 +115,8 @@ export class SocketRemounter {
   /** Resolves when the engine ends its stream of events. */
   async #watch(): Promise<void> {
     const { engine, clock } = this.#options;
-    // The engine answers before it subscribes to its own events. `since` makes it replay the events in between.
+    // The engine sends the response headers before it starts to collect events for this request. `since` makes it
+    // replay the events of that gap.
     const since = Math.floor(clock.now() / 1000);
     const filters = formatFilters({ type: { values: ['container'] }, event: { values: ['start'] } });
     const { signal } = this.#stop;

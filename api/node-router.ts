@@ -1,8 +1,9 @@
 /**
  * Routes each Docker API request to the node that answers it, in four steps: find the node, authorize, audit, forward.
  * The first three are in routing/. A request for another node goes through a tunnel, a connection from this manager to
- * that node's engine. `subject` is the container, exec instance or volume that a request accesses. A "restricted" user
- * has a role below `admin`, and gets extra checks and redacted responses.
+ * that node's engine. `subject` is the container, exec instance or volume that a request accesses. A "holder" is an
+ * authenticated user with their role. A "restricted" one has a role below `admin`, gets redacted responses, and is
+ * confined to the tasks and images that the role allows.
  *
  * Owns: the tunnels to other nodes, and the node of each exec instance that was created through this host. Never:
  * forwards a request before it is authorized and audited.

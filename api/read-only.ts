@@ -39,8 +39,9 @@ const ALLOWED_READS: readonly (readonly [path: RegExp, parameters: readonly stri
 ];
 
 /**
- * Returns the target of an allowed read, with a query that is rebuilt from the allowed parameters. Other parameters are
- * dropped rather than rejected: engines ignore unknown parameters, so some clients send them. Throws READ_ONLY.
+ * Returns the path and query (the request target) of an allowed request, with a query that is rebuilt from the allowed
+ * parameters. Other parameters are dropped rather than rejected: engines ignore unknown parameters, so some clients
+ * send them. Throws READ_ONLY.
  */
 export async function validateReadRequest(request: IncomingMessage, target: RequestTarget): Promise<RequestTarget> {
   const { method = '' } = request;

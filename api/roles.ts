@@ -21,7 +21,10 @@ const REQUEST_PATTERNS = (Object.keys(DOCKER_REQUEST_ROLES) as DockerRequest[]).
   ),
 }));
 
-/** Returns the request's key in the table of roles, if the user's role allows the request. Throws ACCESS_REFUSED. */
+/**
+ * Returns the request's key in the table of roles, if the user's role allows the request. A request whose `ps_args`
+ * could show the environment variables of processes always needs `admin`. Throws ACCESS_REFUSED.
+ */
 export function authorizeEndpoint(user: GrantHolder, method: string, { path, query }: RequestTarget): DockerRequest {
   const requestLine = `${method} ${path}`;
   const requestKey = REQUEST_PATTERNS.find(({ pattern }) => pattern.test(requestLine))?.row;

@@ -1,9 +1,10 @@
 /**
  * Redacts sealed variables (secret values that the cluster stores for a stack, and that only tasks may see) from engine
  * responses, for the read-only socket and for roles below `admin`. An engine has these values in plain text. This host
- * may not know the values, so whole fields are hidden, based on two container labels: `SEALED_ENV_LABEL` lists the
- * affected environment variables as JSON, and `SEALED_COMMAND_LABEL` is set if the command or the health check contains
- * such a value. The functions that redact a body change it in place, and return whether they did.
+ * may not know the values, so it cannot search for them. Instead it hides whole fields, based on two container labels:
+ * `SEALED_ENV_LABEL` lists the affected environment variables as JSON, and `SEALED_COMMAND_LABEL` is set if the command
+ * or the health check contains such a value. The functions that redact a body change it in place, and return whether
+ * they did.
  */
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
@@ -73,8 +74,9 @@ function redactContainer(body: unknown): boolean {
  */
 export function findRedaction(path: string, engine: EngineClient, call: ClusterCall): Redaction | undefined {
   /**
-   * Returns how much of a container's command lines to hide. A program may pass a value from its environment or its
-   * files to another program as an argument.
+   * Returns how much to hide of the command lines of a container's processes. Arguments are hidden even if only the
+   * environment has sealed values, since a program may pass a value from its environment or its files to another
+   * program as an argument.
    */
   const decideWhatToHide = async (id: string): Promise<'nothing' | 'arguments' | 'all'> => {
     const container = await engine.find<InspectedContainer>(`/containers/${encodeURIComponent(id)}/json`, {

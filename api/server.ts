@@ -2,7 +2,8 @@
  * The Docker Engine API for a whole cluster. Handles requests about the swarm, and forwards all others to this host's
  * engine.
  *
- * Owns: its sockets. Never: keeps state of the cluster, or serves cross-site requests from browsers.
+ * It listens on two Unix sockets (full and read-only access), and optionally on TLS. It keeps no state of the cluster,
+ * and rejects cross-site requests from browsers.
  */
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server, ServerOptions, ServerResponse } from 'node:http';
@@ -302,6 +303,7 @@ export class DockerApi {
         .end(`${apiError.message}\n`);
       return;
     }
+    /** Whether the request is a write that only a manager can serve. */
     const needsManager = method !== 'GET' && !/\/swarm\/(init|join|leave|unlock)$/.test(url.split('?')[0] ?? '');
     sendResponse(response, toErrorResponse(apiError, needsManager));
   }
@@ -314,7 +316,7 @@ export class DockerApi {
 const buildServerOptions = (
   policy: ListenerPolicy,
 ): ServerOptions & { shouldUpgradeCallback: (request: IncomingMessage) => boolean } => ({
-  // Streams may be idle for days.
+  // 0 disables these timeouts, because streams may be idle for days.
   requestTimeout: 0,
   keepAliveTimeout: 0,
   maxHeaderSize: policy.maxHeaderBytes,

@@ -1,6 +1,7 @@
 /**
- * Rewrites the mounts of a new container that mounts Docker's socket, so that it gets the swarm's API at that path. The
- * container mounts swarmd's socket folder instead, with a symlink at the expected path (see engine/docker-socket.ts).
+ * Rewrites the mounts of a new container that mounts Docker's socket, so that it gets the API of swarmd (this daemon)
+ * at that path. swarmd recreates its socket at each start, which would break a mount of the socket file. So the
+ * container mounts the socket's folder instead, and gets a symlink at the expected path (see engine/docker-socket.ts).
  */
 import {
   isDefaultDockerSocket,
@@ -32,8 +33,8 @@ const parseBind = (text: string): ContainerMount => {
 };
 
 /**
- * Changes `hostConfig` so that the container reaches the API at the sockets that it mounts. Returns the symlinks that
- * the container needs for that, or undefined if nothing had to change.
+ * Changes `hostConfig` so that the container reaches the API at the sockets that it mounts. `socket` is the host path
+ * of swarmd's socket. Returns the symlinks that the container needs for that, or undefined if nothing had to change.
  */
 export function rewriteSocketMounts(hostConfig: HostConfigMounts, socket: string): SocketLink[] | undefined {
   const { Binds, Mounts, Tmpfs, ReadonlyRootfs: isReadOnly = false } = hostConfig;

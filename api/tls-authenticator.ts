@@ -1,6 +1,7 @@
 /**
  * Authenticates the Docker API's TLS clients by their certificates, and closes a client's connections when its access
- * ends. A "holder" is the user who holds a grant: a name, a role and an expiry.
+ * ends. The managers store a "grant" for each client certificate: the user's name, role and expiry. The user is the
+ * grant's "holder".
  */
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
@@ -25,7 +26,7 @@ interface Options {
 export class TlsAuthenticator {
   readonly #options: Options;
   readonly #holders = new WeakMap<Duplex, Promise<GrantHolder>>();
-  /** The connections whose grants are watched in the current manager's store. */
+  /** The open connections that are closed when their grant ends, for example because it is revoked. */
   readonly #watchedSockets = new Set<Duplex>();
   #warnedAt: Millis = -Infinity;
 

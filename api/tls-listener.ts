@@ -1,6 +1,6 @@
 /**
- * Serves the Docker API over the network, only to clients with a certificate of this swarm's API. Only managers serve
- * it, since they can sign their own certificate for their current names and addresses.
+ * Serves the Docker API over the network, only to clients whose certificate was signed by this swarm's CA for the API.
+ * Only managers serve it, since they can sign their own certificate for their current host names and addresses.
  */
 import { once } from 'node:events';
 import { createServer, type Server, type ServerOptions } from 'node:https';
@@ -22,8 +22,8 @@ import { TlsAuthenticator } from './tls-authenticator.js';
 
 const CERTIFICATE_DAYS = 30;
 /**
- * How often the listener checks its certificate and its manager. This is also how long a revoked client certificate may
- * still work.
+ * How often the listener checks its certificate, and whether this host is still a manager. This is also how long a
+ * revoked client certificate may still work.
  */
 const RECONCILE_INTERVAL: Millis = 15_000;
 const RETRY_DELAY: Millis = 1_000;
@@ -32,7 +32,7 @@ const RETRY_DELAY: Millis = 1_000;
  * shell in a container.
  */
 const KEEPALIVE_DELAY: Millis = 120_000;
-/** The errors of a host that has no manager, and will not get one without a user's action. */
+/** The errors which mean that this host is not a manager, and will not become one without a user's action. */
 const NO_MANAGER_CODES = ['NOT_A_MANAGER', 'NO_MANAGER', 'NODE_REMOVED'] as const;
 const RENEW_INTERVAL: Millis = DAY;
 /** The same response as Go's servers give. The docker command shows it instead of "EOF". */
@@ -45,7 +45,7 @@ export interface TlsListenerOptions {
   at: HostPort;
   /** Throws while this host is not a manager. */
   cluster: () => ClusterApi;
-  /** Names and addresses at which clients may reach this host now, the most reliable first. */
+  /** Host names and IP addresses at which clients may reach this host now, the most reliable first. */
   names: () => readonly string[];
   /** Called after each attempt to listen, with its error or "". */
   onListenResult?: ((err: string) => void) | undefined;
@@ -68,7 +68,10 @@ export class TlsListener {
   readonly #authenticator: TlsAuthenticator;
   #certificate: ServerCertificate | undefined;
   #cancelTimer: Cancel = () => undefined;
-  /** When this host was first found without a manager. Undefined if the host has a manager, or will have one again. */
+  /**
+   * Since when the cluster API has failed with one of NO_MANAGER_CODES. Undefined if it works, or fails only
+   * temporarily.
+   */
   #noManagerSince: Millis | undefined;
   #lastLoggedError = '';
   #isReconciling = false;
@@ -220,7 +223,10 @@ export class TlsListener {
     this.#connections.destroyAll();
   }
 
-  /** Returns the names for the certificate, truncated to the limit, which a host with many networks exceeds. */
+  /**
+   * Returns the host names and IP addresses for the certificate. The list is truncated, since a host with many networks
+   * would exceed the limit.
+   */
   #listNames(): string[] {
     const all = new Set([hostname(), 'localhost', '127.0.0.1', ...this.#options.names()]);
     return [...all].slice(0, limits.api_hosts_max);

@@ -1,6 +1,6 @@
 /**
- * What every command of the `swarm` CLI runs with: `Io` abstracts the process (streams, files, clock), and `App` adds
- * the clients of the daemon (swarmd), which connect on first use.
+ * The environment in which every command of the `swarm` CLI runs: `Io` abstracts the process (streams, files, clock),
+ * and `App` adds the clients of the daemon (swarmd), which connect on first use.
  */
 import type { Command } from 'commander';
 import { must } from '../lib/assert.js';
@@ -35,7 +35,8 @@ export interface Io {
   /** Size of the terminal in characters. Only set if stderr is a terminal. */
   terminalSize?: () => TerminalSize;
   /**
-   * Whether both stdout and stderr are a terminal. Otherwise a script may read the output, whose text must not change.
+   * Whether both stdout and stderr are a terminal. If not, a script may be parsing the output, so commands must keep
+   * its text stable.
    */
   isOnTerminal?: boolean;
   /** Whether stdout is a terminal, and the user has not turned colours off. */
@@ -89,7 +90,10 @@ export interface Io {
   trialManager: readonly [string, ...string[]];
   /** Checks whether this host has what a node needs. */
   checkHost(engine: string, stateDir: string): Promise<HostCheckFinding[]>;
-  /** The URL from which Node.js is downloaded for hosts. Unset: nothing is downloaded by default. */
+  /**
+   * The base URL from which Node.js is downloaded for hosts that need it. If unset, there is no default download
+   * source.
+   */
   nodejsOrigin?: string;
   /** Folder for systemd unit files. Only set if the host runs systemd. */
   unitFolder?: string;
@@ -105,6 +109,7 @@ export type CommandHandler<Options> = (
 ) => Promise<ExitCode | void>;
 
 export class App {
+  /** Collects the command's outcome, warnings and errors, for machine-readable output. */
   readonly result = new CommandResult();
   exitCode: ExitCode = exitCodes.done;
   #io: Io;
@@ -209,8 +214,8 @@ export class App {
 }
 
 /**
- * Looks up a flag on the command and then on its parents. Skips lists, because `service create --host` is a list with
- * another meaning.
+ * Looks up `--host` or `--context` on the command and then on its parents. Skips list values, because `service create`
+ * has its own `--host`, a list with another meaning.
  */
 function findTargetFlag(command: Command, name: keyof TargetFlags): string | undefined {
   for (let current: Command | null = command; current; current = current.parent) {

@@ -45,7 +45,7 @@ export async function fetchBackup(client: LocalNodeClient): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** Sends a backup to the daemon. Throws the daemon's error. */
+/** Sends a backup to the daemon, which restores the managers' state from it. Throws the daemon's error. */
 export async function sendBackup(
   client: LocalNodeClient,
   options: RestoreOptionsInput,
@@ -62,6 +62,10 @@ export async function sendBackup(
   return result;
 }
 
+/**
+ * Opens the gRPC stream of a restore. If it is unknown whether a failed call took effect, the error suggests checking
+ * with `swarm info`.
+ */
 function openRestore(client: LocalNodeClient): {
   call: ClientWritableStream<RestoreRequestInput>;
   result: Promise<RestoreResponse>;

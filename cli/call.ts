@@ -1,9 +1,9 @@
 /**
  * Unary gRPC calls to the daemon, with retries. A call that only reads is simply retried. When a write gets no
  * response, it is unknown whether the write was applied. If the write creates, updates or removes a stored object, this
- * module fetches that object to find out, and repeats a write that was not applied. For any other write (the effect
- * 'acts'), or if the object does not show the outcome, it throws OUTCOME_UNKNOWN, which names a command with which the
- * user can check.
+ * module fetches that object to find out, and repeats a write that was not applied. Other writes, which the table of
+ * RPC methods lists with the effect 'acts', cannot be checked in this way. For those, or if the object does not show
+ * the outcome, the module throws OUTCOME_UNKNOWN, which names a command with which the user can check.
  */
 import type { Client } from '@grpc/grpc-js';
 import { Backoff } from '../lib/backoff.js';
@@ -61,7 +61,7 @@ export async function callUnary<C extends Client, M extends UnaryMethod<C>>(
     try {
       return await sendOnce(client, method, request, options);
     } catch (error) {
-      // The command has finished, and a retry would keep the process alive.
+      // A closed client means that the CLI command has finished. Do not retry, since that would keep the process alive.
       if (isClientClosed(client)) throw toReadError(client, error);
       const reason = explainUnknownOutcome(error);
       if (effect !== 'reads' && reason !== undefined)

@@ -74,14 +74,20 @@ export interface ClusterClient extends UnaryMethods, Pick<ClusterMethods, Uncapi
   close(): void;
 }
 
-/** A registry or a backup target may be slow to reach, and the engine may first try several of its addresses. */
+/**
+ * For calls that wait for an image registry or for backup storage. Those may be slow to reach, and the engine may first
+ * try several of their addresses.
+ */
 const EXTERNAL_CALL = { timeoutMs: 60_000 };
 const DNS_PROVIDER_CALL = {
   ...EXTERNAL_CALL,
   notice: 'Waiting for the provider of the zone.',
   checkCommand: 'swarm dns ls',
 };
-/** For calls that store filesets: the files and folders of a project that a deploy uploads, for tasks to mount. */
+/**
+ * For calls that store filesets: the files and folders that a stack file mounts by relative paths, and that a deploy
+ * uploads.
+ */
 const FILESET_REPLICATION_CALL = {
   timeoutMs: limits.fileset_replicate_ms,
   isIdempotent: true,
@@ -95,7 +101,11 @@ const TEST_MESSAGE_CALL = {
 
 type OptionsFactory<Method extends ClusterMethod> = (request: MethodRequest<Method>) => UnaryCallOptions<unknown>;
 
-/** Defaults for slow calls, and for changes whose outcome `callUnary` cannot verify by a lookup. */
+/**
+ * Default options by method. A slow call gets a longer timeout, and a `notice` to print while it waits. `checkCommand`
+ * is suggested to the user if the response to a change is lost, and `callUnary` cannot find out whether the change was
+ * applied.
+ */
 const DEFAULT_CALL_OPTIONS: { [Method in ClusterMethod]?: OptionsFactory<Method> } = {
   deployStack: ({ stack }) => ({ checkCommand: `swarm stack history ${shellQuote(stack)}` }),
   resolveImage: () => EXTERNAL_CALL,

@@ -29,7 +29,7 @@ const OBJECT_KINDS = [
 ] as const;
 type ObjectKind = (typeof OBJECT_KINDS)[number];
 
-/** Users do not wait longer for a suggestion. */
+/** A short timeout, since users will not wait longer for a suggestion. */
 const COMPLETION_CALL_OPTIONS = { timeoutMs: 2_000 };
 
 /** `swarmVerbs` are the commands without a noun, such as `swarm init`. */
@@ -61,6 +61,7 @@ function rejoinSplitWords(words: readonly string[]): string[] {
   return joined;
 }
 
+/** The global flags that select which swarm the command talks to. */
 const TARGET_FLAGS: Readonly<Record<string, keyof TargetFlags>> = {
   '-H': 'host',
   '--host': 'host',

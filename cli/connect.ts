@@ -56,6 +56,7 @@ export function createUnreachableError(host: string, cause: unknown): SwarmError
       ? '\nFor a swarm on other hosts, set SWARM_HOST or --host to ssh://USER@HOST, or use "swarm context".'
       : '';
   if (isNobodyListening(cause)) return new SwarmError('UNREACHABLE', hint + remoteHint, { cause });
+  /** An error after `connect` means that something listens there, but may not speak this protocol. */
   const wasAccepted = (cause as NodeJS.ErrnoException | undefined)?.syscall !== 'connect';
   return new SwarmError(
     'UNREACHABLE',

@@ -1,4 +1,8 @@
-/** Starts swarmd on this host for `swarm init`, `swarm join` and `swarm restore`, and restarts it. */
+/**
+ * Starts swarmd on this host for `swarm init`, `swarm join` and `swarm restore`, and restarts it. swarmd runs as a
+ * systemd service, or else as a background process. `host` is the address of its control socket, as in `--host`.
+ * `io.unitFolder` is undefined if this machine does not run systemd.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -56,7 +60,7 @@ export interface DaemonStartOptions extends WebUiFlags {
    * keeps its own setting.
    */
   allow: readonly string[];
-  /** Whether to run swarmd as a service, if systemd runs this host. */
+  /** Whether to run swarmd as a systemd service, if this machine runs systemd. */
   service: boolean;
 }
 
@@ -164,7 +168,7 @@ export async function restartDaemon(
   host: string,
   { lastLaunch, changed = [] }: { lastLaunch?: DaemonLaunchOptions | undefined; changed?: FlagOverrides } = {},
 ): Promise<void> {
-  // Look for a background daemon first, because the host may still have a unit from an earlier membership.
+  // Look for a background daemon first, because the host may still have a unit from a swarm that it was in earlier.
   const daemon = findBackgroundDaemon(host);
   if (daemon) return restartInBackground(io, { ...daemon, flags: replaceFlags(daemon.flags, changed) });
   if (lastLaunch) return startInBackground(io, lastLaunch);
@@ -202,6 +206,9 @@ async function restartInBackground(io: DaemonIo, daemon: BackgroundDaemon): Prom
 async function waitForSystemdDaemon(io: DaemonIo, unit: SwarmdUnit, host: string): Promise<void> {
   const path = parseSocketPath(host);
   const deadline = io.clock.monotonic() + START_TIMEOUT_MS;
+  /**
+   * How often systemd had restarted the unit at the first check. A higher count later means that the daemon has exited.
+   */
   let initialRestarts: number | undefined;
   for (let probes = 1; !(await isSocketListening(path)); probes++) {
     await sleep(io.clock, PROBE_INTERVAL_MS);

@@ -81,7 +81,10 @@ export function isSameSpec(method: string, a: object | null | undefined, b: obje
   return Boolean(normalize && a && b) && isSameMessage(normalize?.(a ?? {}), normalize?.(b ?? {}));
 }
 
-/** Returns the command with which the user can check whether a change was applied. */
+/**
+ * Returns the command with which the user can check whether a change was applied. The effect 'acts' stands for a
+ * request that is no plain creation, update or removal of one object.
+ */
 export function getCheckCommand(effect: CallEffect, method: string, { ref, spec }: ChangeRequest): string {
   const kind = getObjectKind(method).toLowerCase();
   return effect === 'acts' || kind === 'cluster'

@@ -63,7 +63,7 @@ export async function readLine(prompt: string, input: Input, output: Writable, s
   let buffered = '';
   for await (const chunk of input.setEncoding('utf8') as AsyncIterable<string>) {
     buffered += chunk;
-    if (chunk.includes('\n')) break; // the output of yes(1) has no end
+    if (chunk.includes('\n')) break; // the input may be endless, as with yes(1)
   }
   const [line = ''] = buffered.split('\n');
   output.write('\n');

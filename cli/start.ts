@@ -1,4 +1,7 @@
-/** Starts `swarm`: implements `Io` with this process, its streams and the real clock, and runs the command line. */
+/**
+ * Starts `swarm`: implements `Io`, the CLI's interface to the outside world, with this process, its streams and the
+ * real clock, and runs the command line.
+ */
 import { once } from 'node:events';
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -132,6 +135,9 @@ const io: Io = {
     return (await Promise.all([checkHost(view, stateDir), checkNetworks(view)])).flat();
   },
   swarmd: [process.execPath, ...DAEMON_FLAGS, join(import.meta.dirname, '../node/main.js')],
+  /**
+   * The command that runs a simulated manager, with which `swarm migrate save` tries out a migration from Docker Swarm.
+   */
   trialManager: [process.execPath, join(import.meta.dirname, '../node/trial.js')],
 };
 

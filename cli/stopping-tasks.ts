@@ -20,8 +20,8 @@ interface StoppingTask {
 }
 
 /**
- * Prints the tasks that still run on this host whenever they change, until `signal` is aborted. Throws OUTCOME_UNKNOWN
- * after `timeout` plus their longest grace period.
+ * Prints the list of tasks that still run on this host, and again whenever the list changes, until `signal` is aborted.
+ * Throws OUTCOME_UNKNOWN after `timeout` plus their longest grace period.
  */
 export async function followStoppingTasks(app: App, timeout: Millis, signal: AbortSignal): Promise<never> {
   const { io } = app;

@@ -9,7 +9,10 @@ import { swarmError } from '../lib/errors.js';
 import { escapeBytes, shellQuote } from '../lib/shell-quote.js';
 import type { Io } from './app.js';
 
-/** The part of `Io` that is needed to start and stop a daemon. */
+/**
+ * The part of the CLI's access to the host (`Io`) that is needed to start and stop a daemon. `runHelper` runs a
+ * program, and takes its arguments and its standard input.
+ */
 export type DaemonIo = Pick<Io, 'clock' | 'err' | 'onStop' | 'runHelper' | 'swarmd' | 'unitFolder'>;
 
 /**
@@ -51,8 +54,8 @@ export function getUnitForStateDir(folder: string, stateDir: string, defaultStat
 }
 
 /**
- * Returns the text of the unit file. `listMissingSettings('')` adds all further settings that a unit should have. Two
- * settings need an explanation:
+ * Returns the text of the unit file. `listMissingSettings` lists the recommended settings that a unit's text lacks, so
+ * for '' it returns all of them. Two settings need an explanation:
  * - StartLimitIntervalSec: a node that fails for an hour, for example on a full disk, must come back when the disk has
  *   room.
  * - RequiresMountsFor: if the state has its own disk, the daemon must not find the empty folder below the mount point,
@@ -149,8 +152,8 @@ export async function restartSystemdService(
 }
 
 /**
- * Returns how often systemd has restarted the daemon. Only an increase means that the daemon is crashing: after a
- * version that kept crashing, `systemctl restart` may not reset the count.
+ * Returns how often systemd has restarted the daemon. Only an increase means that the daemon is crashing. The count may
+ * still include the crashes of an earlier version, since `systemctl restart` does not always reset it.
  */
 export async function readRestartCount(io: DaemonIo, { name }: SwarmdUnit): Promise<number> {
   const { output } = await io.runHelper('systemctl', ['show', '--property=NRestarts', '--value', name], '');

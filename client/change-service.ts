@@ -13,7 +13,8 @@ const ATTEMPTS_MAX = 5;
 /**
  * Updates a service with optimistic concurrency. Retries on a conflict if nothing has changed since `original` was read
  * but the status, or settings that the managers change themselves. Throws OUT_OF_DATE if another user has changed the
- * specification, and OUTCOME_UNKNOWN if no response came.
+ * specification, and OUTCOME_UNKNOWN if no response came. `olderDataConsent` says whether the user accepts that the
+ * service gets older volume data than it last wrote (`--accept-older-data`).
  */
 export async function updateServiceWithRetry(
   { cluster, call }: ClusterAccess<'getService' | 'updateService'>,
@@ -42,8 +43,8 @@ export async function updateServiceWithRetry(
 }
 
 /**
- * Returns `spec` with the changes that the managers made between `original` and `current`: each scheduled run
- * increments `force_update`, and autoscaling sets the number of replicas.
+ * Returns `spec` with the changes that the managers made between `original` and `current`: each run of a job with a
+ * cron `schedule` increments `force_update`, and autoscaling sets the number of replicas.
  */
 function withManagerChanges(spec: ServiceSpec, original: ServiceSpec, current: ServiceSpec): ServiceSpec {
   const newRuns =

@@ -1,3 +1,8 @@
+/**
+ * The option by which a user lets a change of a service go ahead, although the service would find older data in a
+ * volume than it last wrote. Without the option, the managers refuse such a change.
+ */
+
 export interface DataConsent {
   /** The user accepts that a service gets older data than it last wrote (`--accept-older-data`). */
   acceptOlderData?: boolean | undefined;

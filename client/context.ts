@@ -1,6 +1,6 @@
 /**
- * What a deploy needs from its caller, and what it reports back. A deploy computes a plan (a list of operations), and
- * normally stores it as a revision of the stack, which the leader then executes.
+ * What the deploy of a stack needs from its caller, and what it reports back. A deploy computes a plan (a list of
+ * operations), and normally stores it as a revision (an entry in the stack's history), which the leader then executes.
  */
 import type { Cancel, Clock } from '../lib/clock.js';
 import type { Random } from '../lib/random.js';
@@ -36,8 +36,8 @@ export interface DeployContext<Method extends DeployMethod = DeployMethod> exten
   clock: Clock;
   random: Random;
   /**
-   * Registers a second source of interrupts, only while tasks are being watched. The CLI catches Ctrl-C during that
-   * time, and otherwise lets it end the process.
+   * Lets the caller interrupt the deploy's watching of tasks, in addition to `call.signal`. The listener is registered
+   * only during that phase: the CLI catches Ctrl-C then, and at other times lets Ctrl-C end the process.
    */
   onInterrupt?: (listener: () => void) => Cancel;
 }
@@ -63,16 +63,19 @@ export type DeployProgress =
   | { type: 'no-revision'; why: string }
   /** The upload of a file or folder of the project (the directory of the stack files) begins. */
   | { type: 'sending-files'; path: string }
-  /** The conversion of host folders to volumes has entered a new phase. */
+  /** The copying of bind-mounted host folders into volumes (`--convert-folders`) has entered a new phase. */
   | { type: 'converting'; conversion: FolderConversion }
   /** An operation of the plan begins. */
   | { type: 'step'; step: PlanStep }
   /**
-   * The next service takes over a port from these services. It waits for their updates, since their rollback would need
-   * the port.
+   * The next service to be deployed takes over a port from these services. The deploy waits until their updates have
+   * finished, because a rollback of those updates would need the port again.
    */
   | { type: 'waiting-for-port'; services: string[] }
-  /** A new network waits for its name, which a removed network holds until its last tasks have stopped. */
+  /**
+   * A new network cannot be created yet: a removed network has the same name, and keeps it until its last tasks have
+   * stopped.
+   */
   | { type: 'waiting-for-network'; why: string }
   /**
    * An unused secret or config could not be removed. `isUnknown`: no response came, so the removal may have succeeded.

@@ -18,8 +18,8 @@ export async function createNetwork(
 }
 
 /**
- * Calls `create`, and retries while a conflicting network is still being removed. A removed network exists until its
- * tasks have stopped, and `docker stack rm` does not wait for that.
+ * Calls `create`, and retries while a conflicting network is still being removed (the error NETWORK_GOING). A removed
+ * network exists until its tasks have stopped, and `docker stack rm` does not wait for that.
  */
 export async function retryUntilNetworkRemoved<Result>(
   { call, clock }: Pick<DeployContext, 'call' | 'clock'>,

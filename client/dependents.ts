@@ -5,9 +5,9 @@ import type { DeployContext } from './context.js';
 import { waitForTasksToStop } from './wait.js';
 
 /**
- * Before `next` is removed, waits until the `removed` services that depend on it have no running tasks, or until a
- * timeout. They may need `next` for a clean shutdown, as in `docker compose down`. Returns whether the wait was
- * interrupted.
+ * Called before each service of a stack is removed. Waits until the already removed services that depend on
+ * `serviceToRemove` have no running tasks, or until a timeout. Their tasks may need that service for a clean shutdown,
+ * as in `docker compose down`. Returns whether the wait was interrupted.
  */
 export async function waitForDependents(
   context: DeployContext<'watch'>,

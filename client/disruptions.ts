@@ -1,6 +1,7 @@
 /**
- * Counts the HTTP requests that a change has disrupted. The proxies hold requests while a service restarts, and count
- * how many were held and how many were lost.
+ * Counts the HTTP requests that a deploy or a service update has disrupted. While a service restarts, the nodes'
+ * reverse proxies make its requests wait. They count the requests that were served after waiting (`held`), and those
+ * that got a server error from the proxy itself (`lost`).
  */
 import { sleep, type Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
@@ -10,7 +11,10 @@ import type { Disruption } from '../proto/gen/swarm/v1/Disruption.js';
 import type { Service } from '../proto/types.js';
 import type { DeployContext } from './context.js';
 
-/** A proxy releases the last held request after `route_release_ms`. Its response then needs some more time. */
+/**
+ * How long to wait for the responses to held requests. A proxy forwards the last of them within `route_release_ms`, and
+ * the response then needs some more time.
+ */
 const RESPONSE_TIMEOUT: Millis = limits.route_release_ms + 5_000;
 const POLL_INTERVAL: Millis = 500;
 
@@ -25,7 +29,7 @@ export interface DisruptedRequests {
 }
 
 /**
- * Starts counting the held and lost requests of these services, without delaying the change. The returned function
+ * Starts counting the held and lost requests of these services, without delaying the update. The returned function
  * waits for the responses to held requests, and returns the services with disruptions since the start. The list is
  * empty if the managers cannot provide counts.
  */
@@ -57,7 +61,7 @@ export function watchDisruptions(
         const counters = disruptions.filter(
           (counter) => counter.service_id === id && baseline.has(getCounterKey(counter)),
         );
-        // A swarmd that has restarted counts from 0 again.
+        // An increase is never negative, although a swarmd that has restarted counts from 0 again.
         const sumIncrease = (kind: 'held' | 'lost'): number =>
           counters.reduce(
             (sum, counter) => sum + Math.max(0, counter[kind] - (baseline.get(getCounterKey(counter))?.[kind] ?? 0)),

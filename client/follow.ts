@@ -26,8 +26,8 @@ export interface DeployState {
 }
 
 /**
- * `standing`: a report of the revision's current state. `reconnecting`: the watch is disconnected, and the wait
- * continues.
+ * `standing`: a report of the revision's current state. `reconnecting`: the connection to the manager is lost, for the
+ * reason `obstacle`, and the wait continues.
  */
 export type FollowProgress =
   | ({ type: 'standing' } & DeployState)
@@ -37,16 +37,20 @@ interface FollowOptions {
   revision: StackRevision;
   /**
    * When to stop waiting:
-   * - `stored`: when all services have their specifications.
-   * - `ended`: when the revision has ended, or its canaries wait for a promotion.
-   * - `over`: only when the revision has ended.
+   * - `stored`: when the leader has stored the new specifications of all services.
+   * - `ended`: when the revision has succeeded or failed, or its canaries (trial tasks of the new version) wait for a
+   *   user to promote them.
+   * - `over`: only when the revision has succeeded or failed.
    */
   until: 'stored' | 'ended' | 'over';
   /** The specifications that the deploy wants. A rollback that leads to one of them counts as a success. */
   deployed?: readonly ServiceSpec[];
 }
 
-/** Waits for the revision. The leader decides whether it succeeds; the verdicts only show why. */
+/**
+ * Waits for the revision, and reports its progress. The leader decides whether the revision succeeds. The `verdicts`
+ * that this client computes only explain that to the user.
+ */
 export async function followRevision(
   context: DeployContext<'watch'>,
   { revision: initialRevision, until, deployed = [] }: FollowOptions,
@@ -91,7 +95,8 @@ export async function followRevision(
     return until !== 'over' && phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;
   };
   const onDisconnect = (obstacle: TransientErrorKind): void => report({ type: 'reconnecting', obstacle });
-  // Without a leader, nobody enforces the revision's time limit.
+  // How long to keep waiting while the cluster is unreachable. This client needs its own limit, since without a leader
+  // nobody enforces the revision's time limit. A `timeout` of 0 means no limit.
   const outageMs = hasProgressDeadline(initialRevision)
     ? limits.deploy_progress_ms
     : nanosToMillis(timeout) || Infinity;

@@ -1,6 +1,6 @@
 /**
  * Warnings about images whose digest could not be resolved. An unreachable registry gets one warning, however many
- * services use it. An image `isKept` if its services are already pinned to a digest of it, which they keep.
+ * services use it. `isKept` means that the image's services are already pinned to a digest of it, and keep that digest.
  */
 import { isLoginRequired } from '../lib/registry-refusal.js';
 import { isRegistryUnresponsive } from '../lib/registry-unreachable.js';

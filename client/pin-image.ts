@@ -5,7 +5,8 @@ import { listImageWarnings } from './image-warnings.js';
 
 /**
  * Pins a service's image to its digest, and adds the image's platforms. Modifies `spec`. Returns a warning if the
- * registry gives no digest. Without `auth`, the managers use the service's stored credentials.
+ * registry gives no digest. An image that is never pulled from a registry is left alone. If `auth` (the registry
+ * credentials) is empty, the managers use the service's stored credentials.
  */
 export async function pinImage(
   { cluster, call }: ClusterAccess<'resolveImage'>,

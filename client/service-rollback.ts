@@ -23,8 +23,8 @@ export interface ServiceRollback {
 }
 
 /**
- * Returns the service's revisions, or an empty list if the cluster keeps no revisions. With a `number`, that is an
- * error instead, since an older swarmd would ignore the number and undo the last change.
+ * Returns the service's revisions. If the cluster keeps no revisions, returns an empty list, but throws if the user has
+ * asked for a revision `number`: an older swarmd would ignore the number, and undo the last change instead.
  */
 export async function fetchRollbackHistory(
   { cluster, call }: ClusterAccess<'listServiceRevisions'>,
@@ -39,7 +39,10 @@ export async function fetchRollbackHistory(
   }
 }
 
-/** Throws NO_PREVIOUS_SPEC and SERVICE_REVISION_UNKNOWN. */
+/**
+ * Works out which specification the rollback would restore. Changes nothing. Throws NO_PREVIOUS_SPEC and
+ * SERVICE_REVISION_UNKNOWN.
+ */
 export function planServiceRollback(
   service: Service,
   history: readonly ServiceRevision[],
@@ -48,8 +51,9 @@ export function planServiceRollback(
   const { spec, previous_spec: previous } = service;
   if (number === undefined) {
     if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
-    // If the last change affected only the volume and backup policies, it has created a revision, but the managers have
-    // also written it into `previous_spec`. So the rollback would not undo it, which deserves a warning.
+    // A rollback never restores volume and backup policies. If the last change affected only these, the user probably
+    // expects it to be undone, so warn. Such a change creates a revision, but the managers also copy it into
+    // `previous_spec`.
     const [before, last] = history.slice(-2).map((revision) => revision.spec);
     const warnings =
       before && last && differsOnlyInPolicies(before, last) ? listKeptPolicyWarnings([before], [previous]) : [];
@@ -62,13 +66,17 @@ export function planServiceRollback(
   return { service, number, target, isNeedless: isSameVersion(target, spec), warnings };
 }
 
+/**
+ * Carries out a planned rollback. `olderDataConsent` says whether the user accepts that the service gets older data
+ * than it last wrote (`--accept-older-data`).
+ */
 export function rollBackService(
   { cluster, call }: ClusterAccess<'updateService'>,
   { service, number, target }: ServiceRollback,
   consent: DataConsent = {},
 ): Promise<Service> {
-  // The managers ignore `spec` in a rollback. If their response is lost, `spec` tells the client which result to check
-  // for.
+  // The managers ignore `spec` in a rollback. It is only set so that the client knows which result to look for if the
+  // response is lost.
   const request = {
     ref: service.id,
     version: service.version.index,

@@ -1,7 +1,7 @@
 /**
- * Waits until services have converged to their desired state, by the rules in model/convergence. A verdict (the result
- * for one service) must stay the same for a while, because a task may exit right after its start. (Docker waits for the
- * update's monitor time, 5 s.)
+ * Waits until services have converged to their desired state, by the rules in model/convergence. A verdict says whether
+ * one service has converged, has failed or is still waiting. The wait ends only after the verdicts have stayed the same
+ * for a while, because a task may exit right after its start. (Docker waits for the update's monitor time, 5 s.)
  */
 import { nanosToMillis, type Millis, type Nanos } from '../lib/clock.js';
 import {
@@ -41,7 +41,7 @@ export interface ServiceWaitOptions extends ConvergenceOptions {
   timeout?: Nanos;
 }
 
-/** Waits until each service has converged or failed. */
+/** Waits until each service has converged or failed. `watchUntil` returns 'late' if the timeout comes first. */
 export async function waitForServices(
   context: DeployContext<'watch'>,
   { timeout = 0, ...options }: ServiceWaitOptions,

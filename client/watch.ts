@@ -14,13 +14,16 @@ import { classifyTransientError, type TransientErrorKind } from './transient-err
 const DEBOUNCE_MS = 50;
 /** Without events, the state is evaluated this often, so that callers can report a long wait. */
 const IDLE_INTERVAL_MS = 5_000;
-/** A daemon that restarts is back within seconds. After this many failed connections in a row, the wait ends. */
+/**
+ * The wait ends after this many connection attempts in a row have found no daemon. That is enough for a daemon that
+ * restarts, which is back within seconds.
+ */
 const ATTEMPTS_MAX = 12;
 
 interface WatchOptions {
   /** Empty: all services, or all services of `stack`. */
   serviceIds: readonly string[];
-  /** Also follows the revisions of this stack. */
+  /** Also follows the revisions (records of deploys) of this stack. */
   stack?: string;
   /**
    * Returns how long the observed state must last before the wait ends, or undefined if it is not the desired state
@@ -64,8 +67,8 @@ export async function watchUntil(context: DeployContext<'watch'>, options: Watch
 }
 
 /**
- * Restarts a broken watch as long as a daemon runs, because the change continues without the watch. Throws the last
- * error if no daemon runs any more, and errors that a retry does not fix.
+ * Restarts a broken watch as long as a daemon runs, because the change that the caller waits for, such as a deploy,
+ * continues in the cluster. Throws the last error if no daemon runs any more, and errors that a retry does not fix.
  */
 async function watchWithRetries(
   context: DeployContext<'watch'>,

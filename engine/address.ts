@@ -13,9 +13,9 @@ const READ_ONLY_FOLDER = 'read-only';
 const DEDICATED_FOLDER_SUFFIX = '.d';
 
 /**
- * Returns the socket where swarmd serves the Docker API: next to its control socket, unless `avoidEngineSocket` has
- * created a dedicated folder. The CLI only checks whether that folder exists, so it need not know which engine the
- * daemon uses.
+ * Returns the path of the socket where swarmd serves the Docker API: next to its control socket, unless
+ * `avoidEngineSocket` has created a dedicated folder. The CLI only checks whether that folder exists, so it need not
+ * know which engine the daemon uses.
  */
 export function getDockerSocketPath(controlSocket: string): string {
   const [dedicated, usual] = listDockerSocketCandidates(controlSocket);
@@ -31,7 +31,7 @@ export const listDockerSocketCandidates = (controlSocket: string): [own: string,
 ];
 /**
  * Returns the path of the read-only socket for containers. It has its own folder, because a container gets the socket's
- * whole folder mounted (docker-socket.ts), and the parent folder holds sockets with full access.
+ * whole folder mounted, and the parent folder holds sockets with full access.
  */
 export const toReadOnlySocketPath = (dockerSocket: string): string =>
   join(dirname(dockerSocket), READ_ONLY_FOLDER, SOCKET_NAME);

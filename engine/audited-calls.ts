@@ -1,8 +1,8 @@
 /** Lists the Docker API requests on containers that swarmd records in its audit log. */
 
 /**
- * The last path segment of a port-forward request. Engines do not offer port forwarding, so the node connects to the
- * container's port itself (agent/server/port.ts).
+ * The last path segment of a port-forward request. Engines do not offer port forwarding, so swarmd on the node connects
+ * to the container's port itself (agent/server/port.ts).
  */
 export const PORT_FORWARD_ACTION = 'port';
 

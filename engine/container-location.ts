@@ -23,8 +23,8 @@ export interface ContainerLocation {
 export type ContainerAddress = Pick<ContainerLocation, 'id' | 'nodeId'> & { node?: string; name?: string };
 
 /**
- * Returns the API path for a request to the container's node. An absolute `path`, such as `/exec/…`, addresses the
- * engine, and a relative one the container.
+ * Returns the API path for a request to the container's node. An absolute `path`, such as `/exec/…`, is a route of that
+ * node's engine. A relative one is a route below `/containers/ID/`.
  */
 export const buildContainerPath = ({ nodeId, id }: ContainerAddress, path: string): string =>
   `/node/${nodeId}${path.startsWith('/') ? path : `/containers/${id}/${path}`}`;

@@ -42,7 +42,10 @@ class DialingAgent extends Agent {
   }
 }
 
-/** A tunnel stays half-open when the other side ends it. A request on it would get neither a response nor an error. */
+/**
+ * Destroys an idle tunnel that the other side has ended. It would otherwise stay half-open, and a request on it would
+ * get neither a response nor an error.
+ */
 function closeIdle(this: Duplex): void {
   this.destroy();
 }

@@ -1,6 +1,7 @@
 /**
  * Plans how a container that mounts a Docker API socket reaches swarmd. A container that mounts Docker's default socket
- * expects the swarm's API there, as in Docker Swarm. Here, swarmd serves that API, not the engine.
+ * expects the swarm's API there, as in Docker Swarm. Here, the node's daemon (swarmd) serves that API, not the
+ * container engine.
  *
  * swarmd recreates its sockets at each start, which would break a bind mount of the socket file. Instead, the container
  * gets the socket's folder, and a symlink to the socket at the expected path. Where no symlink can be written, the

@@ -6,11 +6,12 @@ import type { EngineClient } from './client.js';
 import { NETWORK_LABEL, NODE_LABEL, TASK_LABEL } from './labels.js';
 
 /**
- * The engine's name for the ingress network of the routing mesh, whatever users call it. A network that adds more
- * addresses to the ingress network appends a dot and its own name.
+ * The engine's name for the ingress network of the routing mesh, whatever users call it. Further networks may extend
+ * the ingress network with more addresses. Their names in the engine are this name, a dot, and their own name.
  *
- * The engine sends a container's default route through the network whose name sorts first, and replies to external
- * clients must use the ingress network. So this name sorts before all other networks, which keep their users' names.
+ * Replies to external clients must use the ingress network, and the engine sends a container's default route through
+ * the network whose name sorts first. So this name sorts before those of all other networks, which keep the names that
+ * users gave them.
  */
 export const INGRESS_ENGINE_NAME = '0-swarm-ingress';
 const INGRESS = 'ingress';

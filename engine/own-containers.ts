@@ -1,7 +1,8 @@
 /**
- * Recognizes the containers that this node has created: those of tasks, and helper containers. A label proves nothing,
- * since a container inherits the labels of its image. So this goes by the name, which no image can set. Users choose a
- * part of a task's name, but its pattern differs from those of the helpers.
+ * Recognizes the containers that this node has created: those of tasks, and helper containers. A label alone proves
+ * nothing, since a container inherits the labels of its image. So this goes by the container's name, which no image can
+ * set. Users choose a part of a task container's name (SERVICE.SLOT.TASK_ID), but cannot make it match a helper's
+ * pattern.
  */
 import { generateId } from '../lib/id.js';
 import type { Random } from '../lib/random.js';
@@ -64,8 +65,9 @@ export interface ListedContainer {
 }
 
 /**
- * Whether this is our container of this kind, with this label. Versions before 0.10.0 did not name these containers. An
- * unnamed container counts as ours if it has never run, and its image still exists and does not set the label itself.
+ * Whether this is our container of this kind, with this label. Versions before 0.10.0 did not give these containers
+ * recognizable names. So a container with an unrecognized name also counts as ours if it has never run, and its image
+ * still exists and does not set the label itself.
  */
 export async function isOwnContainer(
   engine: Pick<EngineClient, 'find'>,

@@ -1,5 +1,6 @@
 /**
- * Placeholders are containers that never start. They give access to features that engines offer only for containers.
+ * Placeholders are containers that never start. They give access to features that engines offer only for containers,
+ * such as copying files to and from a volume.
  */
 import { swarmError } from '../lib/errors.js';
 import type { EngineCallOptions, EngineClient } from './client.js';

@@ -19,7 +19,10 @@ interface VersionRange {
 }
 
 interface NegotiatorOptions {
-  /** Fetches the versions that the engine supports. Undefined if it does not report them: paths then get no prefix. */
+  /**
+   * Fetches the versions that the engine supports. Undefined if it does not report them: URL paths then get no version
+   * prefix, such as "/v1.41".
+   */
   fetchRange: () => Promise<VersionRange | undefined>;
   /** The version for requests that specify none. Default: no prefix, so the engine uses its newest version. */
   defaultVersion?: number;
@@ -71,6 +74,10 @@ export class VersionNegotiator implements ApiVersionSelector {
     return range ? `/v${formatApiVersion(Math.min(Math.max(apiVersion, range.oldest), range.newest))}` : '';
   }
 
+  /**
+   * If the engine has rejected the version of a request, switches to the version that its error names, and returns
+   * true.
+   */
   adjustAfterError(failure: unknown): boolean {
     const version = parseMinorVersion(VERSION_ERROR.exec(getErrorMessage(failure))?.[1]);
     if (version !== undefined) this.#range = Promise.resolve({ oldest: version, newest: version });

@@ -3,9 +3,12 @@ import { swarmError } from '../lib/errors.js';
 
 /** Clients older than this fail with today's engines in other ways as well. */
 export const OLDEST_API_VERSION = 24;
-/** The newest version whose responses swarmd knows. */
+/** The newest version that swarmd's own Docker API accepts from clients. */
 export const NEWEST_API_VERSION = 57;
-/** The newest version whose responses the agent knows. Later versions may respond differently to the same request. */
+/**
+ * The newest version that the agent uses in its requests to the engine. Later versions may respond differently to the
+ * same request.
+ */
 export const NEWEST_AGENT_API_VERSION = 51;
 
 export const formatApiVersion = (minor: number): string => `1.${minor}`;
@@ -43,6 +46,6 @@ export function splitVersion(pathname: string): VersionedPath {
   throw swarmError('VERSION_REFUSED', { asked: text, how });
 }
 
-/** Clients of these versions expect errors as plain text. */
+/** Whether the path names an API version before 1.24. Such clients expect errors as plain text. */
 export const wantsPlainErrors = (pathname: string): boolean =>
   /^\/v1(\.([01]?\d|2[0-3]))?\//.test(pathname.split('?')[0] ?? '');

@@ -1,9 +1,10 @@
 /**
  * The part of `swarm check` that tests whether this host can run overlay networks, by trying their rules and devices in
- * a scratch network namespace (the "trial"). swarmd does not need this, since its agent reports the same.
+ * a scratch network namespace (the "trial"). swarmd does not run this check, since its agent reports the same problems.
  *
- * Networks need the essential parts, and work without the optional parts. In a finding, `found` is the text for the
- * user, and the level `poor` means that a part of the node does not work.
+ * Each kernel feature that is tried is called a "part". Networks need the essential parts, and work without the
+ * optional ones. In a finding, `found` is the text for the user, and the level `poor` means that some function of the
+ * node does not work.
  */
 import type { HostCheckFinding, HostView } from './check-types.js';
 import { adviseModules, adviseTool } from './distributions.js';

@@ -1,6 +1,6 @@
 /**
  * Checks whether this host has what a node needs, for `swarm check`. Overlay networks are tested separately, in
- * check-networks.ts. Changes nothing.
+ * check-networks.ts. Changes nothing. `HostView` gives access to the host's files, programs and engine.
  *
  * In a finding, `found` is the text for the user. The level `bad` means that a node cannot work here, `poor` that a
  * part of the node does not work, and `unknown` that the check could not be made.
@@ -76,7 +76,7 @@ export function checkNodejs({ version, path, hasSharedOpenssl }: NodejsInfo): Ho
     return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODEJS.join('.')} is needed`, fix };
   const major = parseInt(version);
   if (!END_OF_LIFE_RELEASES.includes(major)) return { subject, level: 'good', found };
-  // Distributions maintain their release after the project has stopped, as Debian 13 does with 20.
+  // Distributions maintain their release after the Node.js project has stopped, as Debian 13 does with 20.
   if (hasSharedOpenssl && path.startsWith('/usr/bin/'))
     return { subject, level: 'good', found: `${found} of this distribution, which is in charge of its security fixes` };
   return { subject, level: 'poor', found: `${found}, which no longer gets security fixes`, fix };
@@ -151,13 +151,14 @@ function isEngineFirewallOff(view: HostView): boolean {
 /** Returns undefined if this user may not list the rules. */
 async function hasIptablesRules(view: HostView): Promise<boolean | undefined> {
   const { code, output } = await view.run('iptables', ['--wait', '--table', 'nat', '--list-rules']);
-  if (code !== 0) return isPermissionError(output) ? undefined : true; // another check reports a program that does not run
+  if (code !== 0) return isPermissionError(output) ? undefined : true; // `checkProgram` reports a missing iptables
   return /^-N DOCKER$/m.test(output);
 }
 
 /**
- * After a flush, the engine creates its table again, but only for new networks. So this looks for the bridge of the
- * engine's own network, which exists since the engine started. Returns undefined if this user may not list the rules.
+ * Whether the engine's nftables table has rules for its default bridge. The table's existence proves nothing: after a
+ * flush, the engine creates it again, but only with rules for new networks. Returns undefined if this user may not list
+ * the rules.
  */
 async function hasNftablesRules(view: HostView): Promise<boolean | undefined> {
   const bridge = (await listEngineNetworks(view, 'bridge')).find(({ Name }) => Name === 'bridge')?.Options?.[
@@ -181,8 +182,9 @@ function checkForwarding(view: HostView, firewall: string): HostCheckFinding[] {
 }
 
 /**
- * An engine that leaves a swarm while tasks run may leave a network behind. It removes the network when it restarts.
- * But unless the network's endpoint was removed first, the VXLAN device stays, and blocks one of ours.
+ * Finds overlay networks that the engine has left behind by leaving a Docker Swarm while tasks ran. A restart of the
+ * engine removes such a network. But its endpoint must be disconnected first. Otherwise its VXLAN device stays, and
+ * blocks one of ours.
  */
 async function checkLeftoverNetworks(view: HostView): Promise<HostCheckFinding[]> {
   const leftovers = await listEngineNetworks(view, 'overlay');

@@ -2,7 +2,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { trySystemCall } from '../lib/system-errors.js';
 
-/** A node runs without these, so an installation continues if the distribution lacks their packages. */
+/**
+ * The tools for encrypted networks. A node runs without them, so an installation continues if the distribution lacks
+ * their packages.
+ */
 export const ENCRYPTION_TOOLS = ['wg', 'wireguard-go'] as const;
 export const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'tc', 'sysctl', ...ENCRYPTION_TOOLS] as const;
 export type Tool = (typeof TOOLS)[number];
@@ -50,7 +53,10 @@ export interface DistributionFamily {
   advice: string;
 }
 
-/** needrestart would restart the host's services, including an engine that already runs. */
+/**
+ * Turns off prompts, and also the tool needrestart, which would restart the host's services, including an engine that
+ * already runs.
+ */
 const APT_UNATTENDED_ENV = 'export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
 
 const WIREGUARD_PACKAGES = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
@@ -70,7 +76,8 @@ const APT: PackageManager = {
   libatomic: 'libatomic1',
   refresh: 'apt-get update -qq',
   offered: `apt-cache show --no-all-versions "$@" | awk '/^Package:/ { name = $2 } /^Version:/ { print name, $2 }'`,
-  // After a power failure during dpkg, apt refuses to work until dpkg has resumed. apt repairs what dpkg cannot finish.
+  // First resumes dpkg, in case a power failure has interrupted it: apt refuses to work until then. `--fix-broken`
+  // repairs what dpkg cannot finish.
   install: `${APT_UNATTENDED_ENV}
 dpkg --force-confold --configure --pending >/dev/null 2>&1
 apt-get install -qq --fix-broken --no-remove --no-install-recommends -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@"`,
@@ -94,7 +101,7 @@ const DNF: PackageManager = {
   refresh: 'dnf -q -y makecache',
   offered: String.raw`dnf -q -y repoquery --latest-limit=1 --queryformat '%{name} %{version}\n' "$@"`,
   install: 'dnf -q -y install "$@"',
-  // dnf 4 waits for the lock by itself.
+  // Only newer versions print this. dnf 4 waits for the lock by itself.
   busy: /Failed to obtain rpm transaction lock.*/,
 };
 

@@ -5,9 +5,9 @@
 import type { HostCheckFinding, HostView } from './check-types.js';
 
 /**
- * Our units start Node.js through this program. A service gets its domain from the type of the file that systemd
- * starts. A Node.js below /usr/local/lib has `lib_t`, and would stay in `init_t`, where V8 gets no executable memory.
- * Unlike a label of our own, this workaround needs no tools, and survives a relabel.
+ * Our systemd units start Node.js through this program. A service gets its SELinux domain from the type of the file
+ * that systemd starts. A Node.js below /usr/local/lib has `lib_t`, and would stay in `init_t`, where V8 gets no
+ * executable memory. Unlike a label of our own, this workaround needs no tools, and survives a relabel.
  */
 export const SERVICE_LAUNCHER = '/usr/bin/env';
 
@@ -32,7 +32,8 @@ async function listServicePrograms(view: HostView): Promise<string[]> {
     'swarmd.service',
     'swarmd-*.service',
   ]);
-  // The pattern also matches the transient unit with which swarmd watches the engine, so that unit is filtered out.
+  // Keep only the units that run swarmd itself: "swarmd-*.service" also matches the transient unit with which swarmd
+  // watches the container engine.
   const daemons = output.split('\n').filter((line) => /\/node\/main\.js|swarmd/.test(line));
   const paths = daemons.flatMap((line) => /^ExecStart=\{ path=(.+?) ; /.exec(line)?.[1] ?? []);
   return paths.length > 0 ? [...new Set(paths)] : [SERVICE_LAUNCHER];
@@ -57,7 +58,10 @@ async function checkLabel(view: HostView, path: string): Promise<HostCheckFindin
   };
 }
 
-/** Fedora's policy has a boolean that denies executable memory. Debian's has two, of which one must allow it. */
+/**
+ * Checks that services may have executable memory. Fedora's policy has a boolean that denies executable memory.
+ * Debian's has two, of which one must allow it.
+ */
 function checkExecmem(view: HostView): HostCheckFinding[] {
   const readBoolean = (name: string): string | undefined => view.read(`/sys/fs/selinux/booleans/${name}`)?.[0];
   const found = 'the policy denies services executable memory, which Node.js needs';

@@ -3,8 +3,8 @@
 /** The first line of the units that we have written. Only those may be changed. */
 export const UNIT_HEADER = '# Written by "swarm init", "swarm join" or "swarm restore".';
 /**
- * The same as dockerd's. The OOM killer chooses tasks first, unless swarmd exceeds their use by half of the host's
- * memory.
+ * The same as dockerd's. The OOM killer kills tasks before swarmd, unless swarmd's memory use exceeds a task's by half
+ * of the host's memory.
  */
 export const OOM_SCORE = -500;
 

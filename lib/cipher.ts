@@ -17,7 +17,10 @@ export interface Cipher {
    * was modified.
    */
   open(recordId: string, sealed: Uint8Array): Uint8Array;
-  /** Like `seal` and `open`, with the same format, for a record that is too large for one turn of the event loop. */
+  /**
+   * Like `seal` and `open`, with the same format, for a record that is too large for one turn of the event loop.
+   * `Pieces` is its bytes, split into chunks.
+   */
   sealPieces(recordId: string, plain: Pieces): Promise<Pieces>;
   openPieces(recordId: string, sealed: Uint8Array): Promise<Pieces>;
   /** Returns the id of the key that sealed the data, or undefined if the data is too short to contain one. */

@@ -1,3 +1,4 @@
+/** The type of all expected errors, and the functions that create and recognize them. */
 import type { GrpcStatusName } from './errors/row.js';
 import { errorTable } from './errors/table.js';
 

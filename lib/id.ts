@@ -5,6 +5,7 @@ const SECRET_LENGTH = 25; // the secret half of a join token: more than 125 bits
 
 /** Returns `length` random digits of base 36. */
 export function generateBase36(random: Random, length: number): string {
+  /** A digit of base 36 takes 5.17 bits. The 64 extra bits make the modulo bias negligible. */
   const bits = Math.ceil(length * 5.17) + 64;
   const value = BigInt(`0x${Buffer.from(random.bytes(Math.floor(bits / 8) + 1)).toString('hex')}`);
   return value.toString(36).padStart(length, '0').slice(-length);

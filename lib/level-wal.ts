@@ -1,8 +1,8 @@
 /**
  * Finds damage in a write-ahead log of LevelDB. LevelDB itself drops a damaged record and the rest of its block, and
  * starts as if they had never been written. That is right for a write that a crash interrupted, since it was never
- * confirmed. But each write is synced before the next begins, so a damaged write that is followed by another was
- * confirmed.
+ * confirmed. But each write is synced before the next begins, so a damaged write that is followed by another had been
+ * confirmed, and dropping it would lose data.
  *
  * Format: blocks of 32 KiB with records of checksum (masked CRC-32C), length, type, data (LevelDB, doc/log_format.md).
  */

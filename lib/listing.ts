@@ -32,7 +32,7 @@ export async function* filterLazyList<Item>(
   let count = 0;
   for await (const item of items) {
     if (predicate(item)) yield item;
-    if (++count % SLICE_ITEMS === 0) await nextTurn(); // the consumer yields only for matching items
+    if (++count % SLICE_ITEMS === 0) await nextTurn(); // the consumer pauses only for matching items
   }
 }
 

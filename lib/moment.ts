@@ -30,6 +30,7 @@ function parseMomentOrNaN(text: string, now: Millis, zone: TimeZone): Millis {
   if (/^\d+(\.\d+)?$/.test(text)) return MISTYPED_PATTERN.test(text) ? NaN : Number(text) * 1000;
   const lowerCased = text.toLowerCase();
   if (lowerCased === 'now') return now;
+  /** Today's midnight in local time, encoded as if it were UTC. `zone(now)` is the time zone's offset from UTC. */
   const midnight = Math.floor((now + zone(now)) / DAY) * DAY;
   if (isTimeOfDay(lowerCased)) return findLastOccurrence(midnight + parseTimeOfDay(lowerCased), now, zone);
   const [, day, time = '0:00'] = /^(today|yesterday)(?:\s+(\S+))?$/.exec(lowerCased) ?? [];
@@ -51,8 +52,8 @@ function parseTimeOfDay(time: string): Millis {
 }
 
 /**
- * `today` is the local time on today's date, encoded as if it were UTC. With daylight saving, a local time may occur
- * twice, or be skipped.
+ * Returns the latest instant, up to `now`, at which the clocks in `zone` showed a time of day. `today` is that time of
+ * day on today's date, encoded as if it were UTC. With daylight saving, a local time may occur twice, or be skipped.
  */
 function findLastOccurrence(today: Millis, now: Millis, zone: TimeZone): Millis {
   const moments = [today - DAY, today].flatMap((local) => [

@@ -10,8 +10,9 @@ const DEFAULT_FILE_LIMIT = 1024;
 
 /**
  * For each kind of connection: its limit, and the share of all file descriptors that it may use if that is less. The
- * first group is open to clients without credentials, and uses at most half of the descriptors. The second group is
- * open to containers. "Strangers" are connections without a valid certificate or sign-in, and "page" is the web UI.
+ * kinds up to `readerTaskLogs` are open to clients without credentials, and together use at most half of the
+ * descriptors. `nameConnections` and `nameForwards` belong to the DNS server, and are open to containers. "Strangers"
+ * are connections without a valid certificate or sign-in, and "page" is the web UI.
  */
 const CONNECTION_BUDGETS = {
   handshakes: [limits.handshakes_max, 1 / 16],

@@ -4,9 +4,10 @@
  */
 
 /**
- * Disables the pool from which Node.js allocates small buffers, for the whole process. Its slabs have 8 KiB, or 64 KiB
- * in Node.js 24. Heartbeats use up a slab between two raft entries or network records, so each entry or record would
- * retain a whole slab. Without the pool, an allocation takes a quarter of a microsecond longer.
+ * Disables the pool from which Node.js allocates small buffers, for the whole process. The pool hands out views of
+ * slabs of 8 KiB, or 64 KiB in Node.js 24. Short-lived buffers, such as heartbeats, use up a slab before the next
+ * long-lived one (a raft entry or a network record) is allocated. So each long-lived buffer would retain a whole slab.
+ * Without the pool, an allocation takes a quarter of a microsecond longer.
  */
 export function stopPoolingBuffers(): void {
   Buffer.poolSize = 0;

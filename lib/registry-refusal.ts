@@ -3,7 +3,10 @@
  * version and image store.
  */
 
-/** The containerd store drops the code of a registry's error, such as "denied: ". So its messages are listed too. */
+/**
+ * With the containerd image store, the engine drops the code of a registry's error, such as "denied: ". So the patterns
+ * also match the texts that follow these codes.
+ */
 const RATE_LIMIT_PATTERN = /toomanyrequests|too many requests|HTTP 429|pull rate limit|: rate exceeded/i;
 const LOGIN_PATTERNS = [
   /no basic auth credentials|unauthorized|authentication required|access denied|: 403 Forbidden/i,

@@ -44,7 +44,10 @@ export function openSealed(key: Uint8Array, context: string, sealed: Uint8Array)
   return isAuthentic(decipher) ? plain : undefined;
 }
 
-/** Like `seal`, with the same format, for data that is too large for one turn of the event loop. */
+/**
+ * Like `seal`, with the same format, for data that is too large for one turn of the event loop. `Pieces` is a list of
+ * byte arrays.
+ */
 export async function sealPieces(key: Uint8Array, context: string, plain: Pieces): Promise<Pieces> {
   const nonce = generateNonce();
   const cipher = createGcmCipher(key, context, nonce);

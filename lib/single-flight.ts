@@ -23,7 +23,7 @@ export class SingleFlight<T> {
   }
 
   async #startNextRun(): Promise<T> {
-    await this.#currentRun; // this also lets all calls of the same moment share one run
+    await this.#currentRun; // also lets calls in the same tick share one run
     this.#nextRun = undefined;
     const run = this.#work();
     this.#currentRun = Promise.allSettled([run]);

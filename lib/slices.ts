@@ -2,8 +2,8 @@
  * Cooperative time slicing: long work yields to the event loop between slices, since raft's heartbeats share the
  * thread.
  *
- * Slices are measured in time, so they also suit a slow machine. Only the time spent inside the steps counts. Virtual
- * time stands still during a step, so a simulation never pauses, and stays deterministic.
+ * Slices are measured in time, so they also suit a slow machine. Only the time spent inside the steps counts. The fake
+ * clock of simulated tests stands still during a step, so work never pauses there, and the tests stay deterministic.
  */
 import { nextTurn, type Clock, type Millis } from './clock.js';
 

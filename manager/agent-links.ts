@@ -11,8 +11,8 @@ import { SessionServer, type SessionServerOptions } from './cluster/sessions/ses
 import type { LeaderRoute } from './cluster/sessions/uplink.js';
 
 /**
- * `source` names the raft group and this manager's version. An agent that reconnects can resume its stream of network
- * records only from the same source.
+ * `source` names the raft group and this manager's version. Agents get their network configuration as a stream of
+ * changes, and an agent that reconnects can resume that stream only at a manager with the same `source`.
  */
 export type AgentLinksOptions = Omit<DispatcherOptions, 'projection' | 'period' | 'onStart'> &
   Pick<SessionServerOptions, 'getManagerAddrs' | 'source'> & {
@@ -37,6 +37,10 @@ export function createAgentLinks(options: AgentLinksOptions): AgentLinks {
     isSelf: true,
     dial: createInProcessDialer((link) => dispatcher.accept({ managerId: self.nodeId }, link)),
   };
+  /**
+   * Returns how to reach the leader, or undefined if none is known. `leaderAddr` returns an address only if another
+   * manager leads.
+   */
   const findLeaderRoute = (): LeaderRoute | undefined => {
     const addr = leaderAddr();
     if (addr !== undefined) return { name: addr, isSelf: false, dial: dialLeader(addr) };
@@ -44,8 +48,8 @@ export function createAgentLinks(options: AgentLinksOptions): AgentLinks {
   };
   const sessions = new SessionServer({ ...options, leader: findLeaderRoute });
   /**
-   * The dispatcher gets two values from this manager's sessions: `projection`, the network records that nodes need, and
-   * `period`, the longest heartbeat period that an agent may have.
+   * The dispatcher gets two values from this manager's sessions: `projection`, the network configuration that is sent
+   * to the nodes, and `period`, the longest heartbeat period that an agent may have.
    */
   const dispatcher: Dispatcher = new Dispatcher({
     ...options,

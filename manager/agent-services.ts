@@ -61,9 +61,9 @@ export function serveAgents(
   });
   recentUse.onMinute((minute) => void usage.record(minute));
   /**
-   * `source` tells a reconnecting agent whether it can resume its stream of network records. `delay` is how late the
-   * managers' timers are, and `getRaftSilence` is for how long raft has not heard from a manager. Failure detection
-   * uses both.
+   * Creates the agents' sessions, and the dispatcher that sends them their tasks. `source` tells a reconnecting agent
+   * whether it can resume its stream of network updates. `delay` is how late the managers' timers fire, and
+   * `getRaftSilence` is how long raft has not heard from a manager. The detection of failed nodes uses both.
    */
   const links = createAgentLinks({
     ...leaderLoopOptions,

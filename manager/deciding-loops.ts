@@ -17,7 +17,11 @@ import { RunReconciler } from './services/runs/reconciler.js';
 import { Scheduler } from './services/scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 
-/** Creates the leader's loops that need only the store, in the order in which they start. */
+/**
+ * Creates the leader's reconciliation loops that need only the cluster store, in the order in which they start.
+ * "Payloads" are secrets and configs, "grants" are users' certificates and sign-ins, and "runs" are the one-off tasks
+ * of `swarm run`.
+ */
 export const createDecidingLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
   new Orchestrator(options),
   new Allocator(options),

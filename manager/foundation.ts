@@ -1,4 +1,7 @@
-/** What a manager needs before it can decide or serve anything: its store, its raft member and its server. */
+/**
+ * Opens the parts that a manager needs before it can decide or serve anything: the store with the cluster's state, its
+ * member of the raft group, and the server for calls from other nodes.
+ */
 import { swarmError } from '../lib/errors.js';
 import { knownFeatures } from '../model/features/features.js';
 import { isReaderNode } from '../model/node/readers.js';
@@ -43,9 +46,9 @@ export interface ManagerFoundation extends OpenedGroup {
 }
 
 /**
- * Opens the store, the histories and the raft member. `start.kind` is `found` if this manager founds a new cluster;
- * otherwise `start.via` returns the managers to contact. Throws the errors of `openGroup`, after closing everything
- * that was opened.
+ * Opens the store, the event and usage histories, and the raft member. `start.kind` is `found` (as in "to found") if
+ * this manager creates a new cluster; otherwise `start.via` returns the managers to contact. Throws the errors of
+ * `openGroup`, after closing everything that was opened.
  */
 export async function openFoundation(options: ManagerOptions): Promise<ManagerFoundation> {
   const { disk, transport: dialer, start, advertiseAddr, clock, random, log, onFatal, signal } = options;
@@ -113,8 +116,8 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
 }
 
 /**
- * Returns the checks by which the server authorizes a calling node: whether it was removed or demoted, and whether it
- * may read.
+ * Returns the checks by which the server authorizes a calling node: whether it was removed or demoted, and whether a
+ * label of the node allows it to read the cluster's state (`isReader`).
  */
 function createPeerChecks(
   store: Store,

@@ -1,3 +1,4 @@
+/** Wires up the reconciliation loops (controllers) that run only on the raft leader. */
 import type { Pieces } from '../lib/pieces.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import { RootRotationLoop } from './access/ca/root-rotation.js';
@@ -58,9 +59,9 @@ interface LeaderLoopDependencies {
   images: ImageComponents;
   /** Pulls images on nodes, and copies them from other nodes if the registry fails. */
   pulls: { engines: PullEngines; sources: ImageSources };
-  /** Replicates the project files that deploys upload to the other managers. */
+  /** Replicates to the other managers the local files that users upload with a deploy. */
   filesets: FilesetReplicator;
-  /** Knows when this manager last had a leader, which dates an outage of the cluster. */
+  /** Knows when this manager last had a leader, and so when an outage of the cluster began. */
   contact: LeaderContactTracker;
   /** Tracks for how long the leader has seen each health problem. */
   seen: ProblemTracker;

@@ -81,7 +81,7 @@ export class Manager {
   readonly recentUse: RecentUsage;
   /** The history of resource usage in the last weeks. */
   readonly usage: UsageHistory;
-  /** The sources of this manager's Prometheus metrics. */
+  /** The sources of this manager's Prometheus metrics. This is no health probe. */
   readonly probe: ManagerMetricsSource;
   /** What the web UI needs besides the control API: sign-ins and its certificates. Both work without a quorum. */
   readonly signIns: SignInService;
@@ -94,6 +94,7 @@ export class Manager {
   readonly #noLeaderAlert: NoLeaderAlerter;
   readonly #contact: LeaderContactTracker;
   readonly #images: ImageComponents;
+  /** Replicates the files that deploys have uploaded among the managers. */
   readonly #filesets: FilesetReplicator;
   readonly #logs: LogBroker;
   readonly #leaderLink: LeaderLink;
@@ -131,9 +132,9 @@ export class Manager {
     const { identity } = dialer;
     const { view } = store;
     const term = new LeaderTerm();
-    // After an election, the loops wait for pending writes, and for the previous leader's agents to reconnect: the
-    // loops' first pass would slow down their handshakes. A single manager is the leader from its start, so nothing has
-    // waited.
+    // After an election, the loops wait for pending writes, and for the previous leader's agents to reconnect, since
+    // the loops' first pass would slow down the agents' handshakes. A single manager needs no delay, since it is the
+    // leader from its start.
     const startDelay = (): Millis =>
       raft.status().membership.members.length > 1 ? POST_ELECTION_DELAY + computeReconnectWindow(view) : 0;
     const leaderLoopOptions = {
@@ -165,7 +166,8 @@ export class Manager {
     const images = new ImageComponents({ ...nodeAccess, disk, registry, store, nodeId, clock, random, log, onFatal });
     const engines = createPullEngines(images.cache.supply, (load) => visits.recordImageLoad(load));
     const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: baseCallNode }) };
-    // A simulation replaces `callNode`, and has no tunnels through which images could be inspected.
+    // `callNode` sends a request to a node's agent. A simulation replaces it, and has no connections to nodes through
+    // which restic's image could be inspected, so it skips `withResticImage`.
     const callNode = withPasswordGuard(store, options.callNode ?? withResticImage(pulls.sources, baseCallNode));
     const filesets = new FilesetReplicator({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     const loopDependencies = {
@@ -260,8 +262,8 @@ export class Manager {
   }
 
   /**
-   * Returns all committed state as a backup file (proto/backup-file.ts). Throws the errors of `barrier`, and
-   * LIMIT_REACHED.
+   * Returns all committed state as a backup file (proto/backup-file.ts). Throws the errors of `barrier` (a raft read
+   * barrier), and LIMIT_REACHED.
    */
   async backup(): Promise<Pieces> {
     const { transport, clock } = this.#options;
@@ -317,9 +319,9 @@ export class Manager {
   }
 
   /**
-   * Reports the root certificates from the store, since a manager needs them to verify its peers even while its agent
-   * has no session that would deliver them. Also stops a manager that was downgraded and finds in the log a feature
-   * level (the number that says which options a version knows) above its own.
+   * Passes the root CA certificates from the store to `onRoots`, since a manager needs them to verify its peers even
+   * while its agent has no session that would deliver them. Also stops this manager if the cluster's feature level (a
+   * version number) is above its own, as after a downgrade.
    */
   #watchCluster(): void {
     const { store } = this.#foundation;

@@ -1,3 +1,4 @@
+/** The options with which a manager is started, and the raft status that it reports. */
 import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
@@ -33,7 +34,10 @@ export interface ManagerOptions {
   onRoots: (roots: string) => void;
   start: ManagerStart;
   registry: ImageRegistry;
-  /** Calls a node, for example for work on its volumes. Default: through tunnels. */
+  /**
+   * Calls a node, for example for work on its volumes. By default, the call uses a connection that the node opens to
+   * this manager (a tunnel).
+   */
   callNode?: CallNode;
   /** Cancels a `Manager.open` that is waiting to be admitted to the raft group. */
   signal?: AbortSignal;

@@ -88,6 +88,7 @@ export async function startTrialManager({
   return { control: createControlHandlers(api), stop: () => allocator.stop() };
 }
 
+/** Resolves when the allocator has allocated the ingress network, which then has a `state`. */
 function waitForIngress(store: Store): Promise<void> {
   return new Promise((resolve) => {
     const unwatch = store.watch(() => {

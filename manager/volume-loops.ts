@@ -30,8 +30,8 @@ export interface VolumeLoopOptions extends ManagersBackupOptions, StandbyObserve
 }
 
 /**
- * Creates the leader's loops for volumes that call the nodes: surveys (asking the nodes which volumes they have),
- * moves, backups, restores, WAL archiving, and PostgreSQL standbys.
+ * Creates the leader's reconciliation loops that manage volumes by calling the nodes: surveys (asking the nodes which
+ * volumes they have), moves, backups, restores, WAL archiving, and PostgreSQL standbys.
  */
 export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
   const { view } = options.store;
@@ -42,8 +42,8 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     reconnectTimeout: getNodeTimeout,
   });
   /**
-   * One procedure for each kind of operation on a volume. `test` is a restore test, and the `set` procedures are a
-   * volume's part in the backup or restore of a whole stack.
+   * One procedure for each kind of operation on a volume. `test` is a restore test, and `set backup` and `set restore`
+   * are a volume's part in the backup or restore of a whole stack (a "backup set").
    */
   const procedures: VolumeProcedures = {
     backup: createBackupProcedure(callNode),

@@ -51,8 +51,8 @@ export interface ClusterCall {
   /** Whether another manager has forwarded the call on behalf of its own caller. */
   isForwarded?: boolean;
   /**
-   * The feature level of the caller's version: a number that says which options that version knows. Unset if the caller
-   * is a part of this daemon.
+   * The feature level of the caller: a version number that says which features its release of swarm-ts supports. Unset
+   * if the caller is a part of this daemon.
    */
   featureLevel?: number;
   /** Who makes the call, as recorded in the history. Unset or "" if unknown. */
@@ -61,7 +61,10 @@ export interface ClusterCall {
 
 /** Receives a stream of messages. This is not an iterable, because the writer must notice backpressure. */
 export interface StreamSink<Message> {
-  /** Returns false if the reader is behind. The listener of `onDrain` is called once, when the reader has caught up. */
+  /**
+   * Returns false if the client is behind with reading. The listener of `onDrain` is called once, when the client has
+   * caught up.
+   */
   write(message: Message): boolean;
   onDrain(listener: () => void): void;
 }
@@ -135,7 +138,7 @@ export interface ImageUploads {
 
 /**
  * Authentication and authorization, for servers that identify their own clients. A holder is a user or machine that has
- * been granted access.
+ * been granted access, and the `Grant` is the record of that.
  */
 export interface AccessChecker {
   /** Returns the holder of a certificate (in DER), or undefined if the certificate gives no access. */
@@ -227,7 +230,7 @@ export type MethodResponse<Method extends ClusterMethod> = LookupOr<
 >;
 
 /**
- * Every method rejects with a SwarmError. A streaming method resolves when the stream is complete, or its reader has
+ * Every method rejects with a SwarmError. A streaming method resolves when the stream is complete, or its client has
  * disconnected. One method serves both RPCs of a list, `List…` and `Stream…`.
  */
 export type ClusterMethods = {

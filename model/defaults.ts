@@ -19,7 +19,7 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.22';
  * - `routes_await_release`: a deploy moves routes only once its new version runs.
  * - `copies_count_as_servers`: a duplicate of a service counts as a second server on the same files.
  * - `older_data_refused`: mounting older data than a service last wrote needs the user's consent.
- * - `called_start_first`: a stateless service with a health check updates start-first if others call it.
+ * - `called_start_first`: a stateless service with a health check updates start-first if other services call it.
  * - `slots_are_members`: replicas that each have their own volume are stopped one at a time.
  * - `shell_conflicts_refused`: a deploy is refused if the shell and the cluster have different values for a variable.
  * - `networks_need_bridge_filter`: a node without `br_netfilter` gets no task in an overlay network.

@@ -1,6 +1,6 @@
 /**
  * The labels that the swarm sets or interprets. A stored variable is a value that the cluster keeps for a stack. It is
- * either sealed, so that only tasks get it, or plain.
+ * either "sealed" (secret: only tasks can read it) or plain.
  */
 
 /** Marks everything that belongs to a stack. */
@@ -23,7 +23,8 @@ export const SEALED_COMMAND_LABEL = 'swarm-ts.sealed.command';
 /** Marks what `stack restore --as` has created. The value is the name of the original stack. */
 export const COPY_LABEL = 'swarm-ts.stack.copy-of';
 /**
- * Gives a service routes, for clients that know only Docker's options. The value lists the routes in their short form.
+ * Gives a service HTTP routes, for clients that know only Docker's options. The value lists the routes in their short
+ * form.
  */
 export const ROUTE_LABEL = 'swarm-ts.route';
 /**
@@ -31,7 +32,7 @@ export const ROUTE_LABEL = 'swarm-ts.route';
  * the database's volume.
  */
 export const ARCHIVE_LABEL = 'swarm-ts.archive';
-/** On the service that runs a database's standby, and on its secret: the id of the volume. */
+/** On the service that runs a PostgreSQL standby, and on its secret: the id of the volume. */
 export const STANDBY_LABEL = 'swarm-ts.standby';
 /** On a standby's service, which belongs to no stack: the stack of its primary. */
 export const STANDBY_STACK_LABEL = 'swarm-ts.standby.stack';
@@ -46,7 +47,10 @@ export const RECEIVERS_LABEL = 'swarm.archive';
 export const areReceiversOff = (labels: Record<string, string>): boolean =>
   labels[RECEIVERS_LABEL]?.toLowerCase() === 'off';
 
-/** A service with this label and the value "off" allows no access to its containers through the managers. */
+/**
+ * A service with this label and the value "off" allows no access to its containers through the managers, as with `swarm
+ * exec`.
+ */
 export const EXEC_LABEL = 'swarm.exec';
 
 export const isExecOff = (labels: Record<string, string>): boolean => labels[EXEC_LABEL]?.toLowerCase() === 'off';

@@ -19,7 +19,7 @@ const TASK_REASONS = [
   'awaits_volume', // cannot run on the node that has the data of its volume or host folder
   'awaits_path', // no eligible node has the source of the task's bind mount, or the data in it
   'directory_in_use', // the task would be a second server on a data directory
-  'older_data', // would start on older data than its service last wrote, without a user's consent
+  'older_data', // would start on outdated data, which no user has confirmed
   'volume_held', // stopped or waiting: a move, a backup or a restore briefly needs the task's volume
   'volume_replaced', // stopped: another copy of the task's volume has become the authoritative copy
   'node_unfit', // stopped: the node no longer meets the task's constraints

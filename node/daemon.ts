@@ -61,9 +61,9 @@ export class Daemon {
     // Started top to bottom, stopped in reverse. To add a part, create a file in daemon/, and list it here.
     this.#parts = composeInOrder([
       createSocketFoldersPart(options),
-      { stop: () => controlSocket.close() }, // stops after the membership, so open streams get a reason
+      { stop: () => controlSocket.close() }, // closed after the membership stops, so streams get a reason
       membership,
-      { start: () => controlSocket.listen() }, // starts after it, so no command sees "not in a swarm"
+      { start: () => controlSocket.listen() }, // after the membership, or commands see "not in a swarm"
       createDockerApiPart(options, membership, localApi, controlSocket, faults),
       createMetricsPart(options, membership, faults),
       createWebUiPart(options, membership, faults),

@@ -20,7 +20,10 @@ const WARNING_CLEAR_BYTES = 1.1 * limits.disk_free_advised_bytes;
 const formatSize = (bytes: number): string =>
   bytes >= 1e8 ? `${(bytes / 1e9).toFixed(1)} GB` : `${Math.floor(bytes / 1e6)} MB`;
 
-/** Each new reported value costs a raft write. So it is updated only if it is off by 100 MB, or by a factor of two. */
+/**
+ * Whether the warning should state a new amount of free space. Each change of the warning costs a raft write, so it
+ * changes only if the amount is off by 100 MB, or by a factor of two.
+ */
 const isOutdated = (reported: number, free: number): boolean =>
   formatSize(reported) !== formatSize(free) && Math.abs(reported - free) >= Math.min(1e8, Math.max(reported, free) / 2);
 
@@ -60,8 +63,9 @@ export class DiskSpaceMonitor {
     return `its disk has ${formatSize(this.#reportedFreeBytes)} free for ${this.#options.folder}: ${advised}`;
   }
   /**
-   * The error names what fills the disk, since this may be the only manager. The only remedy that it suggests is to
-   * clear task logs on this host ('self'), since the others need a running manager.
+   * The error for a full disk. It names the largest consumers of space ("fillers"), since no other manager may be left
+   * to tell. The only remedy that it suggests is to clear task logs on this host ('self'), since the other remedies
+   * need a running manager.
    */
   get diskFullError(): SwarmError {
     const largestConsumers = this.#options.fillers?.().slice(0, 3) ?? [];

@@ -10,7 +10,10 @@ import { getLogsFolder } from './state/directory.js';
 /** Enough for a log's first line with its timestamp. */
 const FINGERPRINT_BYTES = 4096;
 
-/** The lines are not encrypted: a worker has no key, and the engine has the same lines on its disk as plain text. */
+/**
+ * `SealedDb` can encrypt, but these lines are not encrypted: a worker has no key, and the engine has the same lines on
+ * its disk as plain text.
+ */
 export function createLogHost(
   stateDir: string,
   options: Pick<SealedDbOptions, 'clock' | 'log' | 'freeBytes'>,
@@ -28,8 +31,8 @@ export function createLogHost(
 const tryRead = <Result>(read: () => Result): Result | undefined => trySystemCall(read, () => undefined);
 
 /**
- * Identifies a log file by its inode and first bytes. Undefined for an empty file, which cannot be told from its
- * successor.
+ * Identifies a log file by its inode and first bytes. Undefined for an empty file, which cannot be told from the file
+ * that replaces it at a log rotation.
  */
 function readFingerprint(path: string): string | undefined {
   const file = openSync(path, 'r');

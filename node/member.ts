@@ -38,8 +38,9 @@ import type { NodeState } from './state/directory.js';
 import { NodeFile } from './state/node-file.js';
 
 /**
- * How long a resumed manager delays its start so that its agent can first connect to another manager. After a daemon
- * crash, the node is marked down unless it has a session within seconds, and reading the raft log would delay that.
+ * How long a manager delays its start after a restart of the daemon, so that its agent can first connect to another
+ * manager. After a daemon crash, the node is marked down unless it has a session within seconds, and reading the raft
+ * log would delay that.
  */
 const AGENT_CONNECT_WAIT: Millis = 1_000;
 
@@ -56,7 +57,10 @@ export class SwarmMember {
   readonly #roleReconciler: RoleReconciler;
   readonly #parts: Required<LifecyclePart>;
 
-  /** Starts all parts except a resumed manager, which opens after `commitMembership` or `finishResume`. */
+  /**
+   * Starts all parts, except a manager that continues from its stored state. That one opens after `commitMembership` or
+   * `finishResume`.
+   */
   static async start(
     dependencies: MemberDependencies,
     state: NodeState,
@@ -171,7 +175,8 @@ export class SwarmMember {
         diskMonitor,
         rootReconciler,
         { stop: () => manager.cancelJoin() },
-        // Is started once node.json exists. Stops first, so that the steps interrupted next do not count as failures.
+        // `roleReconciler` starts later, once node.json exists. It stops first, so that the steps which the other stops
+        // interrupt do not count as failures.
         { stop: () => roleReconciler.stop() },
       ]),
     ]);
@@ -197,7 +202,10 @@ export class SwarmMember {
   get keys(): KeyFile | undefined {
     return this.#managerHost.keys;
   }
-  /** Why this node does not have its desired role yet, or undefined. */
+  /**
+   * Why this node does not have its desired role yet, or undefined. Causes include a cloned machine, a wrong clock and
+   * an expired certificate.
+   */
   get error(): Error | undefined {
     if (this.isCopy) return this.#cloneGuard.reason;
     const wrongClock = this.#clockCheck.error ?? findNotYetValidError(this.identity.current, this.#clock.now());

@@ -1,7 +1,7 @@
 /**
- * Rotates the daemon's log. `swarm init` and `swarm join` give it a file in the state directory, which no other program
- * rotates. When the file reaches its limit, its lines move to a second file and replace the lines there. Any other
- * destination, such as the journal, rotates its own data.
+ * Rotates the daemon's log. `swarm init` and `swarm join` make the daemon log to a file in the state directory, which
+ * no other program rotates. When the file reaches its limit, its lines move to a second file and replace the lines
+ * there. Any other destination, such as the systemd journal, rotates its own data.
  */
 import { copyFileSync, fstatSync, ftruncateSync, rmSync, statSync } from 'node:fs';
 import type { pino } from 'pino';
@@ -23,7 +23,8 @@ export function createRotatingLog(
   return {
     write: (line) => {
       const bytes = Buffer.byteLength(line);
-      // A failure cannot be logged from here. The file grows beyond its limit then, until the next attempt.
+      // A failed rotation cannot be logged from here. The size is then counted from 0 again, so the next attempt comes
+      // after another `maxBytes`.
       if (size > 0 && size + bytes > maxBytes)
         size = trySystemCall(
           () => rotateLog(path, fd),

@@ -30,7 +30,8 @@ export async function updateOwnUnit({ cgroups, pid, run, log }: OwnUnitOptions):
   if (!text.startsWith(UNIT_HEADER)) return;
   if (lines.length > 0) {
     await replaceFile(path, text.replace(/^\[Service\]$/m, ['[Service]', ...lines].join('\n')));
-    // A reload applies the settings of the cgroup to a running service, but not those of its process.
+    // A reload applies cgroup settings to a running service, but not process settings such as the OOM score. So that
+    // score is set directly.
     await runSystemctl(run, ['daemon-reload']);
     if (lines.includes(OOM_SCORE_LINE)) setOwnOomScore(OOM_SCORE);
     log.info({ unit: name, settings: lines }, 'added resource settings to the unit');
@@ -43,7 +44,7 @@ async function protectSlice(run: RunProgram, name: string): Promise<void> {
   const [unit, slice] = await queryUnitProperties(run, [name, SLICE], ['Slice', 'MemoryLow', 'MemoryLimit']);
   const bytes = unit?.['MemoryLow'] ?? '0';
   if (unit?.['Slice'] !== SLICE || bytes === '0' || slice?.['MemoryLow'] !== '0') return;
-  if ((slice['MemoryLimit'] ?? 'infinity') !== 'infinity') return; // systemd would then ignore that limit
+  if ((slice['MemoryLimit'] ?? 'infinity') !== 'infinity') return; // MemoryLow would disable MemoryLimit
   await runSystemctl(run, ['set-property', '--runtime', SLICE, `MemoryLow=${bytes}`]);
 }
 

@@ -1,6 +1,7 @@
 /**
- * Reads the swarm's state for the Docker API of a worker, if the managers allow it. It calls the manager that the agent
- * has its session with, since the agent already finds a working manager and notices when it is lost.
+ * Lets a worker's Docker API read the swarm's state from a manager, if the managers have given this worker permission.
+ * It calls the manager that the agent has its session with, since the agent already finds a working manager and notices
+ * when it is lost.
  *
  * Owns: one connection, which ends with that session.
  * Never: caches a response, or decides who may read.
@@ -28,7 +29,7 @@ const CALL_TIMEOUT: Millis = 60_000;
 
 export interface RemoteReaderOptions {
   identity: LiveIdentity;
-  /** The stored permission. It applies until the first session. */
+  /** Whether this node may read the swarm's state, as last saved on this node. It applies until the first session. */
   mayRead: boolean;
   /** Returns why the agent has no session, or "". */
   getDisconnectReason: () => string;
@@ -142,7 +143,7 @@ export class RemoteReader {
     }
   }
 
-  /** A stream is not retried, since its reader has seen a part of it. */
+  /** A stream is not retried, since the caller may already have received a part of it. */
   #stream<Message>(
     name: string,
     open: (client: ControlClient) => ClientReadableStream<Message>,
@@ -161,7 +162,8 @@ export class RemoteReader {
       } catch (error) {
         if (hasCode(error, 'LIMIT_REACHED')) throw createTooLargeError();
         if (!(error instanceof SwarmError) || error.httpStatus !== 503 || hasCode(error, 'NOT_A_MANAGER')) throw error;
-        // During a long outage, reads fail at once: requests for this host's own networks must not wait.
+        // Retries end RETRY_TIMEOUT after the session was lost, so during a long outage, reads fail at once. Otherwise,
+        // Docker API requests about this host's own networks would wait for the retries.
         failedAt ??= this.#lostAt ?? clock.monotonic();
         if (clock.monotonic() - failedAt >= RETRY_TIMEOUT) throw error;
       }
@@ -193,7 +195,8 @@ export class RemoteReader {
     signal.addEventListener('abort', end); // a cancelled caller does not read its list to the end
     const translateError = (error: unknown): unknown => {
       if (hasCode(error, 'ROLE_REFUSED')) return swarmError('NOT_A_MANAGER', {}); // the session will report this soon
-      // These errors call the manager "this node", which would mislead this node's users.
+      // The manager's errors NOT_A_MANAGER and CANCELLED speak of "this node", and mean the manager. That would mislead
+      // this worker's users, so they are replaced.
       const isManagerGone = hasCode(error, 'NOT_A_MANAGER') || (hasCode(error, 'CANCELLED') && !signal.aborted);
       return call.signal.aborted || isManagerGone ? this.#createDisconnectedError() : error;
     };

@@ -46,6 +46,7 @@ interface Flags extends WebUiFlags {
   stateDir: string;
   host: string;
   engine?: string;
+  /** What tasks on this node may use beyond a plain container. */
   allow: OptIn[];
   api?: HostPort;
   apiName?: string[];
@@ -135,6 +136,7 @@ async function run(flags: Flags): Promise<void> {
     allowed: flags.allow,
     commands: new SystemCommandRunner({ clock }),
     meter: new KernelMeter(clock),
+    /** Checks the host, and returns the requirements that it does not meet. */
     shortcomings: async () => {
       const hostView = createHostView(runHelper, engine);
       const askEngine = async (path: string): Promise<unknown> => {

@@ -1,7 +1,7 @@
 /**
- * Converts our messages to the JSON of the Docker Engine API, which scripts read from `inspect`. The tree is the same,
- * with the API's spelling of names and enumerations. The mapping is mechanical, and all exceptions are listed here.
- * `npm run compare:stacks` compares the result with a real engine.
+ * Converts our protobuf messages to the JSON of the Docker Engine API, which scripts read from `inspect`. The tree is
+ * the same, with the API's spelling of names and enumerations. The mapping is mechanical, and all exceptions are listed
+ * here. `npm run compare:stacks` compares the result with a real engine.
  */
 
 const IRREGULAR_NAMES: Readonly<Record<string, string>> = {
@@ -53,7 +53,7 @@ const ENUM_FIELDS = new Set(['mode', 'rebalance', ...DASHED_ENUMS]);
 /** Prefixes of our enumeration values. protobuf needs them to tell apart the values of one scope. */
 export const ENUM_PREFIX = /^(seccomp|apparmor|rebalance)_/;
 /**
- * Names of protobuf fields, from any message, that are omitted even if they are zero, false or an empty map. Docker's
+ * Names of protobuf fields, from any message, that are also omitted if they are zero, false or an empty map. Docker's
  * API either omits them too, or lacks them.
  */
 const OMITTED_AT_ZERO = new Set([
@@ -108,7 +108,10 @@ const OMITTED_AT_ZERO = new Set([
 /** What counts as zero. The two strings are the default values of enumerations. */
 const ZERO_VALUES: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 
-/** Internal fields, which only our own code reads. Users see the status messages that are derived from them. */
+/**
+ * Names of internal protobuf fields, from any message, which only our own code reads. Users see the status messages
+ * that are derived from them.
+ */
 const NEVER_SHOWN = new Set([
   'reason_code',
   'awaited_services',

@@ -1,9 +1,9 @@
 /**
  * Encodes plain objects as protobuf, and decodes them, driven by the schema's field tables.
  *
- * One loop serves all message types. The managers' own traffic keeps it JIT-compiled, even for a message that a user
- * sends once a day. The functions that protobufjs generates for each type are slow until that type has been used a few
- * thousand times.
+ * The same code handles all message types, so the managers' constant traffic keeps it JIT-compiled, even for a message
+ * that a user sends once a day. In contrast, protobufjs generates functions for each type, which are slow until that
+ * type has been used a few thousand times.
  */
 import protobuf from 'protobufjs/minimal.js';
 import { must } from '../lib/assert.js';

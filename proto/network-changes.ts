@@ -1,6 +1,7 @@
 /**
  * NetworkChanges are the updates and removals of network records that a manager sends to a node. Each kind of record
- * has a list of each. An endpoint is a task in a network, and a peer is another node.
+ * has one list of updates and one of removals. An endpoint is a task in a network, and a peer is another node. For the
+ * HTTP reverse proxy, `targets` are the tasks that get new requests, and `lost` are tasks whose node is down.
  */
 import type { NetworkChanges } from './gen/swarm/v1/NetworkChanges.js';
 
@@ -27,7 +28,7 @@ export const createEmptyNetworkChanges = (): NetworkChanges => ({
   remove_lost: [],
 });
 
-/** Merges the parts in which a full set of records was sent. Each record occurs in only one part. */
+/** Merges the messages into which a manager has split a full set of records. Each record occurs in only one of them. */
 export function mergeNetworkChanges(parts: readonly NetworkChanges[]): NetworkChanges {
   return {
     update_networks: parts.flatMap((part) => part.update_networks),

@@ -143,8 +143,8 @@ export function makeIssuer(input: IssuerInput): Issuer {
 }
 
 /**
- * Casts without completing: messages from a manager's store are complete, and completing them again would take half the
- * time of a short command.
+ * Casts a message to its complete type without filling in defaults. Messages from a manager's store are already
+ * complete, and completing them again would take half the time of a short CLI command.
  */
 export const asStoredService = (message: ServiceMessage | null): Service => must(message, 'a service') as Service;
 export const asStoredTask = (message: TaskMessage | null): Task => must(message, 'a task') as Task;

@@ -4,9 +4,10 @@
  * connections. A peer is another node. These records are most of what managers send to agents. They consist mostly of
  * ids as text, and of fields that can be derived from others or that many records share.
  *
- * The bytes are a series of items, each beginning with its tag. Shared values (node ids and patterns) are _words_ of
- * the dictionary: each is sent once in an agent's session, and records refer to it by number. A record's bytes are the
- * same for all sessions of a manager.
+ * The bytes are a series of items, each beginning with its tag. Shared values are entries ("words") of the dictionary:
+ * each is sent once in an agent's session, and records refer to it by number. A word is a node id, or a pattern, which
+ * is an endpoint without the fields that differ between tasks. A record's bytes are the same for all sessions of a
+ * manager.
  *
  *     node       number, id
  *     pattern    number, NetworkEndpoint: what the tasks of a service share in one network
@@ -56,8 +57,8 @@ export class RecordPacker {
       return undefined;
 
     /**
-     * The DNS label that tells this task from the others of its service. `lasting_names` are the names that stay when a
-     * task is replaced.
+     * The DNS label that tells this task from the others of its service: its slot number or, in a global service, its
+     * host's name. `lasting_names` are the names that stay when a task is replaced.
      */
     const slotOrHost =
       lasting_names.at(-1)?.split('.')[0] ?? name.split('.').findLast((label) => SLOT.test(label)) ?? '';
@@ -159,7 +160,10 @@ function readBytes(reader: ProtoReader, count: number): Buffer {
   return Buffer.from(buffer, byteOffset + reader.skip(count).pos - count, count);
 }
 
-/** The 25 digits of base 36 take 17 bytes: four times six digits in four bytes, and the last in one. */
+/**
+ * An id has 25 digits in base 36. It is packed into 17 bytes: four groups of six digits take four bytes each, and the
+ * last digit takes one.
+ */
 const ID_PATTERN = /^[0-9a-z]{25}$/;
 function writeId(writer: ProtoWriter, id: string): ProtoWriter {
   for (let offset = 0; offset < 24; offset += 6) writer.fixed32(parseInt(id.slice(offset, offset + 6), 36));

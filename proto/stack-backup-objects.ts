@@ -1,7 +1,7 @@
 /**
  * Builds the stored objects for backups of whole stacks (stack-backup.proto) from partial input. `canonical` fills in
- * the defaults of all missing fields. A backup set is one backup of a stack, and an operation is a run that makes or
- * restores one.
+ * the defaults of all missing fields. A `StackBackup` is the record of one stack's backups, a `BackupSet` is one backup
+ * of a stack, and a `StackOperation` makes or restores a backup set.
  */
 import type { BackupSetInput } from './gen/swarm/v1/BackupSet.js';
 import type { StackBackupInput } from './gen/swarm/v1/StackBackup.js';

@@ -65,24 +65,30 @@ export type Config = WithNonNull<ConfigMessage, 'version' | 'spec'>;
 /** `state` is null until the allocator has set it. */
 export type Network = WithNonNull<NetworkMessage, 'version' | 'spec'>;
 export type Volume = WithNonNull<VolumeMessage, 'version' | 'policy' | 'backup_status'>;
+/** A place that stores backups: S3, SFTP or a folder. */
 export type BackupTarget = WithNonNull<BackupTargetMessage, 'version' | 'spec' | 'managers_status'>;
+/** A stored version of a service, to which a rollback can return. */
 export type ServiceRevision = Override<
   WithNonNull<ServiceRevisionMessage, 'version' | 'spec_version'>,
   { spec: ServiceSpec }
 >;
 export type StackRevision = Override<WithNonNull<StackRevisionMessage, 'version'>, { services: ServiceSpec[] }>;
+/** A removed service, secret, config or network, kept so that a rollback can recover it. */
 export type RemovedObject = Override<
   WithNonNull<RemovedObjectMessage, 'version'>,
   { service: Service | null; secret: Secret | null; config: Config | null; network: Network | null }
 >;
-/** A problem that the cluster's health monitoring has detected. */
+/** An open alert: a group of problems with one cause that the cluster's health monitoring has detected. */
 export type Incident = WithNonNull<IncidentMessage, 'version'>;
+/** An alert message that waits for delivery to the alert channels. */
 export type Notice = WithNonNull<NoticeMessage, 'version'>;
 export type Silence = WithNonNull<SilenceMessage, 'version'>;
 export type AlertChannel = WithNonNull<AlertChannelMessage, 'version' | 'spec' | 'status'>;
 /** The name, role and expiry of a user's certificate or sign-in. */
 export type Grant = WithNonNull<GrantMessage, 'version'>;
+/** The TLS certificate for a host name that the reverse proxy serves. */
 export type SiteCertificate = WithNonNull<SiteCertificateMessage, 'version'>;
+/** An authority that signs those TLS certificates. */
 export type Issuer = WithNonNull<IssuerMessage, 'version'>;
 export type DnsZoneSpec = WithNonNull<DnsZoneSpecMessage, 'access'>;
 export type DnsZone = Override<WithNonNull<DnsZoneMessage, 'version' | 'status'>, { spec: DnsZoneSpec }>;
@@ -97,6 +103,7 @@ export type StackBackup = Override<
   WithNonNull<StackBackupMessage, 'version' | 'status'>,
   { operation: StackOperation | null; history: StackOperation[] }
 >;
+/** The variables that the cluster stores for one stack. */
 export type VariableSet = WithNonNull<VariableSetMessage, 'version'>;
 export type { EnvironmentRecipe } from './gen/swarm/v1/EnvironmentRecipe.js';
 export type { StoredVariable } from './gen/swarm/v1/StoredVariable.js';

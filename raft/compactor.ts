@@ -12,9 +12,9 @@ type CompactorOptions = Pick<
 >;
 
 /**
- * Compacts the raft log: replaces its beginning with a snapshot of the state machine. The snapshot is encoded
- * concurrently with the member's main loop, which writes the log (node.ts), so that commits continue. The loop stores
- * it between two of its own writes.
+ * Compacts the raft log: replaces its beginning with a snapshot of the state machine. The raft member's main loop
+ * (node.ts) writes the log. The snapshot is encoded concurrently with that loop, so that commits continue. The loop
+ * then stores the snapshot between two of its own writes.
  */
 export class Compactor {
   readonly #options: CompactorOptions;

@@ -1,8 +1,8 @@
 /**
  * The consensus state of one member, without I/O. It takes messages, ticks and proposals, and returns a Ready that
- * lists what its driver, the code that does the I/O, must do. In an idle group, the leader announces a `rest`: extra
- * ticks until its next heartbeat. Modelled on etcd-io/raft. Section numbers refer to the raft paper, and "thesis" to
- * Ongaro's dissertation.
+ * lists what its driver, the code that does the I/O, must do. In an idle raft group, the leader pauses its heartbeats,
+ * and announces the pause's length in ticks (`rest`). Modelled on etcd-io/raft. Section numbers refer to the raft
+ * paper, and "thesis" to Ongaro's dissertation.
  *
  * Owns: term, vote, role, the log in memory, and the progress of each follower.
  * Never: waits, reads a clock, or uses disk or network. Its only source of randomness is `config.random`.
@@ -187,7 +187,10 @@ export class RaftCore {
   membershipAt(index: number): RaftMembership {
     return this.#state.log.membershipAt(index);
   }
-  /** On the leader: the state of each other member. */
+  /**
+   * On the leader: the state of each other member. `isNear` means that it lacks at most one append of committed
+   * entries.
+   */
   get peers(): ReadonlyMap<string, PeerStatus> | undefined {
     const { role, log, config } = this.#state;
     if (role.name !== 'leader') return undefined;

@@ -66,9 +66,9 @@ function shortenElectionTimeout(state: CoreState): void {
 }
 
 /**
- * The connection to the leader broke, so its process may have exited, and this member stops following it. If the leader
- * is alive, its next heartbeat makes this member follow it again. If that heartbeat does not arrive, the other members
- * still hear the leader and refuse the pre-vote (thesis, 9.6).
+ * Handles a broken connection to the leader, whose process may have exited: stops following it, and stands for election
+ * soon. That is harmless if the leader is alive. Its next heartbeat makes this member follow it again, and members that
+ * still hear it refuse the pre-vote (thesis, 9.6).
  */
 export function onLeaderLost(state: CoreState): void {
   becomeFollower(state, state.term, undefined);
@@ -85,8 +85,9 @@ export function onTimeoutNow(state: CoreState): void {
 export function onVote(state: CoreState, message: VoteRequest): void {
   const { pre, from } = message;
   if (pre && state.role.name === 'pre-candidate' && message.term > state.term) {
-    // If two members campaign at the same time, one gives way. Otherwise, each would have one vote. The other member
-    // may have ignored this member's request while it still heard the leader, so this member repeats it.
+    // If two members campaign at the same time, one gives way, since otherwise each would have only its own vote. If
+    // this member has priority, it repeats its request: the other may have ignored the first one while it still heard
+    // the leader.
     if (!hasPriorityOverUs(state, message)) return requestPreVote(state, from);
     becomeFollower(state, state.term, undefined);
   }

@@ -1,9 +1,11 @@
 /**
  * How a raft follower handles the leader's appends, heartbeats and snapshots. Section numbers refer to the raft paper.
  *
- * Heartbeats also adjust two timings, both in ticks. `delay` is how late an overloaded member's timers fire, and
- * extends all timeouts. `rest` is the extra pause until the next heartbeat, which the leader announces while the group
- * is idle. `state.rest` is what remains of that pause, and `state.rested` counts how much of it has passed.
+ * Heartbeats carry two additions to standard raft, both measured in ticks:
+ * - `delay`: how late the timers of an overloaded member fire. It extends all timeouts.
+ * - `rest`: an extra pause before the next heartbeat, which the leader announces while the group is idle.
+ *   `config.restTicks` is the longest pause that this member accepts, `state.rest` is what remains of the current
+ *   pause, and `state.rested` counts how much of it has passed.
  */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
@@ -68,7 +70,10 @@ export function onHeartbeat(state: CoreState, message: Heartbeat): void {
   send(state, { kind: 'heartbeat-reply', to: from, term: state.term, ...replyFields });
 }
 
-/** Stores a chunk and reports the progress to the leader. Returns the whole snapshot when it is complete. */
+/**
+ * Stores a chunk and reports the progress to the leader. Returns the whole snapshot (as a list of buffers) when it is
+ * complete. `state.incoming` collects the chunks.
+ */
 function receiveSnapshotChunk(state: CoreState, message: InstallSnapshot): Pieces | undefined {
   const { from, snapshot } = message;
   if (!state.incoming || state.incoming.isOlderThan(message)) state.incoming = new SnapshotReceiver(message);

@@ -27,7 +27,10 @@ export interface ForwardedProposal {
 
 /** This member's proposals for the leader. */
 export class ForwardQueue {
-  /** A random number for each start of the member, since every start counts its proposals from 1. */
+  /**
+   * A random number that is chosen each time the member starts. Proposals are numbered from 1 after every start, so the
+   * leader needs both numbers to identify one.
+   */
   session: number | undefined;
   lastNumber = 0;
   bytes = 0;
@@ -89,6 +92,9 @@ export class ForwardReplyCache {
 interface SenderReplies {
   /** By session and number, the oldest first. */
   readonly replies: Map<string, { readonly session: number; readonly number: number; readonly answer: ForwardAnswer }>;
-  /** By session: the number below which replies were evicted. A late message may come from an earlier session. */
+  /**
+   * By session: the proposal number below which replies were evicted. Earlier sessions are kept too, since a delayed
+   * message may still come from one.
+   */
   readonly floors: Map<number, number>;
 }

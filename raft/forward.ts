@@ -1,7 +1,7 @@
 /**
- * Forwards proposals from other members to the leader. A proposal goes to one leader, in one term, and is retried until
- * it is answered. The leader accepts it only once. If the term ends without a reply, the outcome is unknown. The caller
- * then gets an error, because a retry could apply the command twice.
+ * Forwards proposals from other raft members to the leader. A proposal goes to one leader, in one term, and is retried
+ * until it is answered. The leader accepts it only once. If the term ends without a reply, the outcome is unknown. The
+ * caller then gets an error, because a retry could apply the command twice.
  *
  * `state.outbound` is the queue of this member's proposals. They are numbered within a session, which is a random id
  * for each start of the member. The leader caches its replies by session and number in `role.inbound`.
@@ -81,7 +81,7 @@ export function sendForwards(state: CoreState): void {
       if (!sent) break; // proposals are sent in order
     } else if (sent) {
       proposal.sent = { term, repeats: sent.repeats + 1, ticks: 0 };
-      sendToLeader([{ number, data }]); // sent alone: an older leader drops a whole message for one unknown command
+      sendToLeader([{ number, data }]); // alone: older leaders drop a whole batch for one unknown command
     } else {
       proposal.sent = { term, repeats: 0, ticks: 0 };
       outbound.unansweredBytes += data.length;

@@ -156,8 +156,8 @@ export class RaftLog {
     if (snapshot.index <= this.snapshot.index) return; // a leader's snapshot arrived meanwhile
     assert(snapshot.index <= this.applied, `snapshot ${snapshot.index} is of applied entries (up to ${this.applied})`);
     this.snapshot = snapshot;
-    // Some covered entries may not count as stored: if a later entry was replaced during their write, `stableTo`
-    // ignored the write.
+    // Entries that the snapshot covers count as on disk. `stable` may lag behind them: `stableTo` ignores a whole write
+    // if its last entry was replaced in the meantime.
     this.stable = Math.max(this.stable, snapshot.index);
     this.#history.compact(snapshot);
     const index = this.#findRetentionStart(snapshot.index, keep, bytes);

@@ -24,8 +24,8 @@ const isValidNumber = (number: number): boolean =>
   Number.isInteger(number) && number >= 0 && number <= limits.raft_number_max;
 
 /**
- * Returns the message's terms, indexes, sequence numbers and tick counts (`delay`, `rest`), none of which may be
- * negative or huge.
+ * Returns the message's terms, indexes, sequence numbers and tick counts, none of which may be negative or huge. The
+ * tick counts are `delay`, and `rest` (how long heartbeats pause while the group is idle).
  */
 function listNumbers(message: PeerMessage): number[] {
   const { term } = message;
@@ -70,7 +70,7 @@ function findReadProblem({ kind, number }: ReadRequest | ReadReply): string | un
   return Number.isSafeInteger(number) && number >= 0 ? undefined : `${kind}: ${number} is not a valid read number`;
 }
 
-/** Terms never decrease along a log, and none is greater than the leader's own (5.3, Log Matching). */
+/** Terms never decrease along a log, and none is greater than the leader's own (raft paper, 5.3, Log Matching). */
 function findAppendProblem({ term, prevTerm, entries }: AppendRequest): string | undefined {
   let previousTerm = prevTerm;
   for (const entry of entries) {

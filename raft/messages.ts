@@ -95,19 +95,24 @@ export interface Heartbeat extends Envelope<'heartbeat'> {
   readonly commit: number;
   /** Number of the leader's heartbeat round. A member that replies to it still follows this leader (thesis, 6.4). */
   readonly round?: number;
-  /** The longest scheduling delay of any member, in ticks, which all add to their timeouts (delay.ts). Default: 0. */
+  /**
+   * How late timers fire on the most overloaded member, in ticks. All members add this to their timeouts. Default: 0.
+   */
   readonly delay?: number;
-  /** While the group is idle: by how many ticks the next heartbeat may come later than usual (rest.ts). Default: 0. */
+  /** While the group is idle: by how many ticks the next heartbeat may come later than usual. Default: 0. */
   readonly rest?: number;
 }
 export interface HeartbeatReply extends Envelope<'heartbeat-reply'> {
   readonly round?: number;
-  /** The sender's own scheduling delay, in ticks. */
+  /** How late the sender's own timers fire, in ticks. */
   readonly delay?: number;
   /** The longest extra pause between heartbeats that the sender accepts, in ticks. Default: 0. */
   readonly rest?: number;
 }
-/** A follower requests the index at which its reads up to `number` may be answered (thesis, 6.4). */
+/**
+ * A follower asks for the log index that it must have applied before it answers its linearizable reads. Reads are
+ * numbered, and the request covers those up to `number` (thesis, 6.4).
+ */
 export interface ReadRequest extends Envelope<'read'> {
   readonly number: number;
 }
@@ -144,7 +149,7 @@ export interface ForwardRequest extends Envelope<'forward'> {
 }
 export interface ForwardReply extends Envelope<'forward-reply'> {
   readonly session: number;
-  /** The index of the entry in the leader's term, or the reason for a rejection. */
+  /** For each proposal, by its number: the index of its entry in the leader's log, or the reason for its rejection. */
   readonly answers: readonly { readonly number: number; readonly answer: number | ProposalRejection }[];
 }
 
@@ -164,7 +169,8 @@ export type PeerMessage =
   | ForwardReply;
 export type MessageByKind<Kind extends PeerMessage['kind']> = Extract<PeerMessage, { kind: Kind }>;
 
-// Index, term, kind and framing. Without it, many empty entries would count as nothing.
+// Added to each entry's size for its index, term, kind and framing. Otherwise, entries without data would not count
+// toward size limits.
 const ENTRY_OVERHEAD_BYTES = 32;
 
 export function getEntrySize(entry: RaftLogEntry): number {

@@ -141,8 +141,8 @@ export class RaftNode<Result> {
 
   /**
    * Resolves once this member's state machine has everything that was committed at the time of the call. Reads from it
-   * are then linearizable (thesis, 6.4), on any member. Rejects with RAFT_NO_QUORUM if no leader confirms it in time,
-   * and with RAFT_STOPPED.
+   * are then linearizable (Ongaro's raft thesis, 6.4), on any member. Rejects with RAFT_NO_QUORUM if no leader confirms
+   * it in time, and with RAFT_STOPPED.
    */
   readBarrier(): Promise<void> {
     return this.#submit((waiter) => {

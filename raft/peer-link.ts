@@ -15,13 +15,13 @@ import type { PeerMessage } from './messages.js';
 import { estimateMessageSize, toWire } from './wire.js';
 
 /**
- * A network partition drops packets silently. The attempt is then abandoned, so that the next one finds the member soon
- * after the network is restored.
+ * How long the other member may take to accept the stream. A network partition drops packets silently. The attempt is
+ * then abandoned, so that the next one finds the member soon after the network is restored.
  */
 const ACCEPT_TIMEOUT_MS: Millis = 2_000;
 /**
- * The timeout is extended while the member's host responds, since the member may be overloaded. But only this often,
- * since another of its addresses may work better.
+ * How many times that timeout is extended while the member's host responds, since the member may merely be overloaded.
+ * The number is limited, since another address of the member may work better.
  */
 const ACCEPT_EXTENSIONS_MAX = 15;
 /** Errors with which the other side rejects this member. */
@@ -73,8 +73,8 @@ export class PeerLink {
   /** Bytes that the connection has not accepted yet. */
   #pendingBytes = 0;
   /**
-   * Messages that are batched until the current write completes. gRPC needs a turn of the event loop for each write. So
-   * with one write per message, a member whose turns are long would fall further behind in every turn.
+   * Messages that are batched until the current write completes. gRPC needs one iteration of the event loop for each
+   * write. With one write per message, a busy member with slow iterations would fall further and further behind.
    */
   #waiting: PeerMessage[] = [];
   #isWriting = false;

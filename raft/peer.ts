@@ -15,7 +15,7 @@ import type { PeerMessage } from './messages.js';
 import { PeerLink, type PeerLinkEnd } from './peer-link.js';
 import { estimateMessageSize } from './wire.js';
 
-/** Retries are frequent because there are at most six peers. So each is found soon after it returns. */
+/** Retries can be frequent because there are at most six peers. So a peer is reconnected soon after it comes back. */
 const RETRY_FIRST_MS: Millis = 50;
 const RETRY_MAX_MS: Millis = 500;
 /**

@@ -1,15 +1,15 @@
 import { getEntrySize, type RaftLogEntry } from './messages.js';
 import type { SnapshotSender } from './snapshot-sending.js';
 
-/** A follower's state for observers. */
+/** What a raft leader reports about one follower, to code outside the raft core. */
 export interface PeerStatus {
   /** The follower's log agrees with the leader's up to this index. */
   readonly match: number;
   /** Whether one append is enough to send all committed entries that the follower lacks. */
   readonly isNear: boolean;
   /**
-   * Ticks since the follower's last message, not counting the heartbeat pauses of an idle group, in which none was
-   * expected.
+   * Ticks since the follower's last message, not counting the longer pauses between heartbeats while the raft group is
+   * idle.
    */
   readonly silentTicks: number;
 }

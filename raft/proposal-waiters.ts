@@ -1,3 +1,7 @@
+/**
+ * Tracks the callers that wait for the result of a raft proposal, and resolves or rejects each when the outcome is
+ * known, or can no longer be learned.
+ */
 import type { Millis } from '../lib/clock.js';
 import { SwarmError, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
@@ -7,7 +11,10 @@ import type { Waiter } from './waiters.js';
 interface AppendedProposal<Result> {
   readonly term: number;
   readonly waiter: Waiter<Result>;
-  /** Undefined while this member leads, because then it learns the outcome for certain. */
+  /**
+   * When the caller stops waiting. Undefined while this member is the leader, because it is then certain to learn the
+   * outcome.
+   */
   deadline: Millis | undefined;
 }
 
@@ -26,7 +33,7 @@ const createUnknownOutcomeError = (): Error => swarmError('RAFT_OUTCOME_UNKNOWN'
 export class ProposalWaiters<Result> {
   /** By index: proposals that are in the leader's log. */
   readonly #appended = new Map<number, AppendedProposal<Result>>();
-  /** By number: forwarded proposals without a reply. */
+  /** Proposals that were forwarded to the leader, and have no reply yet, by their sequence number. */
   readonly #forwarded = new Map<number, { readonly waiter: Waiter<Result>; deadline: Millis }>();
   /**
    * Recently applied entries by index, kept while there are forwarded proposals. The reply to one may arrive after its
@@ -48,7 +55,10 @@ export class ProposalWaiters<Result> {
   extendDeadlines(number: number, deadline: Millis): void {
     for (const [otherNumber, forwarded] of this.#forwarded) if (otherNumber > number) forwarded.deadline = deadline;
   }
-  /** Handles the outcome of a forwarded proposal. */
+  /**
+   * Handles the leader's reply to a forwarded proposal. The reply gives the entry's index and term, unless the proposal
+   * was `refused` or its fate is `unknown`.
+   */
   settle(outcome: ForwardOutcome, appliedIndex: number): void {
     const forwarded = this.#forwarded.get(outcome.number);
     if (!forwarded) return;

@@ -1,6 +1,6 @@
 /**
- * The state of raft's linearizable reads (reads.ts). Each member numbers its reads, and the leader confirms them with a
- * round of heartbeats.
+ * The state of raft's linearizable reads (the ReadIndex algorithm). Each member numbers its reads, and the leader
+ * confirms them with a round of heartbeats.
  */
 
 /** All reads up to `number` may be answered once the entry `index` is applied. */
@@ -21,7 +21,8 @@ export class ReadTracker {
   lastRequest = { term: 0, number: 0 };
 
   confirm(number: number, index: number): void {
-    // Already confirmed, or a reply to an earlier process of this member.
+    // Ignore a number that is confirmed already, or that was never issued: the latter is a reply to this member before
+    // its restart.
     if (number <= this.confirmed || number > this.issued) return;
     this.confirmed = number;
     this.newlyConfirmed = { number, index };

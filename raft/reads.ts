@@ -4,6 +4,7 @@
  * heartbeats shows that a majority still follows it. Followers request the index from the leader.
  *
  * Each member numbers its reads. A confirmed number confirms all smaller ones, so one request covers many reads.
+ * `reads.issued` is the number of the latest read, and `reads.confirmed` the highest confirmed number.
  */
 import { must } from '../lib/assert.js';
 import type { ReadRequest, ReadReply } from './messages.js';
@@ -14,8 +15,8 @@ const FIRST_NUMBER_RANGE = 2 ** 31;
 const FIRST_NUMBER_STEP = 2 ** 20;
 
 /**
- * Requests one more read and returns its number. The first number is random, so that a late reply to an earlier process
- * of this member matches no read.
+ * Requests one more read and returns its number. The first number is random, so that after a restart of this member, a
+ * late reply from before matches no read.
  */
 export function requestRead({ reads, config }: CoreState): number {
   if (reads.issued === 0)
@@ -113,10 +114,10 @@ export function resendReads({ reads }: CoreState): void {
 }
 
 /**
- * Ends the current lease, and ignores rounds that were already sent. Needed after the process was paused, since other
- * members may have elected a new leader meanwhile.
+ * Ends the current lease, and lets no round that was already sent start a new one (`noLeaseUpTo`). Needed after the
+ * process was paused, since other members may have elected a new leader meanwhile.
  */
 export function invalidateLease({ rounds }: LeaderRole): void {
   rounds.leaseFrom = undefined;
-  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // keeps the Infinity of a leadership transfer
+  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // Infinity during a leadership transfer
 }

@@ -1,10 +1,11 @@
 /**
  * Disaster recovery. Rebuilds a raft group without consensus: from one survivor when the others are permanently lost,
- * or from a backup. Consensus forbids both by design. So the new group gets a new `group` id, and remaining members of
- * the old group are rejected and cannot restore its decisions. Only an operator may decide that the others are lost.
+ * or from a backup. Raft forbids both by design. So the new group gets a new `group` id. Any remaining members of the
+ * old group are then rejected, and cannot bring back the old group's decisions. Only an operator may decide that the
+ * others are lost.
  *
  * Each function makes one atomic, synced write to the storage of a member that is not running. A crash leaves either
- * the old group or the complete new one, and running it again is harmless.
+ * the old group or the complete new one, and running the function again is harmless.
  */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
@@ -34,10 +35,10 @@ export interface RestoredState {
 
 /**
  * Returns the same log, followed by a configuration with this member alone. It keeps all entries, committed or not:
- * they may include an acknowledged write, and a new leader would keep them too (5.4.1). The last configuration in a log
- * counts even if it is not committed (thesis, 4.1). So the member elects itself at its next start and commits
- * everything, and earlier joint configurations and learners have no effect. The new term is higher than all terms in
- * this log, with this member's vote.
+ * they may include an acknowledged write, and a new leader would keep them too (Raft paper, 5.4.1). The last
+ * configuration in a log counts even if it is not committed (Ongaro's thesis, 4.1). So the member elects itself at its
+ * next start and commits everything, and earlier joint configurations and learners have no effect. The new term is
+ * higher than all terms in this log, with this member's vote.
  */
 export function buildSingleMemberLog(
   stored: StoredRaftState,

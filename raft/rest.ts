@@ -1,9 +1,9 @@
 /**
- * Quiescence of an idle raft group. The leader sends heartbeats less often, and announces in each a "rest": the number
- * of extra ticks until the next one. Followers do not count these ticks toward their election timeout, unless they have
- * a write or a read that waits for the leader. So writes and reads detect a lost leader as fast as ever, and only an
- * unused group detects it later, by one rest at most. Like any timeout, a rest affects when a member stands for
- * election, and never who may win.
+ * Quiescence of an idle raft group. The leader sends heartbeats less often, and announces in each a "rest" (a
+ * "heartbeat pause" in function names): the number of extra ticks until the next one. Followers do not count these
+ * ticks toward their election timeout, unless they have a write or a read that waits for the leader. So writes and
+ * reads detect a lost leader as fast as ever, and only an unused group detects it later, by one rest at most. Like any
+ * timeout, a rest affects when a member stands for election, and never who may win.
  *
  * `state.rest` is the number of ticks that remain of the current rest. On a follower, `state.rested` counts the ticks
  * of rest that have passed since the leader's last message. The leader knows of each follower the longest rest that it
@@ -29,7 +29,8 @@ export function computeIdleHeartbeatPause(state: CoreState, leader: LeaderRole):
 
 /**
  * Whether all members have the whole log, and respond. If a follower misses a heartbeat, the leader ends the rest well
- * before that follower stands for election. So the others still hear the leader, and refuse their votes.
+ * before that follower stands for election. So the other followers have heard from the leader by then, and refuse to
+ * vote for that follower.
  */
 function isGroupIdle({ log, config }: CoreState, { progress, transfer }: LeaderRole): boolean {
   if (transfer || log.committed < log.lastIndex) return false;

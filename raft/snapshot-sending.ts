@@ -13,6 +13,7 @@ export class SnapshotSender {
   readonly total: number;
   readonly #data: Pieces;
   readonly #chunkBytes: number;
+  /** The most bytes that may be sent but not yet acknowledged. */
   readonly #window: number;
   #acknowledged = 0;
   #next = 0;
@@ -31,6 +32,7 @@ export class SnapshotSender {
     this.#chunkBytes = chunkBytes;
     this.#window = chunks * chunkBytes;
   }
+  /** Whether a chunk should be sent now. */
   get isDue(): boolean {
     if (this.#positionQuery !== 'none') return this.#positionQuery === 'due';
     return this.#next < this.total && this.#next - this.#acknowledged < this.#window;

@@ -1,7 +1,7 @@
 /**
- * The configuration and the mutable state of a raft member's core (core.ts), with basic state transitions. Time is
- * counted in ticks. A Ready is one batch of the core's output: what to store, send and apply. Section numbers refer to
- * the raft paper, and "thesis" to Ongaro's dissertation.
+ * The configuration and the mutable state of a raft member's core (the algorithm without any I/O), with basic state
+ * transitions. Time is counted in ticks. A Ready is one batch of the core's output: what to store, send and apply.
+ * Section numbers refer to the raft paper, and "thesis" to Ongaro's dissertation.
  */
 import type { Random } from '../lib/random.js';
 import type { ForwardReplyCache, ForwardQueue } from './forward-state.js';
@@ -92,10 +92,11 @@ export interface CoreState {
   electionTimeout: number;
   heartbeatElapsed: number;
   /**
-   * Remaining ticks of the rest, the extra heartbeat pause that the leader of an idle group has announced (rest.ts).
+   * Remaining ticks of the "rest": the extra pause before the next heartbeat, which the leader of an idle group has
+   * announced.
    */
   rest: number;
-  /** On a follower: how many ticks of that pause have passed since the last message of the leader that announced it. */
+  /** On a follower: how many ticks of the rest have passed since `leader`, which announced it, last sent a message. */
   rested: { readonly leader: string; ticks: number } | undefined;
   /**
    * How late timers fire on overloaded machines, in ticks: on this member, and the longest in the group, as reported by
@@ -129,7 +130,7 @@ export function mayLead({ log, config }: CoreState): boolean {
   return getVoters(log.membership).has(config.id) || getVoters(log.membershipAt(log.committed)).has(config.id);
 }
 
-/** Ticks of silence after which a member counts as failed. It is longer while members are overloaded (delay.ts). */
+/** Ticks of silence after which a member counts as failed. It is longer while members are overloaded. */
 export function getSilenceTimeout({ config, delay }: CoreState): number {
   return config.electionTicks + Math.max(delay.own, delay.group);
 }

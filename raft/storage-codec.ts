@@ -7,16 +7,16 @@ import { copyPiecesRange, processInTurns, slicePieces, countPiecesBytes, type Pi
 import type { StoredRaftState } from './core.js';
 import type { RaftLogEntry, HardState, RaftSnapshot } from './messages.js';
 
-/** The usual format: values are sealed (encrypted), and one record contains a run of consecutive entries. */
+/** The usual format: values are sealed (encrypted), and one record contains several consecutive entries (a "run"). */
 export const FORMAT = '3';
 /**
  * The same, but the snapshot is stored in parts, and its record only names them. A log has this format only while its
- * snapshot is large, so that earlier versions can read all others.
+ * snapshot is large, so that earlier versions of swarm-ts can read every other log.
  */
 export const FORMAT_PARTS = '4';
 /**
  * Older formats: values are not sealed, and each record contains one entry. Format 1 has neither `members` entries nor
- * an owner, and all members of its groups vote.
+ * an `owner` in its hard state, and all members of its groups vote.
  */
 export const FORMATS_PLAIN: readonly string[] = ['1', '2'];
 
@@ -155,7 +155,10 @@ export function decodeHardState(value: Uint8Array): HardState {
   return decodeJson('the hard state', value) as HardState;
 }
 
-/** The record of a snapshot is JSON, followed by the state machine's data. */
+/**
+ * The record of a snapshot is JSON, followed by the state machine's data. `Pieces` is a list of buffers that together
+ * form one value.
+ */
 export async function encodeSnapshot({
   index,
   term,

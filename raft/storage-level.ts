@@ -1,11 +1,11 @@
 /**
  * Stores the raft log in a `level` database (LevelDB). The records `hard-state`, `snapshot` and `entry/<first index>`
  * are sealed (encrypted) by the cipher; `format` and `seals` (how many records the current key has sealed) are not. One
- * entry record holds a run of consecutive entries.
+ * entry record holds several consecutive entries, called a run.
  *
  * Each write is one atomic batch, synced to the disk before its promise resolves. Only the parts of a large snapshot
- * are written ahead of their batch. Writes run one at a time, including those of `reseal`. After a failed write, all
- * further writes fail until the log is opened again.
+ * are written ahead of their batch. Writes run one at a time, including those of `reseal`, which re-encrypts records
+ * after a key rotation. After a failed write, all further writes fail until the log is opened again.
  */
 import { Level } from 'level';
 import { must } from '../lib/assert.js';
@@ -167,7 +167,10 @@ export class LevelStorage implements RaftStorage {
     const run = decodeRun(before, this.#cipher.open(key, value)).slice(0, index - before);
     return [...operations, this.#putSealed(key, encodeRun(run))];
   }
-  /** Keeps a run that extends beyond the snapshot. `load` skips its covered entries. */
+  /**
+   * Stores the snapshot, and deletes the runs that it covers. A run that extends beyond the snapshot is kept, and
+   * `load` skips its covered entries.
+   */
   compact(snapshot: RaftSnapshot): Promise<void> {
     return this.#enqueue(async () => {
       const ends = [...this.#runStarts.slice(1).map((first) => first - 1), this.#lastIndex];

@@ -17,15 +17,16 @@ export function beginTransfer(state: CoreState, leader: LeaderRole, to: string):
 }
 
 /**
- * Continues the transfer. Call it after each reply of `from`: it may have caught up, or `timeout-now` may have been
- * lost.
+ * Continues the transfer. Call it after each reply of `from`: it may have caught up, or the message that tells it to
+ * stand for election (`timeout-now`) may have been lost.
  */
 export function continueTransfer(state: CoreState, leader: LeaderRole, from: string): void {
   if (leader.transfer?.to !== from) return;
   const { match } = must(leader.progress.get(from), `what ${from} has`);
   if (match < state.log.lastIndex) return;
   leader.rounds.leaseFrom = undefined;
-  // `timeout-now` may arrive at any time, so there is no read lease for the remainder of this term.
+  // Give up the read lease (serving reads without asking a majority) for the rest of this term. `timeout-now` may
+  // arrive at any later time, and then elect another leader at once.
   leader.rounds.noLeaseUpTo = Infinity;
   send(state, { kind: 'timeout-now', to: from, term: state.term });
 }

@@ -1,11 +1,11 @@
 /**
  * Carries raft's messages over the cluster port, with mutual TLS. Each pair of members has two streams, one in each
- * direction. A stream begins with a hello message, which names the sender, its address, its raft group and its process
- * (`life`).
+ * direction. A stream begins with a hello message, which names the sender, its address, its raft group and a random id
+ * of its process (`life`), which reveals a restart.
  *
  * Owns: the streams to and from the other members; each member's latest known address.
- * Watches: this member's certificate (a new one is adopted without interruption); the members of the group. Never:
- * waits, inspects a message, or guarantees its delivery.
+ * Watches: this member's certificate (a new one is adopted without interruption); the members of the group.
+ * Never: waits, inspects a message, or guarantees its delivery.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { SwarmError } from '../lib/errors.js';

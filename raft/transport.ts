@@ -1,7 +1,7 @@
 import type { Cancel } from '../lib/clock.js';
 import type { PeerMessage } from './messages.js';
 
-/** Carries messages between members. It may lose, delay, repeat and reorder them, but never change them. */
+/** Carries messages between raft members. It may lose, delay, repeat and reorder them, but never change them. */
 export interface RaftTransport {
   /** Sends without waiting, and never throws. It drops messages that it cannot send, since raft repeats them. */
   send(messages: readonly PeerMessage[]): void;
@@ -13,7 +13,7 @@ export interface RaftTransport {
   listen(receive: (message: PeerMessage) => void, lost: (peer: string) => void): Cancel;
   /**
    * Sets the members of the group. The transport may keep connections to them, so that an election need not wait for a
-   * handshake, and close others.
+   * handshake, and may close all other connections.
    */
   setMembers?(ids: Iterable<string>): void;
 }

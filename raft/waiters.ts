@@ -37,7 +37,10 @@ interface WaitingRead {
   readonly waiter: Waiter<void>;
 }
 
-/** Callers that wait until everything committed at the time of their call is applied here. */
+/**
+ * Callers that wait until everything committed at the time of their call is applied here (linearizable reads). Reads
+ * have increasing numbers, and the leader's confirmation of one number also confirms all smaller ones.
+ */
 export class ReadWaiters {
   #waiting: WaitingRead[] = [];
 

@@ -15,7 +15,7 @@ import type { StackNode } from './yaml/parse.js';
 export type BuildSecret = { key: string; id: string } & ({ file: string } | { value: string });
 
 export interface ServiceBuild extends Omit<BuildConfig, 'secrets'> {
-  /** The key of the service. */
+  /** The service's key under `services` in the Compose file. */
   service: string;
   secrets: BuildSecret[];
   /** The service's placement constraints. Only nodes that meet them need the image. */
@@ -72,8 +72,9 @@ function resolveBuildSecret(
 }
 
 /**
- * Returns the project as it is deployed. As in Compose, a service without a build gets a built image too if both
- * services have the same `image`. Secrets that only builds use do not go to the cluster.
+ * Returns the Compose project as it is deployed, with the names of the built images. As in Compose, a service without a
+ * build gets a built image too if it has the same `image` as the service that builds it. Secrets that only builds use
+ * do not go to the cluster.
  */
 export function withBuiltImages(project: Project, built: readonly NamedBuild[], stack: string): Project {
   const services = Object.entries(project.services);

@@ -1,7 +1,7 @@
 /**
- * Loads a stack's Compose files into a `Project`: parses the YAML, interpolates variables, merges the files, and
- * validates the result. Stored variables are values that the cluster keeps for the stack; the files see placeholders
- * for them.
+ * Loads a stack's Compose files into a `Project` (Compose's term for the parsed model): parses the YAML, interpolates
+ * variables, merges the files, and validates the result. "Stored variables" are values that the cluster keeps for the
+ * stack. They are interpolated as placeholders, which the nodes fill in later.
  */
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
@@ -239,8 +239,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const project = isCheckable ? withNetworkOwners(withVolumesFrom(baseProject, context)) : baseProject;
   const stack = getVariable(origin.env, 'COMPOSE_PROJECT_NAME') || undefined;
   if (isCheckable) {
-    // Files that are only printed may later be deployed under any name. So the default name, from the folder, is not
-    // checked for its length.
+    // Skip the length check for the default name (from the folder) if the files are only printed, since they may later
+    // be deployed under any name.
     const nameToCheck = input.toDeploy || stack !== input.defaultName ? stack : undefined;
     const purpose = { toDeploy: input.toDeploy === true, toBuild: input.toBuild === true };
     checkProject(project, { ...context, ...purpose, stack: nameToCheck });

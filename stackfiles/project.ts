@@ -9,8 +9,9 @@ import type { StoredVariables } from './variables/stored.js';
 import type { VariableUses } from './variables/uses.js';
 
 /**
- * A stack as its files describe it, merged and in normal form: long forms only, sizes in bytes, durations in
- * nanoseconds, commands as words, absolute paths, and variables replaced. Keys without a value are left out.
+ * A Compose project: a stack as its files describe it, merged and in normal form. That means long forms only, sizes in
+ * bytes, durations in nanoseconds, commands as words, absolute paths, and variables replaced. Keys without a value are
+ * left out.
  */
 export interface Project {
   /** The name in the files. The command line may override it. */
@@ -37,7 +38,9 @@ export interface Project {
 export interface ProjectSource {
   /** The project's folder, from which relative paths start. */
   folder: string;
-  /** The sources of the bind mounts that refer to a path of the project. A deploy may upload their files. */
+  /**
+   * The sources of the bind mounts that refer to files or folders beside the stack files. A deploy may upload these.
+   */
   projectPaths: ReadonlySet<string>;
   /**
    * The sources of the short-form bind mounts that begin with `~`. Compose creates these folders if they are missing.
@@ -47,7 +50,10 @@ export interface ProjectSource {
   files: readonly StackFile[];
   /** The last position where each YAML path, such as "secrets.key.file", was written. */
   positions: ReadonlyMap<string, SourcePosition>;
-  /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
+  /**
+   * The values of the variables that provide the content of secrets and configs, by the YAML path of the key that names
+   * the variable.
+   */
   variables: ReadonlyMap<string, string | undefined>;
   /** The names of all variables that the files refer to. */
   usedVariables: ReadonlySet<string>;

@@ -9,7 +9,8 @@ import { escapeInvisible } from './visible.js';
 /**
  * Prints the stack as one YAML document in normal form, for `stack config`. The content is that of `docker stack
  * config`, and it can be read back as the same stack: Docker prints `$`, which would start a variable, and this
- * function prints `$$`.
+ * function prints `$$`. `Project` is the parsed stack files. Its `source.isTemplate` means that interpolation was
+ * skipped, so `$` is left as it is.
  */
 export function renderConfig(
   { name, version, services, networks, volumes, secrets, configs, backup, extensions, source }: Project,

@@ -10,9 +10,9 @@ import type { VariableGap } from './variables/uses.js';
 
 export interface StackSpecs {
   /**
-   * Sorted by name, and incomplete: the plan adds the rest. A mode without a number of tasks keeps the
-   * current scale (1 for a new service). References to secrets and configs have the object's `name` in `secret_name`
-   * and `config_name`, and an empty id. The `target` of a network is its name.
+   * Sorted by name. The specs are incomplete: the planner fills in what depends on the cluster. A mode without a number
+   * of tasks keeps the current scale (1 for a new service). References to secrets and configs have the object's `name`
+   * in `secret_name` and `config_name`, and an empty id. The `target` of a network is its name.
    */
   services: ServiceSpecInput[];
   /** Networks that services use, sorted by name. */

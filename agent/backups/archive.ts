@@ -42,8 +42,8 @@ export function createArchiveHandlers(
 }
 
 /**
- * The last queued write of each repository. Writes are serialized, since a restore may request the WAL while it is
- * being stored.
+ * The last queued write of each repository. Writes are serialized, since a restore may ask this node to upload the
+ * latest WAL while a regular upload is still running.
  */
 const lastWriteByRepository = new Map<string, Promise<unknown>>();
 

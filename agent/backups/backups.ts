@@ -1,10 +1,10 @@
 /**
- * The entry point for backups on a node: provides the handlers for the managers' backup calls. Their code is imported
- * at the first call, since many nodes never get such a call.
+ * The entry point for backups on a node: provides the handlers for the managers' remote calls about backup storage
+ * (`target-*`), backups (`backup-*`) and archives of PostgreSQL's WAL (`archive-*`). The handlers are imported at the
+ * first call, since many nodes never get one.
  *
- * This class also cleans up the helper containers of backups: those that run restic, and "loaders" (temporary copies of
- * a service's container that load a backup). It never removes a container that is in use or kept for reuse. A
- * "redactor" removes a container's secret values from text.
+ * This class also removes leftover helper containers: those that run restic, and "loaders" (temporary copies of a
+ * service's container that load a backup). It never removes a container that is in use or kept for reuse.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -22,6 +22,7 @@ export class BackupService {
 
   constructor(options: BackupServiceOptions) {
     const loaderRedactors = new Map<string, TextRedactor>();
+    /** Returns what removes a container's secret values from text. */
     const findRedactor = (id: string): TextRedactor => loaderRedactors.get(id) ?? options.findRedactor(id);
     this.#deps = { ...options, containersInUse: new Set(), loaderRedactors, findRedactor };
   }
@@ -52,7 +53,10 @@ export class BackupService {
     };
   }
 
-  /** Begins to stop and remove the containers that have outlived their call, because swarmd or the engine has ended. */
+  /**
+   * Starts to remove, in the background, the helper containers that no call uses. They are left behind when swarmd or
+   * the engine exits during a call.
+   */
   async removeLeftovers(): Promise<void> {
     const { engine, nodeId, containersInUse } = this.#deps;
     const containers = await engine.listContainers({ [BACKUP_LABEL]: nodeId });

@@ -1,8 +1,10 @@
 /**
- * Handles the managers' backup and WAL archive calls to this node, which model/volume/calls/backup.ts and archive.ts
- * define. The calls run restic in a container, on a backup target (S3, SFTP or a folder). Calls that name the same
- * `pool` share their containers. `backup-read` streams the archive of a backup set (the backup of a whole stack) to the
- * caller.
+ * Handles the backup and WAL archive calls that the managers send to this node (model/volume/calls/backup.ts and
+ * archive.ts define them). The calls run restic in a container, against a backup target: S3, SFTP or a folder.
+ *
+ * A request may name a `pool`. Requests that name the same pool reuse each other's restic containers, until the caller
+ * sends `backup-close-pool`. `backup-read` streams a stack backup to the caller: the archive at `SNAPSHOT_PATHS.set` in
+ * a restic snapshot.
  */
 import { formatRfc3339 } from '../../lib/clock.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';

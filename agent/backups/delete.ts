@@ -1,7 +1,9 @@
 /**
  * Deletes the backups in a restic repository. restic cannot remove the repository itself, so an empty repository
- * remains. The cluster stores the status of a snapshot in its `hostname` field, and the name of its stack in the tag
- * `set.stack`. A PostgreSQL volume has a second repository with its WAL archive, which is deleted too.
+ * remains. A PostgreSQL volume has a second repository with its WAL archive, which is deleted too.
+ *
+ * The `hostname` of our snapshots is not a real host name: the cluster uses that field for a snapshot's status or kind.
+ * The tag `set.stack` has the name of the stack that was backed up.
  */
 import { Readable } from 'node:stream';
 import { must } from '../../lib/assert.js';
@@ -21,12 +23,13 @@ import {
 import { withLockRecovery } from './unlock.js';
 
 /**
- * The host name of a deletion marker: a snapshot that names the stack until the data is pruned, so that a retry can
- * find an unfinished deletion.
+ * The `hostname` of a deletion marker. The marker is a tiny snapshot with the stack's name, written before a deletion
+ * and removed after it. If the deletion is interrupted, a retry can still see which stack the repository belongs to.
  */
 const MARKER_HOSTNAME = 'deleting';
 /**
- * The host names of the snapshots that the cluster creates. Users may keep their own snapshots in the same repository.
+ * The `hostname` values of the snapshots that the cluster creates. Other snapshots in the repository belong to users,
+ * and are left alone.
  */
 const BACKUP_HOSTNAMES = [CONFIRMED_HOST, UNCONFIRMED_HOST, SUSPECT_HOST, ARCHIVE_HOST];
 /** The maximum number of snapshots that one command removes. Their ids must fit into a command line. */

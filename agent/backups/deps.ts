@@ -27,9 +27,7 @@ export interface TaskRuntime {
   engine: Engine;
   /** Pulls images. Defaults to `engine`. */
   puller?: ImagePuller;
-  /**
-   * The value of `swarmd --allow`: the privileges that this node's administrator allows tasks beyond a plain container.
-   */
+  /** The value of `swarmd --allow`: the extra privileges that this node's administrator allows tasks to have. */
   allowed: readonly string[];
   /** Holds the files that are mounted into containers, such as secrets and configs. */
   taskFiles: TaskFileStore;
@@ -54,9 +52,15 @@ export interface BackupServiceOptions extends TaskRuntime {
 }
 
 export interface BackupDeps extends BackupServiceOptions {
-  /** Names of the containers that calls and container pools are using. */
+  /**
+   * Names of the backup containers that are in use: by a running request from a manager, or by a pool that keeps them
+   * for reuse.
+   */
   containersInUse: Set<string>;
-  /** The redactors of the running loaders, by container id. `findRedactor` also looks here. */
+  /**
+   * For each running loader, by container id: a function that removes its secret values from a text. `findRedactor`
+   * also looks here.
+   */
   loaderRedactors: Map<string, TextRedactor>;
 }
 

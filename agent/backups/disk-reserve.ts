@@ -23,6 +23,7 @@ export async function withDiskReserve<Result>(
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const { size, free } = space();
+  /** The bytes that must stay free: a share of the disk, up to a fixed maximum. */
   const reserve = Math.min(limits.restore_test_free_share * size, limits.disk_free_advised_bytes);
   const createNoSpaceError = (needed: string): SwarmError =>
     swarmError('RESTORE_TEST_NO_SPACE', { needed, free: formatBytes(free), reserve: formatBytes(reserve) });

@@ -22,8 +22,9 @@ import { createExitHandler } from './task-commands.js';
 const LOG_LINES = 5;
 
 /**
- * Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, errors from reading the dump, and the errors that would reject a
- * task.
+ * Restores one dump. `isIdle: false` makes the loader run the service's own program, since `load` needs a running
+ * database. Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, errors from reading the dump, and the errors that would
+ * reject a task.
  */
 export const loadDump: Restorer = (job) =>
   withLoader(job, { isIdle: false }, async ({ containerId, engine, task, volumes, ready, load: command }) => {
@@ -37,8 +38,8 @@ export const loadDump: Restorer = (job) =>
       input: streamBackupContent(job),
       failure: createExitHandler('load'),
     };
-    // To interrupt `load`, remove the container. If its input just ended, `load` would needlessly commit a part of the
-    // dump.
+    // To interrupt `load`, remove its container. If we only closed its input, `load` would take that for the end of the
+    // dump, and needlessly commit a part of it.
     await runExec(deps, { ...loadExec, interrupt: () => deps.engine.removeContainer(containerId) }, signal);
     await stopLoader(deps, containerId, task, signal);
     await checkDataLoaded(volumes, signal);
@@ -46,8 +47,8 @@ export const loadDump: Restorer = (job) =>
   });
 
 /**
- * Waits until the `ready` command, or else the health check, has succeeded several times in a row. Runs the health
- * check directly, since the engine may run it only twice a minute.
+ * Waits until the backup's `ready` command has succeeded several times in a row. Without that command, the container's
+ * health check is used. This function runs the health check itself, since the engine may run it only twice a minute.
  */
 async function waitUntilReady(
   deps: BackupDeps,
@@ -100,6 +101,9 @@ async function stopLoader(deps: BackupDeps, containerId: string, task: Task, sig
   );
 }
 
+/**
+ * Throws BACKUP_NOT_LOADED if the loader has exited. The error quotes its last log lines, with secret values redacted.
+ */
 async function assertRunning(
   { engine, findRedactor }: BackupDeps,
   containerId: string,

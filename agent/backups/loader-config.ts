@@ -17,15 +17,15 @@ import { BACKUP_LABEL } from './deps.js';
 
 /**
  * Returns the task without its networks and ports, and without the mounts through which it could change the host. Files
- * that were uploaded with the stack ("project" files) are mounted as read-only copies. `volume` is the volume that
- * receives the backup.
+ * that were uploaded with the stack ("project" files) are mounted as read-only copies. `volume` is the volume into
+ * which the backup is loaded.
  */
 export function createIsolatedTask(template: Task, id: string, volume = ''): Task {
   const task = makeTask({ ...template, id, networks: [], ports: [] });
   const { mounts, privileges, ...rest } = withReadOnlyProjectCopies(task.spec.container_spec, volume);
   const isKept = ({ type, read_only: isReadOnly, source }: Mount): boolean =>
     type !== 'bind' || (isReadOnly && !isDefaultDockerSocket(source));
-  // The task has arrived as JSON, which has no type for bytes.
+  // Turn the seccomp profile back into a Buffer: the task has arrived as JSON, which has no type for bytes.
   const seccomp = privileges?.seccomp
     ? { ...privileges.seccomp, profile: Buffer.from(privileges.seccomp.profile) }
     : null;
@@ -47,7 +47,10 @@ export interface LoaderNames {
   staging: string;
 }
 
-/** `config` must be the configuration of an isolated task. Throws BACKUP_NOT_LOADED if it does not mount the volume. */
+/**
+ * Returns the loader's configuration, in which the staging volume replaces the service's volume. `config` must be that
+ * of a task from `createIsolatedTask`. Throws BACKUP_NOT_LOADED if it does not mount the volume.
+ */
 export function buildLoaderConfig(
   config: ContainerConfig,
   { name, nodeId, volume, staging }: LoaderNames,
@@ -72,8 +75,8 @@ export function buildLoaderConfig(
   return {
     ...config,
     name,
-    // Keep only the labels that mark secret ("sealed") variables. Without the service's labels, no proxy sends requests
-    // to the loader, and the agent does not mistake it for a task.
+    // Keep only the labels that say which environment variables are secret ("sealed"). Without the service's labels, no
+    // proxy sends requests to the loader, and the agent does not mistake the loader for a task.
     Labels: { ...pickSealingLabels(config.Labels ?? {}), [BACKUP_LABEL]: nodeId },
     HostConfig: {
       ...config.HostConfig,
@@ -81,7 +84,7 @@ export function buildLoaderConfig(
       Mounts: mounts.map(replaceMount),
       // If the node's memory runs out, the kernel kills this container rather than the service.
       OomScoreAdj: 1000,
-      // Error messages quote the end of the container's log.
+      // Keep a small log, because our error messages quote the end of the container's log.
       LogConfig: { Type: 'json-file', Config: { 'max-size': '1m' } },
     },
   };

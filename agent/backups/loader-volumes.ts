@@ -1,7 +1,8 @@
 /**
- * Checks that a loader (a temporary copy of a service's container that loads a backup) writes its data to the staging
- * volume, which will replace the service's volume. Data in its anonymous volumes would be lost, since they are removed
- * with the container. An anonymous volume "shadows" the staging volume if it is mounted inside it.
+ * Checks that the restore of a database dump has put the data in the right volume. The dump is loaded by a "loader": a
+ * temporary copy of the service's container, which runs the backup policy's `load` command. The loader must write to
+ * the staging volume, a new volume that will replace the service's volume. Data in the loader's anonymous volumes would
+ * be lost, since they are removed with the container.
  */
 import { existsSync } from 'node:fs';
 import type { ContainerInspectInfo } from 'dockerode';

@@ -70,6 +70,10 @@ export async function withLoader<Result>(
   }
 }
 
+/**
+ * Returns the helper that builds a task's container config and files. It gets the secrets and configs from the restore
+ * request.
+ */
 async function createPreparer(deps: BackupDeps, { secrets, configs }: RestoreLoader): Promise<TaskPreparer> {
   const { nodeId, allowed, engine, taskFiles: folder, projectMounts } = deps;
   const withData = <SecretOrConfig extends { spec: object }>(item: SecretOrConfig, data: string): SecretOrConfig => ({
@@ -89,7 +93,7 @@ async function createLoaderContainer(
   config: ContainerConfig,
   signal: AbortSignal,
 ): Promise<string> {
-  /** Waits for `work`, and throws if the restore is cancelled first. */
+  /** Resolves to true when `work` has finished. Throws if the restore is cancelled first. */
   const whileWanted = (work: Promise<void>): Promise<boolean> => raceWithAbort(work, signal).then(() => true);
   const helpers = {
     engine,

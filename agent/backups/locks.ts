@@ -43,6 +43,10 @@ export type LockPlan =
   /** The lock belongs to a user's own restic. */
   | { action: 'refuse'; lock: ResticLock };
 
+/**
+ * Decides what to do about the locks that block a restic command. A run on this node is dead if its container is gone.
+ * A run on another node counts as dead once its lock is old enough.
+ */
 export function planLocks(locks: readonly ResticLock[], { nodeId, running, now, exclusive }: LockContext): LockPlan {
   const getAge = ({ time }: ResticLock): Millis => now - parseTime(time);
   const getNodeId = ({ hostname }: ResticLock): string | undefined => RUN_NAME.exec(hostname)?.groups?.['nodeId'];

@@ -1,8 +1,10 @@
 /**
  * Maintains a restic repository: confirms a snapshot so that it counts as a backup, applies the retention policy, and
- * checks for damage. The `hostname` field of a snapshot stores its status: unconfirmed, confirmed, or suspect (empty or
- * shrunken). Retention spares the snapshots of a backup set (a backup of a whole stack) that still exists, and the base
- * backups that start a "chain" (an unbroken history of PostgreSQL's WAL).
+ * checks for damage.
+ *
+ * A snapshot's `hostname` field is used to store its status: unconfirmed, confirmed, or suspect (empty or shrunken).
+ * Retention spares two kinds of snapshots: those that belong to a whole-stack backup that still exists (listed in
+ * `keptSets`), and the base backups that start a "chain" (an unbroken history of PostgreSQL's WAL).
  */
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -24,6 +26,10 @@ const EXCLUSIVE = { exclusive: true };
 /** The maximum number of snapshots that one backup removes. Their ids must fit into a command line. */
 const FORGET_BATCH_MAX = 1000;
 
+/**
+ * Sets the snapshot's status, and then removes the snapshots that the retention policy `keep` no longer covers. `restic
+ * rewrite` replaces the snapshot with a new one, whose field `original` has the old id.
+ */
 export async function confirmBackup(
   restic: Restic,
   { snapshot, keep, suspect, keptSets }: NodeCallRequest<'backup-confirm'>,
@@ -71,7 +77,8 @@ async function removeExpiredSnapshots(
   const spared = findExpiredChainStarts(toStoredBackups(snapshots), new Set(expired.map(({ id }) => id)));
   const removable = expired.filter(({ id }) => !spared.includes(id));
   const unconfirmed = snapshots.filter(({ hostname }) => hostname === UNCONFIRMED_HOST);
-  // If another node's clock is ahead, the newest backup looks old to restic.
+  // `newest` is excluded explicitly: if another node's clock is ahead, restic may take the newest backup for an expired
+  // one.
   const ids = [...unconfirmed, ...removable].map(({ id }) => id).filter((id) => id !== newest);
   if (ids.length === 0) return '';
   return (
@@ -89,7 +96,8 @@ export async function checkRepository(restic: Restic, readsAllData: boolean): Pr
     '--json',
     readsAllData ? '--read-data' : `--read-data-subset=${await computeBytesToCheck(restic)}B`,
   ];
-  // Other failures, such as a lost connection, say nothing about the data.
+  // A failure that restic itself reports is returned instead of thrown, since it may mean damage. Other failures, such
+  // as a lost connection, say nothing about the data.
   const isAcceptable = (failure: Error): boolean => hasCode(failure, 'RESTIC_FAILED');
   const { summary, detail, failure } = await withLockRecovery(restic, EXCLUSIVE, () =>
     restic.run(args, { isAcceptable }),
@@ -100,6 +108,7 @@ export async function checkRepository(restic: Restic, readsAllData: boolean): Pr
   return { damage: '' };
 }
 
+/** Returns how much data a partial check reads: a tenth of the newest backup's size, but at least a fixed minimum. */
 async function computeBytesToCheck(restic: Restic): Promise<number> {
   const snapshots =
     restic.cachedSnapshots ??

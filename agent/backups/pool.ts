@@ -3,7 +3,7 @@
  * containers, since starting a container takes as long as a short command.
  *
  * A container is never given to two calls at once, or to another pool. It is not kept for reuse if its call has failed,
- * or if it can write to a volume.
+ * if the call names no pool, or if the container can write to a volume.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cancel, Clock } from '../../lib/clock.js';
@@ -55,6 +55,10 @@ export class ContainerPools<Container extends PooledContainer = ResticContainer>
   }
 
   #takeIdle({ pool, target, mounts = [], signal }: PoolRequest): PoolMember<Container> | undefined {
+    /**
+     * Whether a container that was opened with `opened` can serve this request. A request without mounts accepts any
+     * mounts.
+     */
     const fits = (opened: PoolRequest): boolean =>
       isDeepStrictEqual(opened.target, target) && (mounts.length === 0 || isDeepStrictEqual(opened.mounts, mounts));
     const member = this.#listMembers(pool).findLast(

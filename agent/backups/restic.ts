@@ -1,4 +1,7 @@
-/** Runs restic commands on one repository. Each command ends in bounded time if the backup target fails or hangs. */
+/**
+ * Runs restic commands on one repository. Each command ends in bounded time if the backup target (the storage that
+ * holds the repository) fails or hangs.
+ */
 import { readLines } from '../../engine/streams/lines.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -196,8 +199,8 @@ class ResticCommand {
   }
 
   /**
-   * Pauses the watchdog while waiting for input. A dump may print nothing for a long time, which is not the target's
-   * fault.
+   * Pauses the watchdog while waiting for input. The input may be a database dump that prints nothing for a long time,
+   * which does not mean that the backup target hangs.
    */
   #pauseWatchdogDuringReads(input: ByteSource): ByteSource {
     const { watchdog } = this;

@@ -1,7 +1,8 @@
 /**
- * Restores a backup into a staging volume, which can later replace the real volume. A restore takes no repository lock,
- * so it never waits for a lock, and can read from backup storage that is full. A restore also brings back the volume's
- * "seed", the list of the files that a deploy copied into it.
+ * Restores a backup with restic into a staging volume, which can later replace the real volume. restic runs in a helper
+ * container from a pool, which the calls of one restore share. A restore takes no repository lock, so it never waits
+ * for a lock, and can read from backup storage that is full. A restore also brings back the volume's "seed", the list
+ * of the files that a deploy copied into it.
  */
 import { existsSync } from 'node:fs';
 import { syncToDisk } from '../../engine/archives/volume-folder.js';
@@ -54,7 +55,8 @@ export function restoreBackup(
     });
   return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
     const [{ clock }, { signal }, isAccessible] = [deps, context, existsSync(folder)];
-    // The data of a restore test is discarded, so it need not be flushed to disk.
+    // A restore test (`request.test`) only proves that the backup is usable. Its data is discarded, so it need not be
+    // flushed to disk.
     if (request.test && isAccessible)
       return withDiskReserve(
         { clock, signal, bytes: request.backup.bytes, space: () => readDiskSpace(folder) },
@@ -67,8 +69,8 @@ export function restoreBackup(
 }
 
 /**
- * Finds the backup in the repository, and its restorer. A backup that is "suspect", because it was empty or had shrunk,
- * can be restored too.
+ * Finds the backup in the repository, and its restorer. A backup that is "suspect", because the volume was empty or had
+ * shrunk, can be restored too.
  */
 async function findConfirmedBackup(
   restic: Restic,

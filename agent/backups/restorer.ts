@@ -15,10 +15,14 @@ import { SNAPSHOT_PATHS } from './snapshots.js';
 
 export interface RestoreJob {
   deps: BackupDeps;
-  /** restic's container mounts the staging volume only for a backup of files. */
+  /**
+   * Runs the backup tool restic in a container. That container mounts the staging volume only if the backup consists of
+   * the volume's files.
+   */
   restic: Restic;
   /** The backup as listed in the repository. */
   backup: StoredBackup;
+  /** The manager's request. Its `staging` is the name of the staging volume. */
   request: NodeCallRequest<'backup-restore'>;
   context: NodeCallContext;
 }

@@ -1,7 +1,8 @@
 /**
- * Backs up and restores a volume's seed record. A deploy can fill ("seed") a volume with files from the stack's project
- * folder, and the record lists those files, so that later deploys can merge changes into the volume. The restic
- * snapshot stores the record as a file beside the volume's data. A restore first fills a new "staging" volume.
+ * Backs up and restores a volume's seed record. A deploy can fill ("seed") a volume with files from the stack's
+ * "project" (the folder that holds its stack file), and the record lists those files, so that later deploys can merge
+ * changes into the volume. The restic snapshot stores the record as a file beside the volume's data. A restore first
+ * fills a new "staging" volume, which then replaces the real one.
  */
 import { Readable } from 'node:stream';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -16,8 +17,8 @@ import { createNotLoadedError, type RestoreJob } from './restorer.js';
 export const SEED_PATH = '/project.json';
 
 /**
- * Returns "" for a volume that does not hold a project's folder. Without its record, an empty volume would be seeded
- * again after a restore.
+ * Returns the volume's seed record as JSON, or "" if the volume was not seeded. The backup needs the record, because an
+ * empty volume without one would be seeded again after a restore.
  */
 export async function readSeedJson({ work }: BackupDeps, source: BackupSource): Promise<string> {
   const volume = source.kind === 'files' ? await work.engine.findVolume(source.volume) : undefined;
@@ -25,6 +26,7 @@ export async function readSeedJson({ work }: BackupDeps, source: BackupSource): 
   return seed ? JSON.stringify(seed) : '';
 }
 
+/** Writes the record into the restic container, from where restic backs it up. "" means that there is no record. */
 export async function writeSeedFile({ container }: Restic, text: string): Promise<void> {
   if (text !== '') await container.runShell(`cat >${SEED_PATH}`, () => Readable.from([Buffer.from(text)]));
 }

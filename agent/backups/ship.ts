@@ -1,7 +1,9 @@
 /**
- * Ships PostgreSQL's WAL from the spool (the volume of the WAL receiver) to the backup target. Each upload is a restic
- * snapshot called a "part". A "chain" is one unbroken WAL history, and a "fingerprint" is a checksum of a segment up to
- * a position, which identifies that history.
+ * Uploads PostgreSQL's write-ahead log (WAL) to the backup storage (`target`). The WAL comes from the spool: the volume
+ * into which a receiver service streams it from the database. Each upload is a restic snapshot, called a part.
+ *
+ * WAL is grouped into chains, each of which is one unbroken history of the database. To tell histories apart, a
+ * checksum of a WAL segment up to a position serves as a fingerprint.
  */
 import { parseTime, formatRfc3339 } from '../../lib/clock.js';
 import { getLastFingerprint, PART_PATH, computePartExtent, SPOOL_PATH } from '../../model/volume/archive.js';
@@ -23,6 +25,7 @@ type ShipResult = NodeCallResult<'archive-ship'>;
 
 const createSpoolMount = (spool: string) => ({ Type: 'volume', Source: spool, Target: SPOOL_PATH }) as const;
 
+/** Returns the fingerprint of the chain's WAL in the spool, or "" if the spool does not have the chain. */
 export async function fingerprintSpool(
   deps: BackupDeps,
   { spool: name, image, chain }: NodeCallRequest<'archive-fingerprint'>,
@@ -125,7 +128,8 @@ async function storePart(
     storedParts,
   );
   const tags = toTagOptions({ chain, first, last, ...extent });
-  // Each new hard link changes the ctime of a file.
+  // The ctime is ignored because the segments are hard-linked into the folder to upload, and each new link changes a
+  // file's ctime.
   const options = [
     '--json',
     '--host',

@@ -1,8 +1,8 @@
 /**
- * How the cluster's backups are stored as restic snapshots: the host name holds a snapshot's status, and tags hold its
- * metadata. A "backup set" is the backup of a whole stack, and its snapshots have `set.*` tags. A target's "index" is a
- * repository whose snapshots name the other repositories. docs/internals/volumes.md describes the format for users.
- * Pure.
+ * How the cluster's backups are stored as restic snapshots: restic's host name field holds a snapshot's status, and
+ * tags hold its metadata. A "backup set" (`set` in names and tags) is the backup of a whole stack. A backup target,
+ * such as an S3 bucket, holds one repository for each volume, and an "index" repository whose snapshots list the
+ * others. docs/internals/volumes.md describes the format for users. Pure.
  */
 import { parseTime, formatRfc3339 } from '../../lib/clock.js';
 import type { BaseBackup, RetainedBackupSets, BackupSetTags, StoredBackup } from '../../model/volume/calls/backup.js';
@@ -28,7 +28,7 @@ export const CONFIRMED_HOST = 'confirmed';
 export const UNCONFIRMED_HOST = 'unconfirmed';
 /** The backup is complete, but too small to be trusted. */
 export const SUSPECT_HOST = 'suspect';
-/** A part of the WAL archive. Parts need no confirmation, since each must continue the previous parts. */
+/** A batch of PostgreSQL WAL files. It needs no confirmation, since each batch must continue the previous ones. */
 export const ARCHIVE_HOST = 'archive';
 
 /**
@@ -64,7 +64,10 @@ export function toStoredBackups(snapshots: readonly ResticSnapshot[], { withSusp
     const suspect = withSuspect && snapshot.hostname === SUSPECT_HOST;
     if ((snapshot.hostname !== CONFIRMED_HOST && !suspect) || !isBackupKind(kind)) return [];
     const time = formatRfc3339(parseTime(snapshot.time));
-    /** The size of the list of deployed files, which is stored beside the volume's data. */
+    /**
+     * The snapshot may also hold a list of the files that deploys have copied into the volume ("seeded" files). The tag
+     * `project` has the size of that list, which does not count as the volume's data.
+     */
     const seedBytes = Number(getSnapshotTag(snapshot, 'project')) || 0;
     const bytes = (snapshot.summary?.total_bytes_processed ?? seedBytes) - seedBytes;
     const generation = Number(getSnapshotTag(snapshot, 'generation'));
@@ -98,7 +101,10 @@ function parseSetTags(snapshot: ResticSnapshot): BackupSetTags {
   };
 }
 
-/** Whether the snapshot is a volume's part of a backup set that may still exist. */
+/**
+ * Whether the snapshot must be kept, because it is a volume's part of a backup set that may still exist. `retainedSets`
+ * lists the remaining backup sets of one stack, so those of other stacks are assumed to exist.
+ */
 export function isPinned(snapshot: ResticSnapshot, retainedSets: RetainedBackupSets | undefined): boolean {
   const { id, stack } = parseSetTags(snapshot);
   return (
@@ -108,6 +114,10 @@ export function isPinned(snapshot: ResticSnapshot, retainedSets: RetainedBackupS
   );
 }
 
+/**
+ * Reads the metadata of a PostgreSQL base backup. `chain` identifies the unbroken WAL history that the backup belongs
+ * to.
+ */
 function parseBaseBackup(snapshot: ResticSnapshot): BaseBackup {
   const getTag = (name: keyof BaseBackup): string => getSnapshotTag(snapshot, name);
   const ended = formatRfc3339(parseTime(snapshot.summary?.backup_end ?? snapshot.time));

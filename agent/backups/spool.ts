@@ -1,7 +1,8 @@
 /**
- * Reads and cleans up the spool: the volume to which the WAL receiver writes PostgreSQL's WAL segments, with one folder
- * for each chain (unbroken WAL history). All commands run in a sandbox container, since the receiver runs a user's
- * image and may write anything at any time.
+ * Reads and cleans up the spool: the volume into which the WAL receiver, a service that streams a PostgreSQL database's
+ * WAL, writes the segments. It has one folder for each "chain" (unbroken WAL history). To "gather" is to link a chain's
+ * segments into PART_PATH, the folder that restic uploads. All commands run in a sandbox container, since the receiver
+ * runs a user's image and may write anything at any time.
  */
 import { text } from 'node:stream/consumers';
 import { parseTime } from '../../lib/clock.js';
@@ -23,9 +24,9 @@ const OUTPUT_BYTES_MAX = 4 * 2 ** 20;
 const SEGMENT_BYTES_MAX = 2 ** 30;
 
 /**
- * Hard-links the files of chain $1 into one folder, since the open segment may be renamed before restic reads it. A
- * non-empty $2 is saved in the file `.until`, as the time and position that the receiver has reached. Prints that file,
- * and then each file name. The name of an empty file is prefixed with "-".
+ * Hard-links the files of chain $1 into one folder, since the receiver may rename the open segment (the one that it is
+ * writing) before restic reads the file. A non-empty $2 is saved in the file `.until`, as the time and position that
+ * the receiver has reached. Prints that file, and then each file name. The name of an empty file is prefixed with "-".
  */
 const GATHER = `
 cd "${SPOOL_PATH}/$1"
@@ -44,6 +45,7 @@ touch -c ${PART_PATH}/*${OPEN_SEGMENT_SUFFIX}`;
 
 /** Sets $file to the path of the gathered segment $1. */
 const FIND_SEGMENT = `file=${PART_PATH}/$1; [ -e "$file" ] || file=$file${OPEN_SEGMENT_SUFFIX}`;
+/** Prints the SHA-256 of $3 bytes of the gathered segment $1, from offset $2. */
 const DIGEST = `${FIND_SEGMENT}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
 
 /** The time and the WAL position that the receiver has reached, as confirmed by the database. */
@@ -96,7 +98,10 @@ export class WalSpool {
     return segments.includes(fingerprint.segment) && (await this.#computeDigest(fingerprint)) === fingerprint.digest;
   }
 
-  /** Returns the fingerprint of the last gathered byte that is not zero, or "". No receiver may write meanwhile. */
+  /**
+   * Returns the fingerprint of the gathered WAL up to its last byte that is not zero, or "" if there is none. The WAL
+   * receiver must not be writing during this call.
+   */
   async computeFingerprint({ segments }: GatheredSegments): Promise<string> {
     // The last segment may exist without having been written to yet.
     for (const segment of segments.slice(-2).reverse()) {

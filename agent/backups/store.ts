@@ -1,10 +1,11 @@
 /**
- * Stores a backup as a restic snapshot, and runs the user's `before` and `after` hooks. The snapshot counts as a backup
- * only after the leader has confirmed it.
+ * Handles the leader's request to back up a volume on this node. Stores the data as a snapshot of restic (the backup
+ * tool), and runs the user's `before` and `after` hooks. restic runs in a container from `deps.pools`. The snapshot
+ * counts as a backup only after the leader has confirmed it.
  *
- * With `onCue`, the node prepares the backup and then waits at a barrier until the leader releases it. That keeps short
- * the time for which tasks are paused. `context.download` sends bytes to the leader, and `context.upload` receives
- * them. The "seed" is the list of the files that a deploy copied into the volume, and is stored beside its data.
+ * If the request has `onCue`, the node prepares the backup and then waits at a barrier until the leader releases it, so
+ * that tasks are paused only briefly. `context.download` sends bytes to the leader, and `context.upload` receives bytes
+ * from it.
  */
 import type { MountSettings } from 'dockerode';
 import { must } from '../../lib/assert.js';
@@ -67,7 +68,10 @@ export async function storeBackup(
 async function storeSnapshot(deps: PoolDeps, request: StoreRequest, context: NodeCallContext): Promise<StoreResult> {
   const { repository, pool, source, before, onCue: usesBarrier } = request;
   const { signal } = context;
-  /** Checks the volume before the barrier, when its tasks may still be running. */
+  /**
+   * Checks the volume before the barrier. Its tasks may still be running then, so the check that no container uses it
+   * (`atRest`) is off.
+   */
   const checkEarly = (): Promise<void> =>
     checkVolume(deps, usesBarrier && source.kind === 'files' ? { ...source, atRest: false } : source);
   await checkEarly();
@@ -78,6 +82,10 @@ async function storeSnapshot(deps: PoolDeps, request: StoreRequest, context: Nod
       const restic = new Restic(container, formatRepositoryFolder(repository));
       const snapshots = await prepareRepository(restic, request);
       if (before) await runHook(deps, 'before', before, signal);
+      /**
+       * The "seed" lists the files that a deploy has copied into the volume, or is "" if there is none. It is stored in
+       * the snapshot, beside the data.
+       */
       const initialSeed = await readSeedJson(deps, source);
       await writeSeedFile(restic, initialSeed);
       if (usesBarrier) {
@@ -133,6 +141,10 @@ async function waitAtBarrier({ clock }: BackupDeps, { upload, signal }: NodeCall
   while (!(await runWithTimeout(clock, limit, (signal) => raceWithAbort(heartbeats.next(), signal))).done);
 }
 
+/**
+ * Runs `restic backup`, and returns its summary. The snapshot's tags record its origin: `set` is the backup of a whole
+ * stack that it belongs to, and `project` is the size of the seed file.
+ */
 async function runResticBackup(
   restic: Restic,
   { source, node, generation, set, seedBytes }: StoreRequest & { seedBytes: number },

@@ -9,8 +9,8 @@ import type { BackupTargetSpec } from '../../proto/types.js';
 
 /**
  * The paths in restic's container that the owner of a volume must not be able to read. A task can replace a folder with
- * a symlink while restic reads it, and restic then follows the link. So all these paths are below a random name that no
- * link can guess, and that backups exclude.
+ * a symlink while restic reads it, and restic then follows the link. So all these paths are in a folder with a random
+ * name, which a task cannot guess and which backups exclude.
  */
 export interface ResticContainerLayout {
   root: string;
@@ -80,7 +80,7 @@ const ACCESS_BY_KIND: Record<
   }),
 
   s3: ({ credentials, ca_certificate: certificate, region }, { secrets }) => {
-    // Three quotes keep "#" and ";" from starting a comment.
+    // In the AWS credentials file (INI format), triple quotes keep "#" and ";" from starting a comment.
     const formatSetting = (name: string, value = ''): string => `${name} = """${value.trim()}"""\n`;
     const id = formatSetting('aws_access_key_id', credentials?.access_key_id);
     const secret = formatSetting('aws_secret_access_key', credentials?.secret_access_key);

@@ -1,6 +1,7 @@
 /**
  * Operations on a whole backup target (an S3 bucket, an SFTP server or a folder). A target holds one restic repository
- * for each volume, and an index: a further repository with one snapshot for each of the others.
+ * for each volume. It also holds the index: a further repository that lists the volumes' repositories, with one
+ * snapshot for each.
  */
 import { Readable } from 'node:stream';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
@@ -35,8 +36,9 @@ export const probeRepository = (restic: Restic): Promise<ResticSnapshot[]> =>
   withLockRecovery(restic, { exclusive: false }, () => restic.listSnapshots({ lock: true }));
 
 /**
- * Creates a repository unless it exists, adds it to the index, and returns its snapshots. The index must already exist.
- * So no repository is ever created in the mount point of a missing disk, or with a different password than the others.
+ * Creates a repository unless it exists, adds it to the index, and returns its snapshots. Reads the index first, and
+ * fails if that is not possible. So no repository is ever created in the mount point of a missing disk, or with a
+ * different password than the others.
  */
 export async function createRepository(restic: Restic, name: RepositoryName): Promise<ResticSnapshot[]> {
   const indexed = await listRepositories(restic.container);

@@ -14,14 +14,16 @@ import { streamExec, runExec, type ExecRequest, type ByteSource } from '../exec/
 import { interruptCommand } from '../exec/interrupt.js';
 
 /**
- * What a command is for, as error messages name it. `base` prints a PostgreSQL base backup, `load` reads a dump, and
- * `archive` serves the WAL archive.
+ * What a command is for, as error messages name it. `before` and `after` are the hooks. `dump` prints a dump, and
+ * `load` reads one back. `ready` checks whether the database is ready. `base` prints a PostgreSQL base backup, and
+ * `archive` is a command for PostgreSQL's WAL archiving.
  */
 type CommandRole = 'before' | 'after' | 'dump' | 'load' | 'ready' | 'base' | 'archive';
 
 const createCommandError = (role: CommandRole, how: string): SwarmError =>
   swarmError('BACKUP_COMMAND_FAILED', { role, how });
 
+/** Returns the function that builds the error for a command with a non-zero exit code. */
 export const createExitHandler =
   (role: CommandRole): ExecRequest['failure'] =>
   (code, stderr) =>

@@ -1,7 +1,7 @@
 /**
  * Base class for helper containers that run restic's image. The container's main process only waits for the end of its
- * standard input, which swarmd holds open. When swarmd closes that connection or dies, the process interrupts restic
- * and exits, and the engine removes the container.
+ * standard input, which swarmd (this node's daemon) holds open. When swarmd closes that connection or dies, the process
+ * interrupts restic and exits, and the engine removes the container.
  */
 import type { Duplex } from 'node:stream';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';

@@ -1,6 +1,7 @@
 /**
- * Runs restic commands that lock a repository, and removes blocking locks that dead runs have left. A "run" is one
- * restic container of the cluster.
+ * Runs restic commands that lock a repository, and removes stale locks that block them. A lock records the host name of
+ * its holder, which for our restic containers is the container's name. Each such container is called a "run"; a lock is
+ * stale if its run is dead.
  */
 import { sleep } from '../../lib/clock.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
@@ -74,9 +75,10 @@ async function inspectLocks(restic: Restic, exclusive: boolean): Promise<LockPla
 }
 
 /**
- * restic cannot remove a specific lock. But `unlock` removes the locks that have its own host name and whose process is
- * gone, so it runs with the host name of the dead run. If it happens to get the dead run's process id, it takes that
- * run for alive. So it runs a second time, with a higher process id.
+ * Removes the locks of one dead run. restic cannot remove a specific lock, but `restic unlock` removes the locks that
+ * carry the current host name and whose process is gone. So we start a container with the dead run's host name. If
+ * `unlock` happens to get the process id that the lock records, it considers the lock alive. So we repeat the command,
+ * which then gets a higher process id.
  */
 function unlockAs({ container: { deps, target, signal }, folder }: Restic, hostname: string): Promise<void> {
   return ResticContainer.use(deps, { target, signal, hostname }, async (container) => {

@@ -20,8 +20,10 @@ export class StallWatchdog {
   readonly #options: StallWatchdogOptions;
   #hasProgress = false;
   #pauseCount = 0;
+  /** The byte count at the previous check. Undefined if that check did not need to fetch it. */
   #bytesRead: number | undefined;
   #idleChecks = 0;
+  /** Cancels the next check. Undefined once the watchdog is stopped. */
   #cancel: Cancel | undefined;
 
   constructor(options: StallWatchdogOptions) {
@@ -34,8 +36,8 @@ export class StallWatchdog {
     this.#hasProgress = true;
   }
   /**
-   * Call this when the command starts to wait for something other than the backup target. Call the returned function
-   * when the wait is over.
+   * Suspends stall detection while the command waits for something other than the backup's storage. Call the returned
+   * function when the wait is over.
    */
   pause(): Cancel {
     this.#pauseCount++;

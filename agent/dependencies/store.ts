@@ -8,7 +8,8 @@ export class DependencyStore {
   readonly #configs = new Map<string, Config>();
 
   /**
-   * Applies assignments. Call it before the tasks of the same message are processed. A full set replaces everything.
+   * Applies the secrets and configs in a manager's assignments message. Call it before the tasks of the same message
+   * are processed. A message of the kind 'full' replaces everything that is stored.
    */
   update(assignments: Assignments): void {
     if (assignments.kind === 'full') {

@@ -1,7 +1,7 @@
 /**
- * Computes the secret and config files that a task's container gets, with their templates expanded and their
- * placeholders replaced by the values of variables that the cluster stores for the stack. A "payload" is a secret or a
- * config. No I/O.
+ * Computes the secret and config files that a task's container gets. It expands their templates, and then replaces
+ * their placeholders with the values of the variables that the cluster stores for the stack. In the names here,
+ * "payload" means a secret or a config. No I/O.
  */
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
@@ -38,8 +38,9 @@ interface DependencyLookup {
 }
 
 /**
- * `containerRoot` is the user on this host that is root in the engine's containers. The ids of other users are relative
- * to it. Throws DEPENDENCY_MISSING and INVALID_TEMPLATE. Neither error reveals the content of a file.
+ * Returns the task's files with their contents and owners. `containerRoot` is the user on this host that is root in the
+ * engine's containers (not 0 if the engine remaps users). Each file's uid and gid are added to it. Throws
+ * DEPENDENCY_MISSING and INVALID_TEMPLATE. Neither error reveals the content of a file.
  */
 export function buildTaskFiles(
   spec: ContainerSpec,

@@ -27,8 +27,9 @@ export function resolveVariableValues(
 }
 
 /**
- * Call this after the templates are expanded, since a value may contain braces. The added labels tell the Docker API
- * which values to hide.
+ * Returns the spec with the variables' values in place of their placeholders, and with labels that tell the Docker API
+ * which values to hide. Call this after the spec's Go templates are expanded, since braces in a value would be read as
+ * a template.
  */
 export function withVariableValues(spec: ContainerSpec, values: VariableValues): ContainerSpec {
   if (values.size === 0) return spec;
@@ -53,8 +54,8 @@ const WITHHELD = '(hidden, since it may quote a stored variable that the node do
 
 /**
  * Returns a function that redacts sealed values from a text. The function looks up the values on each call, and does
- * not keep them. The node lacks the values between a restart and its first session, and after the task has terminated.
- * Then the whole text is withheld.
+ * not keep them. The node lacks the values between a restart and its first session with a manager, and after the task
+ * has terminated. Then the whole text is withheld.
  */
 export function createRedactor(spec: ContainerSpec, store: Pick<DependencyStore, 'secret'>): TextRedactor {
   const { variables, env, command, args, healthcheck } = spec;

@@ -24,7 +24,7 @@ export async function checkNoForeignServer(
   const workload = toWorkload(task);
   if (!hasServerData(workload) || workload.server?.kind.mayBeCache) return;
   for (const container of await engine.listRunningContainers((id) => !isTaskContainer(id))) {
-    /** 'server' and 'copy' both mean that two servers would use the same data directory. */
+    /** The verdicts 'server' and 'copy' both mean that two database servers would use the same data directory. */
     const overlap = findMountOverlaps(workload, describeContainer(container)).find(
       ({ verdict }) => verdict === 'server' || verdict === 'copy',
     );
@@ -41,10 +41,11 @@ function describeContainer({ name, image, command, env, mounts }: RunningContain
 }
 
 /**
- * Throws OLDER_DATA if the service has newer data elsewhere, according to this node's records of which services have
- * had which writable directories. That happens if the managers assigned the task without knowing the records, e.g.
- * after they were restored from a backup. A service's data epoch rises each time it gets different directories, so a
- * higher epoch means newer data. A one-off task (`task.run`) is not checked.
+ * Throws OLDER_DATA if the service has written newer data to another directory than the task would mount. `records` are
+ * this node's notes of which service has had which writable directories. The managers may have assigned the task
+ * without knowing these notes, e.g. after the managers were restored from a backup. A service's data epoch rises each
+ * time the service gets different directories, so a higher epoch means newer data. A one-off task (`task.run`) is not
+ * checked.
  */
 export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]): void {
   if (task.run) return;

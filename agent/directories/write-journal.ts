@@ -1,8 +1,8 @@
 /**
- * Records which services have run on this node with which writable directories, so that the cluster can keep a service
- * from silently going back to older data. The node's description carries the records to the managers, so restored
- * managers and a new swarm know them too. A record's `epoch` is the service's data epoch, which rises when the service
- * gets different directories.
+ * Records which services have run on this node with which writable directories (volumes and host folders), so that the
+ * cluster can keep a service from silently going back to older data. The node's description carries the records to the
+ * managers, so restored managers and a new swarm know them too. A record's `epoch` is the service's data epoch, which
+ * rises when the service gets different directories.
  *
  * A failure of the journal's disk never keeps a task from running, and the journal never touches the directories
  * themselves.
@@ -95,8 +95,8 @@ export class WriteJournal {
       const record = this.#records.get(key);
       if (record) this.#records.set(key, { ...record, last_write, in_use: false });
     }
-    // Skip repeated writes of jobs: a job may have thousands of short tasks, and each change of the description is a
-    // raft commit.
+    // Publish a job's records only when they are new or their epoch has risen: a job may have thousands of short tasks,
+    // and each change of the description is a raft commit.
     if (hasNewEpoch || !isJob) this.#publish();
   }
 
@@ -124,6 +124,9 @@ export class WriteJournal {
     await this.#save();
   }
 
+  /**
+   * Drops the records that do not fit into the node's description, saves the others, and has them sent to the managers.
+   */
   #publish(): void {
     if (this.#isClosed) return;
     const kept = new Set(this.records);

@@ -1,7 +1,7 @@
 /**
  * Removes images that a deploy with `--build` has built and uploaded to this node, once the cluster no longer needs
- * them and a grace period is over. The period starts when the image is first seen, or was last requested. This class
- * never removes an image that also has another name, nor any container.
+ * them and a grace period is over. The period starts when this class first sees the image, and restarts whenever a
+ * deploy asks whether the node has it. This class never removes an image that also has another name, nor any container.
  */
 import { removeImage, getImageTags, type NamedImage } from '../../engine/images/remove.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -16,6 +16,7 @@ const isBuilt = (name: string): boolean => parseBuiltImageStack(name) !== undefi
 const getRepository = (name: string): string => name.slice(0, name.lastIndexOf(':'));
 
 export class BuiltImageCleaner {
+  /** Handles the leader's request to clean up. `needed` lists the images that the cluster still needs. */
   readonly calls: NodeCallHandlers<'image-clean'> = {
     'image-clean': ({ needed }, { signal }) =>
       this.clean(new Set(needed), signal).catch((error: unknown) => {
@@ -41,12 +42,12 @@ export class BuiltImageCleaner {
    */
   async markRequested(name: string): Promise<void> {
     if (isBuilt(name)) this.#lastSeenAt.set(name, this.#clock.monotonic());
-    await Promise.allSettled(this.#removals); // this image may be being removed
+    await Promise.allSettled(this.#removals); // a removal of this image may be in progress
   }
 
   /**
-   * Removes the built images that are not `needed` and whose grace period is over. `again` is the time until the next
-   * grace period ends.
+   * Removes the built images that are not `needed` and whose grace period is over. The result's `again` is the time
+   * until the next grace period ends, and is absent if no image waits for removal.
    */
   async clean(needed: ReadonlySet<string>, signal: AbortSignal): Promise<{ again?: Millis }> {
     const localImages = new Set(
@@ -86,7 +87,8 @@ export class BuiltImageCleaner {
    * upload small.
    */
   #findLatestImages(localImages: ReadonlySet<string>, needed: ReadonlySet<string>): Set<string> {
-    // Engines list the newest first, and the sort is stable.
+    // The engine lists the newest image first. The sort is stable, so images that were last seen at the same time stay
+    // in order of age.
     const oldestFirst = [...localImages]
       .reverse()
       .sort((a, b) => this.#getRemainingGrace(a, 0) - this.#getRemainingGrace(b, 0));
@@ -95,6 +97,9 @@ export class BuiltImageCleaner {
     return new Set(latestByRepository.values());
   }
 
+  /**
+   * Returns how much of the grace period is left. Infinity for an image that has not been seen yet, so that it is kept.
+   */
   #getRemainingGrace(name: string, grace: Millis): Millis {
     return (this.#lastSeenAt.get(name) ?? Infinity) + grace - this.#clock.monotonic();
   }

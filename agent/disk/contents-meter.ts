@@ -1,9 +1,10 @@
 /**
- * Wraps a usage meter, and adds to its readings a breakdown of what takes up the disks' space (the "fillers": logs,
- * images, volumes and so on).
+ * Wraps the meter that samples this node's resource usage, and adds to each sample a breakdown of what takes up the
+ * disks' space (the "fillers": logs, images, volumes and so on).
  *
- * It covers two disks, which may be the same: the one with the engine's data, and the one with swarmd's state. Results
- * are cached, since measuring may take minutes, so it never delays a usage sample for long or makes it fail.
+ * It covers two disks, which may be the same: the one with the engine's data, and the one with the state of swarmd,
+ * this node's daemon. Measuring may take minutes, so it runs in the background and its results are cached: it never
+ * delays a sample for long or makes it fail.
  */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -88,6 +89,10 @@ export class DiskContentsMeter implements UsageMeter {
     return { ...reading, host: { ...reading.host, engine_disk, state_disk } };
   }
 
+  /**
+   * Measures everything only if the disk is nearly full. Otherwise it reports just the large container logs that have
+   * no size limit.
+   */
   async #measureEngineDisk(disk: DiskFill, root: string): Promise<DiskContents> {
     const isUnlimited = ({ is_unlimited }: DiskFiller): boolean => is_unlimited;
     const measureLogs = () => this.#measureContainerLogs(root, disk);

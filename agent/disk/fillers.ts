@@ -31,8 +31,8 @@ export const createFiller = (kind: FillerKind, bytes: number, overrides: Partial
 export const sumBytes = (items: readonly { bytes: number }[]): number => sumBy(items, ({ bytes }) => bytes);
 
 /**
- * Groups logs by slot, so that a slot's terminated tasks count together with its running task, since an update leaves
- * their logs behind. `unlimitedIds` are the containers whose logs have no size limit.
+ * Returns one filler for the logs of each slot. That includes the logs of the slot's terminated tasks, which a service
+ * update leaves behind. `unlimitedIds` are the containers whose logs have no size limit.
  */
 export function toLogFillers(logs: readonly ContainerLog[], unlimitedIds: ReadonlySet<string>): DiskFiller[] {
   return [...groupBy(logs, ({ task }) => task?.slot).values()].map((slotLogs) => {

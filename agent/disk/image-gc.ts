@@ -1,6 +1,6 @@
 /**
- * Garbage-collects the images of earlier versions when the engine's disk is nearly full, because a full disk stops
- * every update.
+ * Garbage-collects the container images of services' earlier versions when the engine's disk is nearly full, because a
+ * full disk stops every update.
  *
  * It runs when the free space falls below a reserve, and when a pull fails for lack of space.
  * It never removes an image that has a tag, because a user may have built or named it, or an image that a container
@@ -31,6 +31,7 @@ export interface ImageGarbageCollectorOptions {
   log: Log;
 }
 
+/** Returns how many bytes should stay free: a share of the disk's size, up to a fixed maximum. */
 const computeReserve = ({ size }: DiskSpace): number =>
   Math.min(limits.images_free_share * size, limits.images_free_bytes);
 

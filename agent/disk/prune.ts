@@ -55,6 +55,7 @@ export async function pruneImages(
   const removed: ListedImage[] = [];
   for (const image of candidates) if (await removeImage(engine, image)) removed.push(image);
   const after = before === undefined ? undefined : await measureLayersSize(engine);
+  /** Overstates the freed space if images share layers. */
   const upperBound = removed.reduce((sum, { Size }) => sum + Size, 0);
   return {
     ImagesDeleted: removed.map(({ Id }) => ({ Deleted: Id })),

@@ -14,8 +14,8 @@ export interface ListedImage extends NamedImage {
 }
 
 /**
- * Versions before 0.10.0 protected images during a prune by creating containers with this label. A crash may have left
- * some behind.
+ * Versions of swarmd before 0.10.0 kept an image from being pruned by creating a placeholder container from it, with
+ * this label. A crash may have left some placeholders behind.
  */
 const PIN_LABEL = 'com.docker.swarm.spares-image';
 

@@ -1,7 +1,7 @@
 /**
- * Checks that this node may run a task, and that its engine can. The scheduler has already checked what the node's
- * administrator allows, but a node does not rely on that. An old engine silently ignores options that it does not know,
- * so the container would run without them.
+ * Checks that this node's administrator allows the privileges that a task needs, and that the node's engine supports
+ * the task's options. The scheduler has already checked what the node's administrator allows, but a node does not rely
+ * on that. An old engine silently ignores options that it does not know, so the container would run without them.
  */
 import { swarmError } from '../../lib/errors.js';
 import { listRequiredOptIns } from '../../model/service/opt-ins.js';

@@ -3,8 +3,8 @@
  * already sets them.
  *
  * An engine does not report the `log-opts` and `default-ulimits` of its configuration, and options in a request would
- * override them. But it shows them when a container is inspected. So a probe container, which never starts, is created
- * to reveal them.
+ * override them. But the engine shows these defaults when a container is inspected. So a probe container, which never
+ * starts, is created to reveal them.
  */
 import type { ContainerInspectInfo, HostConfig } from 'dockerode';
 import type { EngineClient } from '../../engine/client.js';
@@ -16,8 +16,8 @@ import type { ContainerConfig } from './engine.js';
 import type { OpenFilesCeiling } from './open-files.js';
 
 /**
- * Returns the log config to request, with a size limit if the log would otherwise be unlimited. An engine adds its
- * default options only to containers that use its default driver.
+ * Returns the log config to request, with a size limit if the log would otherwise be unlimited. An empty `Type` selects
+ * the engine's default log driver. An engine adds its default options only to containers that use its default driver.
  */
 export function withLogLimit(requested: LogConfig, engineDefault: LogConfig): LogConfig {
   const Type = requested.Type || engineDefault.Type;

@@ -41,7 +41,7 @@ export function toEngineError(error: unknown, { addr, action, container, image }
 /**
  * Whether the engine or its containerd is starting or stopping, as during an upgrade. Old engines then respond with
  * 500, and the message ends with ": unavailable". The containerd image store reports an unavailable registry in the
- * same ways, so that case is excluded.
+ * same ways, so messages about a registry do not count.
  */
 const isUnavailable = ({ statusCode, message }: EngineFailure): boolean =>
   !message.includes('error from registry: ') &&
@@ -57,7 +57,10 @@ export const createImageNotFoundError = (image: string, detail: string, cause?: 
 /** The cause of IMAGE_NOT_FOUND if the agent has stopped waiting for the registry. */
 export class RegistryTimeoutError extends Error {}
 
-/** An engine reserves the name when it starts to create a container, but reports the container only after that. */
+/**
+ * An engine reserves a container's name as soon as it starts to create the container. So the name can be taken by a
+ * container that the engine does not list yet.
+ */
 const NAME_TAKEN = /^creating container failed: .*container name \S+ is already in use/;
 export const isNameTaken = (error: unknown): boolean => NAME_TAKEN.test(getErrorMessage(error));
 

@@ -99,14 +99,17 @@ export function toEngineInfo(response: EngineInfoResponse, apiVersion: string): 
   };
 }
 
-/** An engine that remaps users names its folder after the user that root is mapped to: "/var/lib/docker/UID.GID". */
+/**
+ * Returns the host's uid and gid of a container's root user. An engine with userns-remap names its data folder after
+ * them: "/var/lib/docker/UID.GID".
+ */
 function parseContainerRoot({ SecurityOptions, DockerRootDir = '' }: EngineInfoResponse): EngineInfo['containerRoot'] {
   const isRemapped = (SecurityOptions ?? []).includes('name=userns');
   const [, uid = 0, gid = 0] = (isRemapped && /\/(\d+)\.(\d+)$/.exec(DockerRootDir)) || [];
   return { uid: Number(uid), gid: Number(gid) };
 }
 
-/** Some manifests of a list have no platform, such as attestations ("unknown"). */
+/** Drops the manifests that have no platform, such as attestations, whose os is "unknown". */
 export function toDistribution({ Descriptor, Platforms }: DistributionResponse): ImageDistribution {
   const platforms = (Platforms ?? []).map(({ architecture = '', os = '' }) => ({ architecture, os }));
   return { digest: Descriptor.digest, platforms: platforms.filter(({ os }) => os !== '' && os !== 'unknown') };
@@ -154,7 +157,10 @@ interface HealthCheckSettings {
   Healthcheck?: HealthConfig | undefined;
 }
 
-/** The API version of Engine 27. Engines 25 and 26 know the start interval, but not all of them apply its default. */
+/**
+ * The minor API version of Engine 27. Engines 25 and 26 support a health check's start interval, but not all of them
+ * apply its default.
+ */
 const DEFAULT_START_INTERVAL_SINCE = 46;
 
 /** The defaults are the engine's (Docker reference: "Dockerfile", HEALTHCHECK and SHELL). */
@@ -282,7 +288,7 @@ export function toNetworkContainers({
 
 /**
  * Returns undefined for other kinds of events. The start of a container that belongs to no task is reported as
- * `connect` with empty ids, which stand for any network.
+ * `connect` with empty ids. They mean that any network may have a new container.
  */
 export function toNetworkEvent({ Type, Action, Actor }: RawEngineEvent): NetworkEvent | undefined {
   if (Type === 'container') {

@@ -15,7 +15,10 @@ export interface PullOptions {
   idleTimeout: Millis;
 }
 
-/** Resolves when the engine has the image. The caller converts the errors of the engine's client. */
+/**
+ * Resolves when the engine has the image. `onManifest` is called for each progress message, which shows that the
+ * registry has delivered the image's manifest. Errors of the engine's client are passed on unchanged.
+ */
 export async function runPull(
   options: PullOptions,
   image: string,
@@ -32,7 +35,10 @@ export async function runPull(
   }
 }
 
-/** An engine does not start its response before the registry has responded, and has no timeout for that. */
+/**
+ * Requests the pull, with a timeout. The engine sends no response until the registry has answered, and would wait for
+ * the registry indefinitely.
+ */
 async function beginPull(
   { client, clock, idleTimeout }: PullOptions,
   image: string,
@@ -73,13 +79,19 @@ async function* readWithIdleTimeout(
   }
 }
 
-/** An engine silently ignores credentials in base64url without padding. */
+/**
+ * Returns the header with the registry credentials, if there are any. Pads the base64url text, because an engine
+ * silently ignores it otherwise.
+ */
 export function buildAuthHeader(registryAuth: string): Record<string, string> {
   if (registryAuth === '') return {};
   return { 'X-Registry-Auth': registryAuth.padEnd(4 * Math.ceil(registryAuth.length / 4), '=') };
 }
 
-/** Without a tag, an engine pulls all tags. A digest takes the place of the tag. */
+/**
+ * Splits an image reference into name and tag (or digest). The tag defaults to "latest", because an engine would
+ * otherwise pull all tags.
+ */
 function buildImageQuery(image: string): { fromImage: string; tag: string } {
   const separator = image.includes('@') ? image.indexOf('@') : image.lastIndexOf(':');
   const tag = separator < 0 ? '' : image.slice(separator + 1);

@@ -1,4 +1,10 @@
-/** Implements the Engine interface with a Docker Engine, or with Podman's socket, which has the same API. */
+/**
+ * Implements the Engine interface, through which the agent manages containers, images and networks, with the HTTP API
+ * of Docker Engine or of Podman.
+ *
+ * `unit` is the engine's systemd unit. Its `guard` can refuse a request, since a connection to the socket would start
+ * an engine that was stopped.
+ */
 import type { ContainerInfo, ContainerInspectInfo, ImageInfo, NetworkInspectInfo } from 'dockerode';
 import { getPrimaryName } from '../../engine/own-containers.js';
 import { parseTime, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
@@ -85,7 +91,8 @@ export class DockerEngine implements Engine {
   readonly #writeClient: EngineClient;
   /**
    * Opens a new connection for each call. An engine that is shutting down refuses new connections, but still responds
-   * on open ones. Since it is stopping its containers, those responses would report them as failed.
+   * on open ones. It would report the containers that it is stopping as exited, and their tasks would wrongly count as
+   * failed.
    */
   readonly #noKeepAliveClient: EngineClient;
   readonly #version: VersionNegotiator;

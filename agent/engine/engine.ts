@@ -202,7 +202,10 @@ export interface NetworkContainer extends NetworkEndpointInfo {
  */
 export interface NetworkEvent {
   kind: 'create' | 'connect' | 'disconnect' | 'destroy';
-  /** "" stands for any network: a container that belongs to no task has started. */
+  /**
+   * The network's id. "" means that any network may have changed, which is reported when a container starts that
+   * belongs to no task.
+   */
   networkId: string;
   /** Set for `disconnect`, and for `connect` while its container starts. Otherwise "". */
   containerId: string;
@@ -226,7 +229,7 @@ export interface EngineEvent {
 }
 
 export interface Engine {
-  /** Undefined if no init system is known to run the engine. */
+  /** The init system's unit (service) that runs the engine. Undefined if none is known. */
   readonly unit?: EngineUnit | undefined;
   /** The engine's address, for messages. */
   readonly addr: string;

@@ -1,7 +1,7 @@
 /**
  * Caches the engine's info in a file that lasts until the host reboots. The engine asks containerd for a part of its
- * info, so it returns nothing while containerd hangs. Without the cache, a daemon that starts at that time could not
- * describe its node, and the node would be marked down although its containers are serving.
+ * info, so the request gets no answer while containerd hangs. Without the cache, a swarmd that starts at that time
+ * could not describe its node, and the node would be marked down although its containers are serving.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -13,8 +13,8 @@ import type { Engine, EngineInfo } from './engine.js';
 /** How long to wait for fresh info from an engine that has answered a ping. */
 const FRESH_TIMEOUT: Millis = 5_000;
 /**
- * The file's last line. It shows that the file is complete, and that this build wrote it, since another build may store
- * other fields.
+ * The file's last line. It shows that the file is complete, and that this build of swarmd wrote it, since another build
+ * may store other fields.
  */
 const TRAILER = `\n${BUILD}\n`;
 
@@ -22,6 +22,10 @@ export class EngineInfoCache {
   readonly #path: string;
   readonly #clock: Clock;
   #text: string;
+  /**
+   * The number of info requests that have timed out and are still unanswered. While there is one, no new request is
+   * sent.
+   */
   #overdueRequests = 0;
 
   constructor(path: string, clock: Clock) {
@@ -53,7 +57,7 @@ export class EngineInfoCache {
     this.#text = text;
     trySystemCall(
       () => writeFileSync(this.#path, text, { mode: 0o600 }),
-      () => undefined, // the next daemon then waits for the engine
+      () => undefined, // the cache is optional
     );
     return info;
   }

@@ -51,6 +51,10 @@ export class OpenFilesCeiling {
     return findPids('dockerd').length > 0 ? findPids('containerd') : [];
   }
 
+  /**
+   * A process with CAP_SYS_RESOURCE may raise the limit to the kernel's maximum. Any other process is bound by its hard
+   * limit.
+   */
   #readCeiling(pid: string): number {
     const kernelMax = Number.parseInt(this.#readFile('sys/fs/nr_open'));
     const [, hard] = /^Max open files +\S+ +(\d+)/m.exec(this.#readFile(pid, 'limits')) ?? [];

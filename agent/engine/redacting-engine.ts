@@ -1,7 +1,7 @@
 /**
- * Wraps an engine for the work on one container, so that no text that it returns contains the value of one of its
- * secret variables. Errors have already been classified from the engine's original message. The lines of `logs` pass
- * unchanged.
+ * Wraps the engine client for the work on one container, and redacts the values of that container's secret environment
+ * variables from the errors and texts that the client returns. Redaction does not change an error's code, which was
+ * already chosen from the engine's original message. The lines of `logs` are not redacted.
  */
 import { EngineFailure } from '../../engine/client.js';
 import { SwarmError } from '../../lib/errors.js';
@@ -15,8 +15,8 @@ export function redactEngineError(error: unknown, redact: TextRedactor): unknown
   const { code, message, cause } = error;
   const quotesEngine = code === 'ENGINE_REFUSED' || (code === 'ENGINE_UNREACHABLE' && cause instanceof EngineFailure);
   if (!quotesEngine) return error;
-  // Both kinds of message begin with our own fixed text. Leave it unredacted, since a placeholder in known text would
-  // reveal the value.
+  // The messages of both error codes begin with our own fixed text. That part stays unredacted: if a secret value were
+  // a word of it, a placeholder in its place would reveal the value.
   const start = message.indexOf(': ') + 2;
   return new SwarmError(code, message.slice(0, start) + redact(message.slice(start)));
 }
@@ -40,7 +40,7 @@ export function createRedactingEngine(engine: Engine, redact: TextRedactor): Eng
   const rethrow = (error: unknown): never => {
     throw redactEngineError(error, redact);
   };
-  // A proxy also covers the errors of methods that are added later.
+  // With a Proxy, errors are also redacted for methods that are added to `Engine` later.
   return new Proxy(engine, {
     get(_, key) {
       const member: unknown = Reflect.get(Object.hasOwn(overrides, key) ? overrides : engine, key);

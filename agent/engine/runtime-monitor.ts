@@ -1,7 +1,10 @@
 /**
- * Detects an engine that answers pings but cannot start containers, as when containerd hangs. Like the kubelet's check
- * of the runtime status, it probes the runtime itself, so the fault appears and clears without any task. A container
- * start that hangs is a second signal, which covers components that the probe does not reach, such as runc.
+ * Detects an engine that answers pings but cannot start containers, as when containerd hangs. Like the kubelet, it
+ * probes the container runtime itself, so it needs no task to notice a problem or a recovery. It also notices container
+ * starts that hang, which covers components that the probe does not reach, such as runc.
+ *
+ * The runtime is "stalled" as soon as a probe fails or takes longer than STALL_TIMEOUT. It has a "fault", which the
+ * node reports to the managers, only after PROBE_TIMEOUT or START_TIMEOUT.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';

@@ -50,7 +50,7 @@ export async function takeStopLock(options: StopLockOptions): Promise<StopLock> 
       `PartOf=${unit}`,
       `After=${unit}`,
       'Type=exec', // systemd-run then fails if the service cannot connect
-      `ConditionPathExists=${path}`, // a restart of the unit also restarts its parts
+      `ConditionPathExists=${path}`, // keeps systemd from starting the lock again when the unit restarts
       `StandardInput=file:${path}`,
       `StandardOutput=file:${path}`,
       'StandardError=journal',

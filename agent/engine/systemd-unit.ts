@@ -22,11 +22,15 @@ type UnitProperties = Partial<Record<(typeof PROPERTIES)[number], string>>;
 /** How long systemd's answer is cached. Each query starts a process, and many callers retry. */
 const STATUS_CACHE_TTL: Millis = 1_000;
 
-/** Returns why no request may be sent to the engine, or undefined. */
+/**
+ * Returns why no request may be sent to the engine, or undefined. An active service with a queued systemd job is about
+ * to be stopped or restarted.
+ */
 export function findRefusalReason(service: UnitProperties, socket: UnitProperties): string | undefined {
   const { ActiveState: state, Job: job = '', InactiveEnterTimestampMonotonic: stoppedAt } = service;
   if (state === 'deactivating' || (state === 'active' && job !== '')) return `systemd is stopping ${SERVICE}`;
-  // Some hosts enable only the socket. There, the first connection after the boot must start the engine.
+  // A `stoppedAt` of '0' means that the engine has not run since the boot. That does not count as stopped: some hosts
+  // enable only the socket, and there the first connection must start the engine.
   const wasStopped = (state === 'inactive' || state === 'failed') && stoppedAt !== '0';
   // Without the socket unit, a connection starts nothing, and may reach an engine that was started by hand.
   if (wasStopped && socket.ActiveState === 'active') return `${SERVICE} is stopped: run "systemctl start docker"`;
@@ -36,7 +40,7 @@ export function findRefusalReason(service: UnitProperties, socket: UnitPropertie
 export interface SystemdEngineUnitOptions {
   /** Address of the engine, for messages. */
   addr: string;
-  /** A folder for short-lived sockets. */
+  /** A folder for the short-lived Unix sockets through which systemd announces a stop. */
   folder: string;
   run: RunProgram;
   clock: Clock;

@@ -33,8 +33,8 @@ export interface EngineWatchOptions {
   onInfo: (info: EngineInfo) => void;
   onEvent: (event: EngineEvent) => void;
   /**
-   * Called when the host's init system is about to stop the engine. The stop waits for the returned promise, and
-   * `onDown` follows.
+   * Called when the host's init system is about to stop the engine's systemd unit (`engine.unit`). The engine is
+   * stopped only after the returned promise has resolved. Then `onDown` is called.
    */
   onStopping?: (stop: EngineStop) => Promise<void>;
   /** Called when the engine becomes unreachable. `onUp` is called when it is back. */

@@ -70,7 +70,10 @@ export class ExecOutput {
     connection.once('end', end).once('close', end);
   }
 
-  /** After the output has ended: whether it ended just where it would have if the engine had dropped the rest. */
+  /**
+   * Whether the engine may have dropped the end of the output. That is so if the output ended about one engine buffer
+   * (IN_FLIGHT_BYTES) after a point at which reading had paused for too long. Valid once the output has ended.
+   */
   get mayBeTruncated(): boolean {
     return this.#riskyOffsets.some(
       (offset) =>
@@ -84,6 +87,10 @@ export class ExecOutput {
     this.#connection.pause();
   }
 
+  /**
+   * Runs periodically. If reading has paused since the last check, asks the engine whether the command is still
+   * running. If the engine has not answered the previous question, the command may have exited, so reading resumes.
+   */
   #check(): void {
     this.#recordRiskyOffset();
     if (!this.#hasPaused) this.#lastSafeAt = this.#options.clock.monotonic();
@@ -103,6 +110,9 @@ export class ExecOutput {
     this.#bufferLimit = HIGH_WATER_MARK;
   }
 
+  /**
+   * Makes room for all output that may be in flight, and resumes reading, unless that would exceed the memory limit.
+   */
   #growBuffer(): void {
     const bufferLimit = this.data.writableLength + IN_FLIGHT_BYTES.most;
     if (bufferLimit > limits.exec_output_bytes_max) return;

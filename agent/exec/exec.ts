@@ -31,17 +31,23 @@ export interface ExecRequest {
   command: readonly string[];
   /** Defaults to the container's user. */
   user?: string;
-  /** The command's name in error messages. Never a part of a user's command, which read-only users must not see. */
+  /**
+   * The command's name in error messages. It must not quote a command that a user has written, because read-only users
+   * can see these messages, and must not see such commands.
+   */
   name: string;
   /** If the input fails, the command is interrupted, so that it does not mistake partial input for complete input. */
   input?: ByteSource | undefined;
-  /** Gets each line of the command's standard error. Like the output, the lines are not redacted. */
+  /**
+   * Gets each line of the command's standard error. Secret values are not removed from these lines, nor from the
+   * standard output.
+   */
   onError?: (line: string) => void;
   /** The first line of standard error that matches explains a failure. Default: the last lines. */
   isFailureReason?: (line: string) => boolean;
   /**
-   * Terminates the command, which the engine cannot do. `pid` is the process id on the engine's host, or 0 if the
-   * command has exited.
+   * Terminates the command. The caller provides this, because the engine has no API for it. `pid` is the process id on
+   * the engine's host, or 0 if the command has exited.
    */
   interrupt?: (pid: number, isRunning: () => Promise<boolean>) => Promise<void>;
   /**
@@ -73,7 +79,10 @@ const KEPT_CHARACTERS_MAX = 8 * limits.backup_detail_bytes_max;
 export const streamExec = (deps: ExecDeps, exec: ExecRequest, signal: AbortSignal): AsyncGenerator<Buffer> =>
   runCommand(deps, exec, signal);
 
-/** `stdout` is the end of the standard output, if that may explain a failure. */
+/**
+ * Implements `streamExec` and `runExec`. If `stdout` is given, an error message quotes it when the command has written
+ * nothing to standard error.
+ */
 async function* runCommand(
   deps: ExecDeps,
   exec: ExecRequest,

@@ -1,7 +1,8 @@
 /**
- * Terminates a command in a container, children before their parents. An orphan would be adopted by the container's
- * first process. If that is PostgreSQL, it treats any child that was killed by a signal as a crash: it drops all
- * connections, and runs its recovery.
+ * Terminates a command that was executed in a container, with all its processes. Signals go to children before their
+ * parents, in repeated rounds, so that no process is orphaned. An orphan would be adopted by the container's first
+ * process. If that is PostgreSQL, it treats any child that was killed by a signal as a crash: it drops all connections,
+ * and runs its recovery.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -21,13 +22,16 @@ interface GroupMember {
   caughtMask: number;
 }
 
-/** Does nothing if the engine's processes are not visible on this host. */
+/**
+ * Terminates the command whose process id on the host is `pid`. Does nothing unless that process belongs to the
+ * container, which it does not if the engine's processes are not visible on this host.
+ */
 export async function interruptCommand(clock: Clock, pid: number, containerId: string, signal: Signal): Promise<void> {
   if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId))
     await interruptGroup(clock, pid, signal);
 }
 
-/** `leader` is the first process of a process group. */
+/** Terminates the process group whose first process is `leader`. A negative pid sends a signal to the whole group. */
 export async function interruptGroup(clock: Clock, leader: number, signal: Signal): Promise<void> {
   const signalled = new Set<number>();
   const signalBit = 1 << (constants.signals[signal] - 1);

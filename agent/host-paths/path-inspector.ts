@@ -1,6 +1,7 @@
 /**
- * Inspects paths on this host. A system call on a dead network mount never returns, and four such calls would use up
- * all threads that Node.js has for file I/O. So each path is inspected by a separate process.
+ * Finds out what is at given file system paths of this host. A system call on a dead network mount never returns, and
+ * four such calls would use up all threads that Node.js has for file I/O. So each path is inspected by a separate
+ * process.
  */
 import { spawn } from 'node:child_process';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -102,7 +103,7 @@ export class PathInspector {
     const group = -child.pid;
     trySystemCall(
       () => process.kill(group, 'SIGKILL'),
-      () => false, // the group has just exited
+      () => false, // the processes have just exited
     );
     return results;
   }

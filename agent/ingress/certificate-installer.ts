@@ -9,9 +9,12 @@ import type { ProxyRecords } from './records.js';
 import type { CertificateNames } from './setup-files.js';
 import type { WorkerCertificates } from './worker-certificates.js';
 
-/** Changes to HAProxy's servers must wait until a batch of certificates is installed, so batches are small. */
+/** Updates of HAProxy's backend servers must wait while a batch of certificates is installed, so batches are small. */
 const BATCH_SIZE = 25;
-/** The cause of a rejection may be temporary, such as a worker that has just exited. */
+/**
+ * A certificate that HAProxy has rejected is tried again after this time. The cause may be temporary, such as a worker
+ * that has just exited.
+ */
 const RETRY_AFTER_REJECTION: Millis = 60_000;
 
 export class CertificateInstaller {
@@ -63,7 +66,10 @@ export class CertificateInstaller {
     return new Map(usable.map(({ host, name }) => [host, name]));
   }
 
-  /** Omits the certificates that are malformed, or were rejected after `rejectedBefore`. */
+  /**
+   * Returns the certificates that may be installed. Omits those that are malformed (they have no `pem`), and those that
+   * HAProxy has rejected after the time `retryCutoff`.
+   */
   #listUsable(rejectedBefore: Millis): { host: string; name: string; pem: string }[] {
     return [...this.#records.certificates].flatMap(([host, { name, pem }]) =>
       pem === undefined || (this.#rejections.get(name)?.at ?? rejectedBefore) > rejectedBefore

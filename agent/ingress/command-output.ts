@@ -32,8 +32,8 @@ export function parseStickTable(text: string): Map<string, number> | undefined {
 }
 
 /**
- * Parses `show fd`. Returns the connections to servers, each with the server's path ("backend/server") and the proxy's
- * local port.
+ * Parses `show fd`. Returns the connections to servers, each with the server's full name (`path`, as "backend/server")
+ * and the proxy's local port.
  */
 export function parseServerConnections(text: string): { path: string; ownPort: number }[] {
   return [...text.matchAll(/ lport=(\d+) .*?\bsv=(\S+)/g)].map(([, port, path = '']) => ({
@@ -69,7 +69,7 @@ export interface StatsRow {
 
 const RESPONSE_COLUMNS = ['1xx', '2xx', '3xx', '4xx', '5xx', 'other'].map((kind) => `hrsp_${kind}`);
 
-/** Parses `show stat`, which is CSV with a header line. Returns only the rows of services. */
+/** Parses `show stat`, which is CSV with a header line. Returns only the rows of backends that belong to a service. */
 export function parseStats(text: string): StatsRow[] {
   const [header = '', ...lines] = splitLines(text);
   const columns = new Map(header.split(',').map((name, index) => [name, index]));
@@ -99,7 +99,8 @@ export const parseCommandErrors = (text: string): string[] =>
 
 /** Returns the first error in the output of a start or a reload that has failed. */
 export function parseStartFailure(text: string): string | undefined {
-  // The first container finds no old process whose sockets it could take over. That warning is harmless.
+  // Skip a harmless warning: when the first HAProxy container starts, there is no old process whose sockets it could
+  // take over.
   const lines = splitLines(text).filter((line) => !/the old process|^Success=|^--$|^\[NOTICE\]/.test(line));
   return (lines.find((line) => line.startsWith('[ALERT]')) ?? lines.at(-1))?.replace(/^\[\w+\]\s+\(\d+\) : /, '');
 }

@@ -1,11 +1,11 @@
 /**
- * Applies the records that the managers send (routes, their tasks and certificates) to the running HAProxy worker
- * processes, by runtime commands where possible and otherwise by a reload. Its methods must be called one at a time.
- * The "serving" worker is the one that accepts new connections. A "setup" is a worker's backends, servers and routes.
- * "Settings" are the rest of the configuration, which only a reload can change.
+ * Keeps this node's reverse proxy (HAProxy) in line with the records that the managers send: routes, their tasks and
+ * certificates. Changes to the "setup" (backends, servers and routes) are made by runtime commands where possible.
+ * Changes to the "settings" (the rest of the configuration) need a reload. A reload starts a new HAProxy worker
+ * process, which becomes the "serving" worker: the one that accepts new connections.
  *
- * It keeps the configuration files equal to what the serving worker has, so that a restart of HAProxy changes nothing.
- * It never calls the engine, and never leaves files that HAProxy has rejected.
+ * The configuration files are kept equal to what the serving worker has, so that a restart of HAProxy changes nothing.
+ * This class never calls the engine, and never leaves files that HAProxy has rejected. Call its methods one at a time.
  */
 import { existsSync } from 'node:fs';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -128,8 +128,8 @@ export class ProxyConfigApplier {
   }
 
   /**
-   * After a failed start, the next worker starts without certificates. It then gets them by commands, which reveal the
-   * invalid ones.
+   * Writes the certificate files for a start without a running worker that could validate them. After a failed start it
+   * writes none: the next worker then gets the certificates by runtime commands, whose answers reveal the invalid ones.
    */
   async #writeUnverifiedCertificates(): Promise<CertificateNames> {
     return this.#mayUseUnverifiedCertificates ? this.#installer.writeUnverified() : new Map();

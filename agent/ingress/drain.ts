@@ -1,7 +1,8 @@
 /**
- * Decides how to drain a closed server: an HAProxy server that gets no new requests, because its task is about to stop
- * or is lost (its node is down). The task may stop once the server has no open requests, or once the proxy has
- * "released" the task, that is, no longer asks it to wait. Pure.
+ * Decides how the reverse proxy (HAProxy) drains a "closed" server. Each backend server stands for one task. It is
+ * closed, and so gets no new requests, when its task is about to stop or is lost (its node is down). The task's stop
+ * waits until the server has no open requests, or until the proxy has "released" the task, that is, lets it stop
+ * regardless. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -55,15 +56,17 @@ export function decideDrainAction(
   /** How long the service's tasks may work on their open requests. `drain: 0` selects the default. */
   const drainTimeout = decodeDrainTimeout(services.get(serviceId) ?? { drain: 0 });
   const isLost = lost.has(closed.server.taskId);
-  // Some kernels cannot reset connections. A stopping task closes its connections within its grace period.
+  // The connections were reset, but some are still open: some kernels cannot reset connections. HAProxy closes them
+  // after a delay, in which a stopping task may close them itself.
   if (resetAt !== undefined) return actAfter(resetAt, isLost ? LOST_TASK_GRACE : drainTimeout, 'shutdown');
   if (isLost) return 'reset';
   // While the service has no serving task, all its clients are waiting for this task to exit and be replaced.
   const serviceHasNoTask = gaps.has(serviceId);
   if (open <= (streams ?? 0)) return actAfter(closedAt, serviceHasNoTask ? 0 : limits.route_drain_ms, 'shutdown');
   if (!serviceHasNoTask || now >= closedAt + drainTimeout) return actAfter(closedAt, drainTimeout, 'reset');
-  // The task is released, so its program decides whether to spend its stop grace period on the open requests. Requests
-  // that may never end are reset instead.
+  // The service has no other task, so this task is released early. Its program then decides whether to spend its stop
+  // grace period on the open requests. If the requests may never end (HTTP/2, or streams that cannot be counted), they
+  // are reset instead.
   const mayBeEndless = protocol === 'h2c' || streams === undefined;
   return actAfter(closedAt, limits.route_drain_ms, mayBeEndless ? 'reset' : 'release');
 }

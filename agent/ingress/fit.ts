@@ -1,9 +1,9 @@
 /**
  * A running HAProxy worker can get new servers and routes, but new backends need a reload. This file computes how much
- * of a desired setup (backends, servers and routes) the worker can serve until then. Pure.
+ * of a desired setup (backends, servers and routes) the worker can serve until that reload. Pure.
  *
- * A route's destination is a backend, or a fixed response of the proxy itself (`closed` is a 503). A setup's `holds`
- * says until when each backend pauses requests, while its service has no task.
+ * A route maps a host name and path to a destination: a backend, or a fixed response of the proxy itself (`closed` is a
+ * 503). A "private" backend restricts access by address or password.
  */
 import type { Millis } from '../../lib/clock.js';
 import {
@@ -21,10 +21,12 @@ export const needsNewBackends = (current: WorkerSetup, desired: WorkerSetup): bo
   [...desired.backends.keys()].some((name) => !current.backends.has(name));
 
 /**
+ * Returns the desired setup, changed to use only the backends that the worker already has.
+ *
  * A route that needs a new backend keeps its current backend. If the current backend is no longer desired, it gets the
  * servers of the new backend. So a route that has moved to another port or service is served until the reload. Routes
  * that shared a backend and move to different backends have no servers until then, and a route that becomes private
- * (restricted by address or password) responds with 503.
+ * responds with 503.
  */
 export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup): WorkerSetup {
   /** Maps each current backend to the new backend that its routes move to, or to "" if they move to several. */
@@ -44,6 +46,7 @@ export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup
   };
   const routes = { http: fitRoutes('http'), https: fitRoutes('https') };
   const backends = new Map<string, ServerWeights>();
+  /** For each backend whose service has no task: the time until which it queues requests. */
   const holds = new Map<string, Millis>();
   for (const name of current.backends.keys()) {
     const sourceBackend = desired.backends.has(name) ? name : (successors.get(name) ?? '');
@@ -55,8 +58,8 @@ export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup
 }
 
 /**
- * Returns a route's destination until the reload, which may fail. A private service may keep its former access rules
- * meanwhile, but must never be served without any.
+ * Returns the destination that a route has until the reload. The reload may fail, so this destination must be safe: a
+ * private service may keep its former access rules, but must never be served without any.
  */
 function chooseInterimDestination(current: string | undefined, desired: string): string | undefined {
   const [currentBackend, next] = [parseDestinationBackend(current ?? ''), parseDestinationBackend(desired)];

@@ -1,6 +1,7 @@
 /**
- * The folder with HAProxy's configuration files, certificates and sockets, which is a tmpfs. Only root may read the
- * files: HAProxy's master process can, its workers cannot. Containers are identified by a sequence number.
+ * The tmpfs folder with the configuration files, certificates and sockets of this node's reverse proxy, HAProxy. Only
+ * root may read the files: HAProxy's master process can, its workers cannot. Each HAProxy container is identified by a
+ * sequence number (`number`).
  *
  * Nothing is written before the folder is known to be a tmpfs, and files are replaced atomically.
  */
@@ -40,8 +41,8 @@ export class ProxyFolder {
   }
 
   /**
-   * Mounts the tmpfs, and writes the fallback certificate, which is for hosts that have none. Call it before a
-   * container is created. Throws SECRETS_UNAVAILABLE.
+   * Mounts the tmpfs, and writes the fallback certificate, which is served for host names without their own
+   * certificate. Call it before a container is created. Throws SECRETS_UNAVAILABLE.
    */
   async prepare(createFallbackPem: () => Promise<string>): Promise<void> {
     await mkdir(this.#root, { recursive: true, mode: 0o700 });
@@ -87,8 +88,8 @@ export class ProxyFolder {
     return sockets.sort((a, b) => b.number - a.number);
   }
   /**
-   * Records that a container is retired (was told to stop), by renaming its socket. So this fact survives a restart of
-   * swarmd.
+   * Records that a container is retired (was told to stop), by renaming its socket. The file name keeps this fact
+   * across a restart of swarmd.
    */
   async markRetired(number: number): Promise<void> {
     const path = this.getPath(formatMasterSocketFile({ number, isRetired: false }));

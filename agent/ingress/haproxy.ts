@@ -61,8 +61,8 @@ export class Haproxy implements LoadedProxy {
   #wasServing = false;
   #containerError = '';
   /**
-   * The firewall that blocks the proxy's ports, if any. `may_be_intended` means that some clients get through, so it
-   * does not count as a problem.
+   * The firewall that blocks the proxy's ports, if any. If its `may_be_intended` is true, some clients get through, so
+   * the firewall is not treated as a problem.
    */
   #firewallObstacle: ProxyStatus['obstacle'] = null;
   #status: ProxyStatus | undefined;
@@ -101,7 +101,7 @@ export class Haproxy implements LoadedProxy {
     });
   }
 
-  /** Applies the current records. Waits a few seconds at most for the workers to have them. */
+  /** Applies the current records. Waits a few seconds at most until HAProxy's worker processes use them. */
   async sync(): Promise<void> {
     const { version, proxy } = this.#records;
     if (this.#desiredImage !== proxy?.image) {
@@ -112,7 +112,8 @@ export class Haproxy implements LoadedProxy {
     }
     if (version !== this.#recordsVersion) this.#lastSync = this.#workerController.sync();
     this.#recordsVersion = version;
-    // Waits even if the last pass has found no worker: the engine may have restarted the container since.
+    // Wait even if the worker controller has last found no HAProxy worker process: the engine may have restarted the
+    // container since.
     if (!this.#workerController.isWaitingForEngine)
       await resolvesWithin(this.#host.clock, WAIT_TIMEOUT, this.#lastSync);
     this.#reportOpenRequests();
@@ -122,6 +123,7 @@ export class Haproxy implements LoadedProxy {
     return this.#status;
   }
 
+  /** Returns the request metrics that were collected since the last call. */
   async takeSamples(): Promise<RequestSample[]> {
     if (this.#records.proxy)
       await resolvesWithin(this.#host.clock, WAIT_TIMEOUT, this.#workerController.collectStats());
@@ -133,8 +135,8 @@ export class Haproxy implements LoadedProxy {
   }
 
   /**
-   * While the proxy listens on its ports, no other program can. If another program took them first, the proxy's state
-   * is `failed`.
+   * Whether a process that listens on a host port is this proxy, and not another HAProxy on the host. If another
+   * program had taken the proxy's ports first, the proxy's state would be `failed`.
    */
   ownsListener({ port, program }: PortListener): boolean {
     const mayListen = this.#records.proxy !== undefined && this.#status?.state !== 'failed';

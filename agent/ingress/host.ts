@@ -30,7 +30,10 @@ export const IMAGE_LABEL = 'swarm-ts.proxy.image';
 export const PIN_LABEL = 'swarm-ts.proxy.pin';
 
 export interface ProxyImage {
-  /** The image's name in the cluster's settings. Only a change of this name replaces a container. */
+  /**
+   * The image's name in the cluster's settings. A proxy container is replaced when this name changes, but not when only
+   * `pin` changes.
+   */
   image: string;
   /** The image's reference by digest, which a node pulls if it lacks `image`. "" if the digest is not known yet. */
   pin: string;
@@ -38,7 +41,7 @@ export interface ProxyImage {
 
 export interface ProxyContainer extends ProxyImage {
   id: string;
-  /** A sequence number, which is higher than those of the containers that existed at its creation. */
+  /** A sequence number. A new proxy container gets a higher number than all existing ones. */
   number: number;
 }
 

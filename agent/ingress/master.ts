@@ -30,7 +30,10 @@ export class HaproxyMaster {
   get workers(): HaproxyWorker[] {
     return [...this.#workers.values()];
   }
-  /** The worker that accepts new connections. Undefined if the master does not respond, or was told to stop. */
+  /**
+   * The worker that accepts new connections. Undefined if the master does not respond, or was told to stop
+   * (`isRetired`).
+   */
   get serving(): HaproxyWorker | undefined {
     return this.#newestPid === undefined || this.#socket.isRetired ? undefined : this.#workers.get(this.#newestPid);
   }
@@ -43,7 +46,8 @@ export class HaproxyMaster {
     this.#socket = socket;
     try {
       const pids = parseWorkerPids(await this.#send('show proc'));
-      // The workers of a restarted container have the same pids as the previous workers.
+      // A restarted container has a new socket file. Its workers have the same pids as the previous workers, so the
+      // cached ones must not be reused.
       const knownWorkers = socket.identity === this.#socketIdentity ? this.#workers : undefined;
       const workers = new Map<number, HaproxyWorker>();
       for (const pid of pids) {

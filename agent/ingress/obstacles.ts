@@ -19,7 +19,10 @@ import { findPortListeners } from '../network/listeners.js';
 /** In the format of `PortListener.port`, such as "tcp/80". */
 export const PROXY_PORTS = Object.values(LISTEN_PORTS).map((port) => `tcp/${port}`);
 
-/** Call it while no proxy serves. Throws PROXY_PORT_TAKEN. */
+/**
+ * Throws PROXY_PORT_TAKEN if a program listens on one of the proxy's ports. Call it only while our own proxy is not
+ * listening.
+ */
 export async function assertPortsFree(commands: CommandRunner): Promise<void> {
   const [taken] = await findPortListeners(commands, PROXY_PORTS).catch(() => []); // if this fails, HAProxy reports a conflict
   if (!taken) return;

@@ -1,7 +1,10 @@
 /**
- * Stores the records that the managers send for the node's reverse proxy (settings, routes, tasks and certificates). It
- * loads the proxy's code only when the node is told to run a proxy, or finds a container that it must remove.
- * Incremental changes are ignored until a manager has sent a full set of records.
+ * Wraps the node's reverse proxy (HAProxy), so that the proxy's code is loaded only when it is needed: when the
+ * managers tell the node to run a proxy, or when a leftover proxy container must be removed.
+ *
+ * This class stores the records that the managers send for the proxy: its settings (`records.proxy`, undefined if the
+ * node should run none), routes, tasks and certificates. Incremental changes are ignored until a manager has sent all
+ * records once.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import type { RequestTotals } from '../../model/route/calls.js';

@@ -5,7 +5,8 @@
  * "lost" if the proxy itself responded with a server error. Pure.
  *
  * HAProxy's statistics cannot provide these counts, since a failure may count on either pass through the backend, or on
- * both. The tables are never cleared, so no request falls between a reading and a clearing.
+ * both. The tables are never cleared, because a request that arrived between reading and clearing them would not be
+ * counted.
  */
 import type { DisruptionCounts } from '../../model/route/calls.js';
 import { formatCommonSection } from './syntax.js';
@@ -56,7 +57,7 @@ export const TRACK_UNANSWERED = [
 /** The counts, by backend name. */
 export type BackendOutcomes = ReadonlyMap<string, Required<DisruptionCounts>>;
 
-/** Parses the output of SHOW_OUTCOMES. Returns undefined if the worker has no such tables. */
+/** Parses the output of SHOW_OUTCOMES. Returns undefined if the HAProxy worker process has no such tables. */
 export function parseOutcomes(text: string): BackendOutcomes | undefined {
   if (!text.includes(`# table: ${TOTALS_TABLE},`)) return undefined;
   const outcomes = new Map<string, Required<DisruptionCounts>>();

@@ -1,12 +1,11 @@
 /**
- * While a service has no task, the proxy pauses its requests in a "waiting room". Such a period is a "hold". These
- * HAProxy rules release the requests gradually when the hold ends, so that they do not overflow the new task's listen
- * queue. Pure.
+ * While a service has no task, the reverse proxy (HAProxy) holds back its requests. These HAProxy rules release them
+ * gradually once there is a task, so that they do not overflow the new task's listen queue. Pure.
  *
  * Each request draws a ticket number, and is sent when all but a few of the earlier requests have got their response
- * headers. A task that accepts at once and responds slowly looks the same as a task that does not accept, so each
- * ticket also has a deadline. A server's `maxconn` would not work: it limits new requests too, and a WebSocket occupies
- * its place for good.
+ * headers. The proxy cannot tell a task that responds slowly from one that accepts no connections, so each ticket also
+ * has a deadline, at which it is sent anyway. A server's `maxconn` would not work: it limits new requests too, and a
+ * WebSocket occupies its place for good.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -22,7 +21,8 @@ export const PACING_TABLE = formatCommonSection(`backend ${TICKET_TABLE}`, [
 
 /**
  * An HAProxy expression for the number of tickets whose deadline has passed. It grows with the cube of the time: a task
- * that has just started gets a few seconds to warm up, and a full waiting room is empty after `route_release_ms`.
+ * that has just started gets a few seconds to warm up, and even the most requests that can be held back
+ * (`route_held_max`) are all sent after `route_release_ms`.
  */
 const OVERDUE_TICKETS = [
   'date(0,ms),sub(txn.since),set-var(txn.elapsed),mul(txn.elapsed),mul(txn.elapsed)',
@@ -36,12 +36,13 @@ const AHEAD_PER_MS = 4;
 const PAUSE_RULES_MAX = 500;
 
 /**
- * `condition` selects the requests to pace. The frontend must have set `txn.backend` and the hold's `txn.deadline`.
- * `txn.turn` is the number of responses after which a request may be sent, and `txn.ahead` how many of them are still
- * missing.
+ * `condition` selects the requests to pace. The frontend must have set `txn.backend`, and `txn.deadline`: the time
+ * until which requests are held back. `txn.turn` is the number of responses after which a request may be sent, and
+ * `txn.ahead` how many of them are still missing.
  */
 export const buildPacingRules = (condition: string): string[] => [
-  // Each hold has its own counters, so a request that never got a response does not slow down the next hold.
+  // `txn.hold` identifies one period of holding back requests. Each period has its own counters, so a request that
+  // never got a response does not slow down the next period.
   `http-request set-var(txn.hold) var(txn.backend),concat(/,txn.deadline) if ${condition}`,
   `http-request set-var(txn.turn) var(txn.hold),table_inc_gpc(${DRAWN},${TICKET_TABLE}),sub(${limits.route_release_window})`,
   'http-request set-var(txn.since) date(0,ms)',

@@ -1,7 +1,14 @@
-/** The names of the files and sockets in the folder that the agent shares with HAProxy's containers. */
+/**
+ * The names of the files and sockets in the folder that the agent shares with the containers of HAProxy, this node's
+ * reverse proxy. "Worker" and "master" are HAProxy's processes, not nodes. After a reload, old workers run beside the
+ * newest worker until their connections end.
+ */
 import type { Scheme } from './setup.js';
 
-/** Containers mount a subfolder. HAProxy's workers may enter it, but the parent folder keeps the host's users out. */
+/**
+ * Returns the folder that the containers mount. It is a subfolder so that HAProxy's workers may enter it, while the
+ * permissions of `proxyDir` keep the host's users out.
+ */
 export const getSharedFolder = (proxyDir: string): string => `${proxyDir}/shared`;
 /** The path of the shared folder in the containers. */
 export const MOUNTED_AT = '/run/proxy';

@@ -1,10 +1,6 @@
 /**
  * Computes HAProxy's desired backends, servers, rules and route maps from the records that the managers send. A route
  * map leads from "host/path/" to a destination: a backend, or a fixed response of the proxy itself. Pure.
- *
- * In the records, `targets` are the serving tasks, `avoided` the tasks that this node cannot reach, and `gaps` says
- * since when a service has been without a task. During a gap, the service's backends hold (pause) requests until a
- * deadline, unless the route sets `hold_off`. A record's `key` is the id of its service or task.
  */
 import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -29,6 +25,11 @@ import {
 } from './setup.js';
 import { computeWeights } from './weights.js';
 
+/**
+ * The managers' records. `targets` are the tasks that serve requests, and `avoided` the ids of the tasks that this node
+ * cannot reach. `gaps` has, for each service without a serving task, the time at which that outage began. A record's
+ * `key` is the id of its service or task.
+ */
 type PlanRecords = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided' | 'gaps'>;
 
 /** `certifiedHosts` are the hosts for which the proxy has a certificate. */
@@ -38,6 +39,10 @@ export function computeProxyPlan(
 ): ProxyPlan {
   const backends = new Map<string, ServerWeights>();
   const rules = new Map<string, BackendRules>();
+  /**
+   * By backend: the time until which it queues requests, because its service has no task. A route with `hold_off`
+   * queues none.
+   */
   const holds = new Map<string, Millis>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
   const targetsByService = groupBy(sortByKey(targets), (target) => target.service_id);
@@ -126,7 +131,10 @@ function getRulesByRoute(service: RoutedService): ReadonlyMap<Route, BackendRule
   return rules;
 }
 
-/** Omits the unreachable tasks, provided that another task can take the requests. */
+/**
+ * Omits the unreachable tasks, provided that a reachable task can take the requests. A canary cannot if its share of
+ * the traffic (`canary_percent`) is 0.
+ */
 function preferReachable(targets: RouteTarget[], service: RoutedService, avoided: ReadonlySet<string>): RouteTarget[] {
   const reachable = targets.filter(({ key }) => !avoided.has(key));
   return reachable.some(({ canary }) => !canary || service.canary_percent !== 0) ? reachable : targets;

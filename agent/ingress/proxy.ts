@@ -12,12 +12,15 @@ import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 
 export interface Proxy {
   /**
-   * Applies the records in `changes`. Call it once the kernel can reach the tasks that they name. Resolves when each
-   * removed task gets no new requests, or has been reported as having open requests. Never rejects, and never waits for
-   * a container or an image.
+   * Applies the records in `changes`. Call it only after the node's network is set up to reach the tasks in those
+   * records. Resolves when each removed task gets no new requests, or has been reported to `onOpenRequests`. Never
+   * rejects, and never waits for a container or an image.
    */
   update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void>;
-  /** Sets the tasks that this node cannot reach. They get new requests only if no other task of their service can. */
+  /**
+   * Tells the proxy which tasks this node cannot reach. Such a task gets new requests only if no other task of its
+   * service can take them.
+   */
   setAvoidedTasks(taskIds: ReadonlySet<string>): void;
   /** Undefined if the node runs no proxy. */
   readonly status: ProxyStatus | undefined;
@@ -50,7 +53,10 @@ export interface ProxyEvents {
 
 export type CreateProxy = (events: ProxyEvents) => Proxy;
 
-/** The part of the proxy that is loaded on demand. It reads records that its creator keeps up to date. */
+/**
+ * The part of the proxy's implementation whose code is loaded only when it is needed. The object that creates it also
+ * keeps the records up to date; this part only reads them.
+ */
 export interface LoadedProxy extends Omit<Proxy, 'update' | 'setAvoidedTasks' | 'remove'> {
   /** Like `Proxy.update`, but the caller has already changed the records. */
   sync(): Promise<void>;

@@ -43,8 +43,9 @@ export const usersCheck: FieldCheck<UserList> = ({ secret_id, users }, field) =>
     : { field, value: formatForDisplay(secret_id), expected: 'a list of names with hashes' };
 
 /**
- * The service's routes and user lists are checked separately, one by one. `guarded_id`, if it is set, has the service's
- * id in place of `key`.
+ * Checks the record of a service that has routes. Its routes and user lists are checked separately, one by one. `key`
+ * is the service's id, unless the service has route rules or a host in maintenance. Its id is then in `guarded_id`, and
+ * `key` matches no service.
  */
 export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   key: id,

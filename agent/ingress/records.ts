@@ -32,11 +32,15 @@ export interface ProxyCertificate {
   pem: string | undefined;
 }
 
-/** Takes the result of a check. Records the error, if there is one, and returns whether the check has passed. */
+/**
+ * Takes the result of a validation, which is undefined for a valid value. Records a violation, and returns whether the
+ * value is valid.
+ */
 type CheckReporter = (fault: FieldViolation | undefined) => boolean;
 
 /** The valid records of one kind, by key. */
 class RecordTable<Received extends { key: string }, Validated> extends Map<string, Validated> {
+  /** The validation error of each record that is wholly or partly invalid, by key. */
   readonly faults = new Map<string, FieldViolation>();
   readonly #validate: (record: Received, accept: CheckReporter) => Validated | undefined;
 
@@ -101,8 +105,8 @@ export class ProxyRecords {
   }
 
   /**
-   * Returns since when each service that expects a task has had none. A canary that gets 0 percent of the requests does
-   * not count.
+   * Returns, for each service that should have a serving task but has none, the time at which that began. A canary task
+   * that gets 0 percent of the requests does not count as serving.
    */
   #computeGaps(): Map<string, Millis> {
     const servedServiceIds = new Set<string>();
@@ -195,8 +199,9 @@ function validateProxy(record: ProxyRecord, accept: CheckReporter): ProxyRecord 
 }
 
 /**
- * The managers send a service with rules or in maintenance under a dummy `key`, with its real id in `guarded_id`. So
- * older proxies, which would ignore the rules, find no tasks for it.
+ * If a service has access rules or is in maintenance, the managers send it under a dummy `key`, and put its real id in
+ * `guarded_id`. Proxies of older versions would ignore the rules; because of the dummy key, they find no tasks for the
+ * service and cannot expose it.
  */
 function validateService(record: RoutedService, accept: CheckReporter): RoutedService | undefined {
   if (!accept(serviceCheck(record, ''))) return undefined;

@@ -1,10 +1,10 @@
 /**
- * Sums up the request statistics of all HAProxy workers for each service, and for its canary tasks. A period is the
- * time between two metrics samples. `records.targets` are the tasks that get requests.
+ * Sums up the request statistics of all HAProxy worker processes for each service, and for its canary tasks. A period
+ * is the time between two metrics samples. `records.targets` are the tasks that get requests.
  *
- * While a service has no task, its requests pause in the "waiting room", a backup server that leads back into the
- * proxy. The "disruptions" of a service count the requests that were served after such a pause (`held`), that still
- * pause (`waiting`), and that got a server error from the proxy itself (`lost`).
+ * While a service has no task, the proxy holds its requests in the "waiting room": an HAProxy `backup` server that
+ * leads back into the proxy. The "disruptions" of a service count the requests that were served after waiting there
+ * (`held`), that are still there (`waiting`), and that got a server error from the proxy itself (`lost`).
  */
 import type { Millis } from '../../lib/clock.js';
 import type { RequestTotals, DisruptionCounts } from '../../model/route/calls.js';
@@ -16,8 +16,8 @@ import { parseBackendName, parseServerName } from './setup.js';
 import { WAITING_ROOM } from './waiting-room.js';
 
 /**
- * What one worker has counted since it was last read. A row without a `server` has the totals of its backend. `answers`
- * counts responses, `errors` those with a 5xx status, and `failures` the requests that got no valid response.
+ * What one worker has counted since it was last read. A row without a `server` has the totals of its backend. In a row,
+ * `answers` counts responses, `errors` those with a 5xx status, and `failures` the requests that got no valid response.
  */
 export interface WorkerCounts {
   rows: readonly StatsRow[];
@@ -112,7 +112,8 @@ export class RequestCounter {
         all: createEmptySums(),
         canaries: createEmptySums(),
       };
-      // An aborted response counts as a failure of its server, but the backend counts the status with which it began.
+      // The canaries may show more errors than the whole service: HAProxy counts an aborted response as a failure of
+      // its server, but the backend's totals count it by the status with which it began. That surplus is removed.
       const surplus = Math.max(0, canaries.errors - all.errors);
       addTo(canaries, { requests: -surplus, errors: -surplus });
       const toSample = (canary: boolean, { requests, errors, answers, totalLatency }: RequestSums): RequestSample => ({
@@ -135,8 +136,9 @@ export class RequestCounter {
 }
 
 /**
- * Estimates the held and lost requests for workers that do not count them. The errors of a backend that none of its
- * servers has sent come from the proxy itself. A held request may be counted as failed twice.
+ * Estimates the held and lost requests for workers that do not count them. Lost requests are the backend's errors minus
+ * those of its servers, since the rest come from the proxy itself. So the backend's row adds its errors, and each
+ * server's row subtracts its own. A held request may be counted as failed twice.
  */
 function estimateOutcome({ backend, server, answers, errors }: StatsRow): [string, Required<DisruptionCounts>] {
   const held = server === WAITING_ROOM ? answers - errors : 0;

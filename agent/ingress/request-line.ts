@@ -14,12 +14,16 @@ import { WAITING_ROOM } from './waiting-room.js';
 const [METHOD_BYTES_MAX, HOST_BYTES_MAX, PATH_BYTES_MAX] = [32, 253, limits.request_log_path_bytes_max];
 export const REPORT_BYTES_MAX = 2 * (METHOD_BYTES_MAX + HOST_BYTES_MAX + PATH_BYTES_MAX) + 512;
 
-/** Takes one byte more than `maxBytes`, which reveals that the value was truncated. */
+/**
+ * Returns a `log-format` field that hex-encodes the HAProxy expression `sample`. It takes one byte more than
+ * `maxBytes`, so that the parser can tell that the value was truncated.
+ */
 const formatHexField = (sample: string, maxBytes: number): string => `%[${sample},bytes(0,${maxBytes + 1}),hex]`;
 
 /**
- * HAProxy's `log-format`. The frontends in settings-file.ts set the variables. The third field of `txn.to` is the
- * service's id.
+ * HAProxy's `log-format`. The proxy's frontends set the `txn` variables for each request. `txn.to` is the request's
+ * destination, whose third field is the service's id. The last line has the status, response bytes, duration,
+ * termination state and server name.
  */
 export const REPORT_FORMAT = [
   'request %[var(txn.to),field(3,|)] %[date(0,ms)] %ci',
@@ -32,7 +36,7 @@ export const REPORT_FORMAT = [
 const REPORT_PATTERN =
   /^request (\S+) (\d{13}) ([\da-f.:]+) (\S+) (\S+) (\S+) (-?\d+) (\d+) (-?\d+) ([\w-])[\w-] (\S+)$/;
 
-/** By the first letter of HAProxy's termination state. */
+/** Why a request ended abnormally, by the first letter of HAProxy's termination state. */
 const TERMINATION_REASONS = new Map([
   ['C', 'the visitor left'],
   ['c', 'the visitor timed out'],
@@ -49,8 +53,9 @@ export interface LoggedRequest {
 }
 
 /**
- * Returns undefined for HAProxy's other messages. The line names the task that has responded: only the server names of
- * tasks contain ":". It says "(held)" if the request has waited for its service to get a task.
+ * Converts a report to a line of the request log, or returns undefined for HAProxy's other messages. If the server's
+ * name contains ":", the server is a task, and the line names that task. The server WAITING_ROOM queues requests while
+ * their service has no task; the line then says "(held)".
  */
 export function parseRequestReport(report: string): LoggedRequest | undefined {
   const [
@@ -89,5 +94,8 @@ function decodePrintable(hexDigits = '', maxBytes: number): string {
   return bytes.toString('latin1', 0, maxBytes).replace(/[^!-~]/g, escape) + (bytes.length > maxBytes ? '...' : '');
 }
 
-/** Java servers put the session id into the path, as in "/cart;jsessionid=1A2B". */
+/**
+ * Removes the query and the values of path parameters. Java servers put the session id there, as in
+ * "/cart;jsessionid=1A2B".
+ */
 const stripParameters = (path: string): string => path.replace(/[?#].*/, '').replace(/;[^/]*/g, ';...');

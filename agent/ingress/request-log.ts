@@ -1,9 +1,9 @@
 /**
- * Receives the request logs of HAProxy's workers on a Unix socket, and passes the lines on to be stored. It listens
- * only while a route logs requests.
+ * Receives the request logs of this node's reverse proxy (HAProxy) on a Unix socket, and passes the lines on to be
+ * stored. It listens only while at least one HTTP route has request logging turned on.
  *
- * It never delays a request: workers buffer their reports (one message for each request) in a ring, and drop what does
- * not fit.
+ * Logging never delays a request: HAProxy's workers put their reports (one message for each request) into a ring
+ * buffer, and drop what does not fit.
  */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -25,7 +25,9 @@ import { parseRequestReport, REPORT_BYTES_MAX, type LoggedRequest } from './requ
 const OUT_OF_ORDER_MAX: Millis = 5_000;
 
 export interface RequestLogOptions {
+  /** The proxy's configuration, as the managers have sent it. */
   records: Pick<ProxyRecords, 'version' | 'services' | 'logsRequests'>;
+  /** The folder on the host that has the proxy's files and sockets. */
   folder: Pick<ProxyFolder, 'getPath'>;
   onRequests: ProxyEvents['onRequests'];
   signal: AbortSignal;
@@ -46,7 +48,7 @@ export class RequestLogListener {
     options.signal.addEventListener('abort', () => this.#close());
   }
 
-  /** "" if there is no problem. */
+  /** Why requests cannot be logged, or "" if there is no problem. */
   get problem(): string {
     return this.#problem;
   }
@@ -106,8 +108,8 @@ export class RequestLogListener {
   }
 
   /**
-   * Returns increasing timestamps, since readers resume after the last timestamp that they have seen. HAProxy's threads
-   * report in any order.
+   * Returns increasing timestamps, since clients that read the log resume after the last timestamp that they have seen.
+   * HAProxy's threads report in any order.
    */
   #assignTimestamp(at: Millis): LogStamp {
     const stamp = toLogStamp(at);

@@ -1,7 +1,7 @@
 /**
- * Resets the proxy's connections to tasks in the kernel, with `ss --kill`. HAProxy then responds with 502, or tries
- * another task. HAProxy's own command for this would tell the client that the request was not processed, and browsers
- * would repeat the request.
+ * Resets connections from the reverse proxy (HAProxy) to tasks, by having the kernel destroy their sockets (`ss
+ * --kill`). HAProxy then responds with 502, or tries another task. HAProxy's own command for closing connections is not
+ * used: it would tell the client that the request was not processed, and browsers would repeat the request.
  */
 import { runForOutput, type CommandRunner } from '../network/commands.js';
 import type { BackendServer } from './setup.js';
@@ -16,8 +16,8 @@ const FILTERS_PER_COMMAND = 200;
 
 /**
  * `sourceAddress` is the node's address in the ingress network. It is part of the filter because another network of the
- * host may use the same addresses as the tasks. Throws COMMAND_FAILED. Has no effect if the kernel lacks
- * CONFIG_INET_DIAG_DESTROY.
+ * host may use the same addresses as the tasks. Throws COMMAND_FAILED. Has no effect if `sourceAddress` is empty, or if
+ * the kernel lacks CONFIG_INET_DIAG_DESTROY.
  */
 export async function resetConnections(
   commands: CommandRunner,

@@ -1,7 +1,7 @@
 /**
- * Translates the rules of a route (allowed networks, rate limit, passwords, path stripping, retries) to lines of its
- * HAProxy backend. In the backend, they cost other routes nothing, and no worker can have the backend without its
- * rules. Pure.
+ * Translates the rules of a reverse proxy route (allowed networks, rate limit, passwords, path stripping, retries) to
+ * lines of its HAProxy backend. The rules are placed in the backend for two reasons: they do not slow down other
+ * routes, and no HAProxy process can load the backend without its rules. Pure.
  */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
@@ -18,7 +18,7 @@ import { formatSection, formatTextResponse } from './syntax.js';
 type RuleFragment = Pick<BackendRules, 'lines'> & Partial<Pick<BackendRules, 'sections'>>;
 
 /**
- * `guardedRoutes` are the routes of the same service and host that restrict access, by address, password or rate.
+ * `restrictedRoutes` are the routes of the same service and host that restrict access, by address, password or rate.
  * `userLists` has the users of each password secret. Returns undefined if the route needs no rules.
  */
 export function buildRouteRules(
@@ -36,8 +36,9 @@ export function buildRouteRules(
     strip_path && buildStripPathRules(path),
     siblingRoutes.length > 0 && buildAmbiguousPathRules(getBackendPath(route), siblingRoutes.map(getBackendPath)),
     retry && RETRY_RULES,
-    // `hold_off` means that requests fail at once while the service has no task. Other routes to this port may pause
-    // them instead, so this comment line gives the route a backend of its own.
+    // `hold_off` means that requests fail at once while the service has no task. Other routes to this port may make
+    // requests wait for a task instead, so this route needs a backend of its own. Routes with equal rules share a
+    // backend, so a comment line is added to make the rules differ.
     hold_off && { lines: ['# holds no requests'] },
   ];
   const used = fragments.flatMap((fragment) => fragment || []);
@@ -47,8 +48,8 @@ export function buildRouteRules(
     used.flatMap((fragment) => fragment.sections ?? []),
   ];
   const name = formatRulesName(isPrivateRoute(route), computeDigest([...lines, ...sections]));
-  // `failsFast` turns off the extra retries that wait for a replacement task. With `retry`, a request that crashes its
-  // task would use them all.
+  // `failsFast` turns off the extra retries that wait for a replacement task. It is also set with `retry`, because a
+  // request that crashes its task would otherwise be repeated for all those extra retries.
   return { name, lines, sections, failsFast: retry || hold_off };
 }
 
@@ -146,8 +147,9 @@ const buildStripPathRules = (path: string): RuleFragment => ({
 const NORMALIZE_PATH = String.raw`url_dec,lower,regsub(";[^/]*",/,g),regsub("[/\x5c?#\x01-\x1f]+",/,g),concat(,,/)`;
 
 /**
- * The proxy chooses a route by the path as it is written. A client could bypass a route that restricts access with a
- * path that only the task normalizes to that route's path, so such paths are rejected.
+ * Rejects ambiguous URL paths. The proxy chooses a route by the path as it is written, but the application may
+ * normalize the path. So a client could otherwise reach a restricted path through an open route, for example as
+ * "/public/../admin".
  */
 function buildAmbiguousPathRules(ownPath: string, guardedPaths: readonly string[]): RuleFragment {
   const longerPaths = guardedPaths

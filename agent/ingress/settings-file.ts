@@ -4,8 +4,8 @@
  *
  * A frontend looks up a request's route in a map, and stores the destination in `txn.to`, as "backend|argument|id of
  * the service, if it logs requests". The backend is that of a service, or one with a fixed response, such as a
- * redirect. After a reload, an old worker hands its requests over to the newest worker through a Unix socket. While a
- * service has no task, its requests are held (paused) by the rules from waiting-room.ts.
+ * redirect. A worker is an HAProxy process. After a reload, an old worker hands its requests over to the newest worker
+ * through a Unix socket. While a service has no task, its requests are held (paused) by the rules from waiting-room.ts.
  */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
@@ -148,9 +148,11 @@ const buildServiceDefaults = ({ source: sourceAddress }: StaticProxySettings): s
 ];
 
 /**
- * When a reused connection breaks, HAProxy tells the client that its request was not processed, and browsers repeat it.
- * So a request other than GET or HEAD gets a new connection, whose failure causes a 502. Connections with an explicit
- * IP type of service, even the usual 0, have their own pool, and "connection: close" keeps that pool empty.
+ * Keeps browsers from repeating a request other than GET or HEAD. When a reused connection to a task breaks, HAProxy
+ * tells the client that its request was not processed, and browsers then repeat it. So such a request gets a new
+ * connection, whose failure causes a 502 instead. To force a new connection, the first rule sets an explicit IP type of
+ * service (the usual 0), which selects a separate connection pool. The second rule sets "connection: close", which
+ * keeps that pool empty.
  */
 const SEND_ONCE_RULES = [
   'http-request set-bc-tos 0 if !METH_GET',
@@ -270,8 +272,8 @@ function buildTrustedBalancerRules(scheme: Scheme, networks: readonly string[]):
 }
 
 /**
- * A load balancer that terminates TLS would pass our redirect to a client that already uses HTTPS. So such requests are
- * routed as HTTPS.
+ * A load balancer that terminates TLS forwards HTTPS requests to us as HTTP. We would redirect to HTTPS a client that
+ * already uses it. So these rules look such requests up again, among the HTTPS routes.
  */
 const BALANCER_TLS_RULES = [
   `acl wants_tls ${BACKEND_EXPRESSION} -m str ${(['to_https', 'uncertified'] satisfies FixedResponse[]).join(' ')}`,
@@ -287,7 +289,7 @@ const FIXED_RESPONSE_RULES: Record<FixedResponse, string[]> = {
   closed: [`http-request ${formatTextResponse(503, UNAVAILABLE_MESSAGE)}`],
   maintenance: [
     'http-request set-var(txn.page) var(txn.to),field(2,|),b64dec',
-    // Older versions may send "%0A" for a line end.
+    // HAProxy before 3.2 may send a line end as "%0A", so replace control characters with spaces.
     '.if !version_atleast(3.2)',
     `http-request set-var(txn.page) 'var(txn.page),regsub("[[:cntrl:]]"," ",g)'`,
     '.endif',

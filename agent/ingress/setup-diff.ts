@@ -14,14 +14,17 @@ export const formatServerPath = (backend: string, server: string): string => `${
 export interface SetupDiff {
   /** Ordered so that no route is ever left without a server. */
   commands: string[];
-  /** `opened` has the paths of the servers that begin to get requests, and `closed` of those that get no more. */
+  /**
+   * `opened` lists the servers that begin to get requests, and `closed` those that get no more, each as
+   * "backend/server".
+   */
   opened: string[];
   closed: string[];
 }
 
 /**
- * `isClosed` tells whether a server that is not in `current` still exists in the worker, in maintenance mode. Such a
- * server is enabled again instead of being added.
+ * `isInMaintenance` tells whether a server that is not in `current` still exists in the worker, in maintenance mode.
+ * Such a server is enabled again instead of being added.
  */
 export function diffSetups(current: WorkerSetup, next: WorkerSetup, isClosed: (path: string) => boolean): SetupDiff {
   const [addOrReweight, setWeightZero, opened, closed]: [string[], string[], string[], string[]] = [[], [], [], []];
@@ -55,8 +58,9 @@ export function diffSetups(current: WorkerSetup, next: WorkerSetup, isClosed: (p
 }
 
 /**
- * A backend holds requests by enabling its waiting room, a backup server that leads back into the proxy. The room must
- * be enabled only while the map of holds lists the backend. Otherwise requests would loop.
+ * Returns the commands that begin and end the pausing of requests. A backend pauses requests by enabling its waiting
+ * room, a backup server that leads back into the proxy. The room must be enabled only while HAProxy's map file of holds
+ * lists the backend. Otherwise requests would loop.
  */
 function buildHoldCommands(
   existing: WorkerSetup['holds'] = new Map(),
@@ -78,7 +82,10 @@ function buildHoldCommands(
   };
 }
 
-/** Longer paths are added first and removed last, so that their requests never reach the route of a shorter path. */
+/**
+ * A route's key is a host name and a URL path. Longer keys are added first and removed last, so that their requests
+ * never reach the route of a shorter URL path.
+ */
 function buildRouteCommands(scheme: Scheme, current: WorkerSetup, next: WorkerSetup): string[] {
   const [existing, desired, file] = [
     current.routes[scheme],

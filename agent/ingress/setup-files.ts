@@ -44,8 +44,9 @@ export const formatCertificateLine = (host: string, name: string): string =>
   `${toContainerPath(getCertificateFile(name))} ${host}`;
 
 /**
- * A backend's name refers to its rules (access control, rate limits and so on), or has "" if there are none. A backend
- * whose rules are no longer in `rules` is left out. Requests for it get 404.
+ * Renders the sections of all backends. A backend's name includes the key of its request rules (access control, rate
+ * limits and so on) in `rules`, or "" if it has none. A backend whose key is no longer in `rules` is left out, so
+ * requests for it get 404.
  */
 function buildBackendsFile({ backends, rules, holds }: Omit<ProxyPlan, 'routes'>): string {
   const sections = [...backends].flatMap(([name, servers]) => {
@@ -63,6 +64,7 @@ function buildBackendsFile({ backends, rules, holds }: Omit<ProxyPlan, 'routes'>
 
 function buildBackendSection(name: string, rules: readonly string[], servers: ServerWeights): string {
   const { isSticky, protocol, timeout } = parseBackendName(name);
+  /** 0 means that the backend has no timeout of its own, so the proxy's default applies. */
   const idleTimeout = timeout || (protocol === 'h2c' ? limits.route_stream_idle_ms : 0);
   return formatSection(`backend ${name}`, [
     ...(isSticky ? ['balance source', 'hash-type consistent'] : ['balance roundrobin']),
@@ -75,9 +77,9 @@ function buildBackendSection(name: string, rules: readonly string[], servers: Se
 }
 
 /**
- * If a task closes an idle connection just when HAProxy uses it again, that request is lost. So HAProxy must close
- * first: Gunicorn waits 2 s, and Node.js and Apache 5 s. Every 100 ms, HAProxy closes half of the connections that it
- * does not need, so 50 connections are gone within a second.
+ * Makes HAProxy close idle connections before the task does. If a task closes one just when HAProxy reuses it, that
+ * request is lost. Gunicorn closes them after 2 s, Node.js and Apache after 5 s. With this option, HAProxy closes half
+ * of its unneeded connections every 100 ms, so 50 are gone within a second.
  */
 const CLOSE_IDLE_CONNECTIONS_EARLY = 'pool-purge-delay 100ms';
 
@@ -92,7 +94,8 @@ export function formatServerOptions(backend: string, server: string, weight: num
 }
 
 /**
- * HAProxy's consistent hash places servers by their ids. These ids are the same on all nodes, and after each reload.
+ * Derives a server's id from its name, so that the id is the same on all nodes and after each reload. HAProxy's
+ * consistent hashing, which sticky backends use, places servers by their ids.
  */
 const computeServerId = (server: string): number =>
   1 + (createHash('sha256').update(server).digest().readUInt32BE() >>> 2);

@@ -1,7 +1,8 @@
 /**
- * The setup of an HAProxy worker: its backends, servers and routes. The name of a backend or server encodes all its
- * properties except the weight, with a digest in place of the rules. So the agent can read a setup back from the
- * worker, and needs no state of its own.
+ * Describes what a worker process of HAProxy, the node's reverse proxy, is configured with: its backends, their servers
+ * (one for each task), and the routes that lead to them. The name of a backend or server encodes all its properties
+ * except the weight, with a digest in place of a backend's request rules. So the agent can read the configuration back
+ * from the running process, and needs no state of its own.
  */
 import type { Millis } from '../../lib/clock.js';
 import type { Route } from '../../proto/types.js';
@@ -21,8 +22,8 @@ export interface WorkerSetup {
    */
   routes: Readonly<Record<Scheme, ReadonlyMap<string, string>>>;
   /**
-   * The backends that hold (pause) requests until their service has a task, each with its deadline by the wall clock.
-   * Undefined if this worker's HAProxy cannot hold requests.
+   * The backends that keep requests waiting until their service has a task, by name. Each value is the wall-clock time
+   * at which the waiting ends. Undefined if this process's HAProxy cannot keep requests waiting.
    */
   holds: ReadonlyMap<string, Millis> | undefined;
 }
@@ -57,8 +58,8 @@ export interface StaticProxySettings {
 }
 
 /**
- * An HAProxy variable that is set in an old worker, whose servers can no longer be changed. The worker then passes its
- * requests to the newest worker.
+ * An HAProxy variable that is set in an old worker process after a reload, since its servers can no longer be changed.
+ * The worker then passes its requests to the newest worker.
  */
 export const HANDED_OVER_VARIABLE = 'proc.handed_over';
 
@@ -107,7 +108,7 @@ export interface ProxyBackend {
   port: number;
   protocol: Protocol;
   isSticky: boolean;
-  /** The route's timeout. 0 means the defaults. */
+  /** The route's timeout. 0 means that the proxy's default timeouts apply. */
   timeout: Millis;
   /** The name of the backend's rules, or "" if it has none. */
   rules: string;

@@ -16,9 +16,9 @@ export function createCommandSender(path: string, clock: Clock, timeout: Millis 
       let response = '';
       const socket = connect(path).setEncoding('utf8');
       socket.write(`${line}\n`);
-      // HAProxy's master process closes its side of the connection only after we close ours. It does not notice our
-      // close if that arrives together with a command for a worker that has just exited. So we close only when the
-      // response begins.
+      // Close our side of the connection when the response begins, and no earlier. HAProxy's master process closes its
+      // side only after we have closed ours. If our close arrives together with a command for a worker process that has
+      // just exited, the master misses the close and leaves the connection open.
       socket.once('data', () => socket.end());
       const cancel = clock.after(timeout, () => socket.destroy(new Error(`no answer for ${timeout / 1000} s`)));
       socket.on('data', (text: string) => (response += text));
@@ -35,8 +35,8 @@ export function createCommandSender(path: string, clock: Clock, timeout: Millis 
 }
 
 /**
- * Holds a connection to a worker while `work` runs. A stopping worker waits for its connections, so it stays alive that
- * long.
+ * Keeps a connection to an HAProxy worker process open while `work` runs. A worker that is stopping waits for its
+ * connections to close, so it cannot exit before `work` is done.
  */
 export async function whileConnected<Result>(path: string, work: () => Promise<Result>): Promise<Result> {
   const socket = connect(path);

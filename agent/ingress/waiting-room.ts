@@ -28,8 +28,8 @@ const PAUSE_STEP: Millis = 100;
  */
 const VISITS_MAX = 25;
 /**
- * The retries of a backend with only one task. At two a second, they outlast a leader election, plus the time until the
- * leader declares an unresponsive node down.
+ * How often a request is retried if its backend has only one task. At two a second, the retries outlast a leader
+ * election, plus the time until the leader declares an unresponsive node down.
  */
 const RETRIES_WITH_SINGLE_TASK = 20;
 
@@ -43,7 +43,7 @@ const [BACKEND_FIELD, VISITS_FIELD] = ['0xE0', '0xE1'];
 const CANCELLABLE_SERVER_OPTIONS = [
   // With HTTP/1.1, HAProxy would not notice that a paused request was cancelled.
   'proto h2 ws h1',
-  // No connection is reused, but each stays long enough to pass on a cancellation.
+  // No connection is reused, but each stays open long enough to pass on the cancellation of its request.
   'pool-conn-name uuid pool-purge-delay 100ms',
   // Otherwise HAProxy keeps only one of several connections that become idle together.
   `pool-low-conn ${limits.proxy_held_max}`,
@@ -58,7 +58,10 @@ const formatWaitingRoomServer = (backend: string): string =>
     CANCELLABLE_SERVER_OPTIONS,
   ].join(' ');
 
-/** Returns the lines that give a service's backend its waiting room. `failsFast` omits the extra retries. */
+/**
+ * Returns the lines that give a service's backend its waiting room. The room's server is enabled only during a hold
+ * (`isHeld`). `failsFast` omits the extra retries.
+ */
 export const buildHoldRules = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFast', boolean>): string[] =>
   guardIfSupported([
     ...(failsFast ? [] : [`http-request set-retries ${RETRIES_WITH_SINGLE_TASK} if { nbsrv eq 1 }`]),
@@ -73,8 +76,9 @@ const DROP_FALSE_UPGRADE =
   'http-request del-header connection if { req.hdr(connection) -m str -i upgrade } !{ req.hdr(upgrade) -m found }';
 
 /**
- * The last of the rules that all backends share. A request that the waiting room refuses gets its 503 here, so that
- * every request that has waited enters its backend twice.
+ * The last of the rules that all backends share. A request that the waiting room refuses gets its 503 here, rather than
+ * in the room. So every request that has waited enters its backend twice, which the rules that count responses
+ * (`buildOutcomeRules`) rely on.
  */
 export const SHARED_BACKEND_RULES = guardIfSupported([
   DROP_FALSE_UPGRADE,
@@ -91,12 +95,13 @@ const FRONTEND_NAME = 'waiting';
 const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }';
 
 /**
- * A request is refused, and gets a 503, if too many requests wait or the deadline has passed. `is_old` is true in a
- * worker that a reload has replaced, which passes its requests to the waiting room of the newest worker.
+ * The waiting room itself. It refuses a request, which then gets a 503, if too many requests wait or the deadline has
+ * passed. `is_old` is true in an HAProxy worker process that a reload has replaced. Such a process passes its requests
+ * to the waiting room of the newest worker.
  */
 const WAITING_ROOM_FRONTEND = [
   `bind unix@${toContainerPath(WAITING_SOCKET)} mode 666 accept-proxy`,
-  // The route's timeouts apply to the client's own connection.
+  // Use the longest timeout here, since the route's own timeouts are enforced on the client's connection.
   `timeout client ${limits.route_timeout_ms_max}ms`,
   'stick-table type string len 160 size 10k expire 1s store conn_cur',
   `acl is_held ${HOLD_DEADLINE_EXPRESSION} -m found`,
@@ -131,15 +136,16 @@ const WAITING_ROOM_FRONTEND = [
   `default_backend ${'closed' satisfies FixedResponse}`,
 ];
 
-/** The route's timeouts are applied by the service's backend. */
+/** The longest allowed timeouts, so that only the route's own timeouts, in the service's backend, take effect. */
 const LONGEST_TIMEOUTS = ['server', 'tunnel'].map((kind) => `timeout ${kind} ${limits.route_timeout_ms_max}ms`);
 
 const HANDOVER_BACKEND = [...LONGEST_TIMEOUTS, formatWaitingRoomServer('var(txn.backend)')];
 
 /**
- * Only `abortonclose` makes HAProxy cancel a request whose client has closed its connection. In a service's backend, it
- * would also cut off clients that merely close their sending side, at all times. So only the requests that arrive
- * during a hold pass through a backend with this option, which relays them to a frontend that routes them again.
+ * Only `abortonclose` makes HAProxy cancel a request whose client has closed its connection. The option also cuts off
+ * clients that merely close their sending side, and in a service's backend it would do that even outside a hold. So
+ * only the requests that arrive during a hold pass through a backend with this option, which relays them to a frontend
+ * that routes them again.
  */
 const buildAbortOnCloseBackend = (scheme: Scheme): string[] => [
   'option abortonclose',

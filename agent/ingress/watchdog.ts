@@ -18,7 +18,10 @@ export interface ProxyWatchdogOptions {
   folder: Pick<ProxyFolder, 'listMasterSockets'>;
   /** Whether HAProxy is expected not to respond, as during a reload. */
   isSilenceExpected: () => boolean;
-  /** Called with the container's sequence number, repeatedly while the container hangs. */
+  /**
+   * Called repeatedly while a container hangs. The argument is the sequence number that tells this node's HAProxy
+   * containers apart.
+   */
   onHang: (number: number) => void;
   clock: Clock;
   signal: AbortSignal;

@@ -1,6 +1,6 @@
 /**
- * Computes the weights of HAProxy's servers that give canary tasks their exact share of a service's requests. A target
- * is a serving task. Pure.
+ * Computes the weights of HAProxy's servers that give canary tasks their exact share of a service's requests. A
+ * `RouteTarget` is a task that can receive requests. The tasks that are not canaries are called stable. Pure.
  */
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
@@ -8,15 +8,16 @@ import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 /** The highest weight that HAProxy allows. */
 const WEIGHT_MAX = 256;
 /**
- * Multiplies the weights of a service with sticky sessions. Its consistent hash spreads clients more evenly with higher
- * weights, but they cost memory.
+ * Multiplies the weights of a service with sticky sessions. With higher weights, HAProxy's consistent hash spreads
+ * clients more evenly, but needs more memory.
  */
 const STICKY_FACTOR = 16;
 
 type WeightedTarget = [target: RouteTarget, weight: number];
 
 /**
- * If there are only canaries or only stable tasks, they get all requests, except canaries with a share of 0 percent.
+ * Returns each target with its weight. If all targets are canaries, or all are stable, they share the requests equally.
+ * The exception is a canary share of 0 percent: then canaries get no requests.
  */
 export function computeWeights(
   targets: readonly RouteTarget[],
@@ -29,8 +30,9 @@ export function computeWeights(
 }
 
 /**
- * Small weights are better: after a change, HAProxy's round robin is uneven for up to 16 times as many requests as the
- * sum of the weights.
+ * Returns the smallest weights that give the canaries `percent` percent of the requests; equal weights if `percent` is
+ * undefined. Small weights are better: after a change, HAProxy's round robin is uneven for up to 16 times as many
+ * requests as the sum of the weights.
  */
 function computeSmallestWeights(targets: readonly RouteTarget[], percent: number | undefined): WeightedTarget[] {
   const canaries = targets.filter(({ canary }) => canary);
@@ -39,8 +41,9 @@ function computeSmallestWeights(targets: readonly RouteTarget[], percent: number
     return targets.map((target) => [target, target.canary && percent === 0 ? 0 : 1]);
   const divisor = greatestCommonDivisor(percent, 100);
   const [canaryShare, stableShare] = [percent / divisor, (100 - percent) / divisor];
-  // The total weights of the canaries and of the stable tasks are always exact. Within each group, the weights are
-  // equal if WEIGHT_MAX allows that.
+  // Find the smallest multiplier at which the canaries' share and the stable share both divide evenly among their
+  // tasks. If WEIGHT_MAX does not allow that, the weights within a group differ slightly, but the total of each group
+  // is still exact.
   const maxScale = Math.floor(WEIGHT_MAX * Math.min(canaries.length / canaryShare, stable.length / stableShare));
   let scale = 1;
   while (scale < maxScale && ((scale * canaryShare) % canaries.length) + ((scale * stableShare) % stable.length) > 0)

@@ -1,6 +1,6 @@
 /**
- * Installs and removes the certificates of one HAProxy worker. A new certificate is added before the old one is
- * removed, so a host is never without a certificate.
+ * Installs and removes the TLS certificates of one HAProxy worker process, through HAProxy's runtime commands. A new
+ * certificate is added before the old one is removed, so a host name is never without a certificate.
  */
 import { parseCertificateList } from './command-output.js';
 import { CERTIFICATES_FILE, getCertificateFile, toContainerPath } from './paths.js';
@@ -64,7 +64,10 @@ export class WorkerCertificates {
     return result;
   }
 
-  /** Also cleans up after a swarmd that exited in the middle of a change. */
+  /**
+   * Asks the worker for its certificates. If the daemon (swarmd) exited in the middle of a change, this also aborts the
+   * open transaction and deletes a host name's older certificate.
+   */
   async #read(): Promise<Map<string, string>> {
     const [, openTransaction] = /^\*(\S+)/m.exec(await this.#send('show ssl cert')) ?? [];
     if (openTransaction !== undefined) await this.#send(`abort ssl cert ${openTransaction}`);

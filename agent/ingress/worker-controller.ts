@@ -1,10 +1,10 @@
 /**
- * The reconcile loop for HAProxy's worker processes. It discovers the workers, applies the records that the managers
- * send to them, reloads HAProxy, drains removed tasks, and collects statistics. All of that holds one mutex, since
- * HAProxy's master process does not respond while it reloads.
+ * The reconcile loop for the worker processes of HAProxy, the node's reverse proxy. It discovers the workers,
+ * configures them from the records that the managers send, reloads HAProxy, drains removed tasks, and collects
+ * statistics. All of that holds one mutex, since HAProxy's master process does not respond while it reloads.
  *
  * In the records, `proxy` is undefined if the node must run no proxy, `targets` are the tasks that should get requests,
- * and `source` is the address from which the proxy connects to them. `number` is a container's sequence number.
+ * and `source` is the address from which the proxy connects to them.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { DAY, type Clock, type Millis } from '../../lib/clock.js';
@@ -128,7 +128,7 @@ export class WorkerController implements HaproxyControl {
       } finally {
         this.#isLoading = false;
       }
-      await this.#collectStats(); // the previous container exits soon
+      await this.#collectStats(); // now, because the previous container exits soon
     });
     await this.#loop.wakeAndWait();
   }
@@ -197,7 +197,7 @@ export class WorkerController implements HaproxyControl {
       await whileConnected(folder.getPath(WORKER_SOCKET), async () => {
         await this.#configApplier.reload(signal);
         await this.#refreshWorkers();
-        await this.#collectStats(); // the old worker exits with its last connection
+        await this.#collectStats(); // now, because the old worker exits soon
       });
     } catch (error) {
       log.warn({ err: getErrorMessage(error) }, 'cannot reload the proxy');

@@ -1,6 +1,7 @@
 /**
- * Tracks the HAProxy workers of all proxy containers. It finds them through the sockets of the containers' master
- * processes in the proxy's folder, so it does not need the engine.
+ * Tracks the HAProxy worker processes of this node's reverse proxy, which may have several containers while one
+ * replaces another. Each container has a master process, whose control socket is in the proxy's folder on the host. The
+ * workers are found through these sockets, so the Docker engine is not needed.
  */
 import type { Clock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -29,6 +30,7 @@ export class WorkerRegistry {
   get master(): HaproxyMaster | undefined {
     return [...this.#masters.values()].find((master) => master.serving);
   }
+  /** The worker that accepts new connections. */
   get serving(): HaproxyWorker | undefined {
     return this.master?.serving;
   }

@@ -46,7 +46,7 @@ export class HaproxyWorker {
   readonly #clock: Clock;
   #settingsDigest = '';
   #setup: WorkerSetup = { backends: new Map(), routes: { http: new Map(), https: new Map() }, holds: undefined };
-  /** By "backend/server". */
+  /** The servers that are being drained, by "backend/server". */
   readonly #closedServers = new Map<string, ClosedServer>();
   #isHandedOver = false;
   /**
@@ -107,8 +107,9 @@ export class HaproxyWorker {
   }
 
   /**
-   * For a worker other than the serving worker. Once a worker has closed its ports, HAProxy refuses to change its
-   * servers. So the worker is told to pass all further requests to the serving worker.
+   * Applies `desired` to a worker that a reload has replaced. Once such a worker has closed its ports, HAProxy refuses
+   * to change its servers. From then on it is "handed over": it passes all further requests to the worker that now
+   * serves the ports.
    */
   async handOver(desired: WorkerSetup): Promise<void> {
     if (!this.#isHandedOver) {
@@ -193,8 +194,9 @@ export class HaproxyWorker {
   }
 
   /**
-   * Open requests can only end, or become streams (WebSockets or event streams). Streams are counted last, so that no
-   * ordinary request is mistaken for a stream.
+   * Updates each closed server's numbers of open requests and of streams (WebSockets or event streams). Between the two
+   * queries, a request can only end or become a stream. Streams are counted last, so that no ordinary request is
+   * mistaken for a stream.
    */
   async #countOpenRequests(): Promise<void> {
     const busy = [...this.#closedServers].filter(([, { open }]) => open > 0);
@@ -211,8 +213,8 @@ export class HaproxyWorker {
   }
 
   /**
-   * Selects all connections to lost tasks, whose nodes are down. Other tasks may still serve other backends on the same
-   * port, so their connections are selected individually.
+   * Returns the connections to reset. For a lost task, whose node is down, one entry selects all its connections. Other
+   * tasks may still serve other backends on the same port, so their connections are listed individually.
    */
   async #listConnections(
     servers: ReadonlyMap<string, ClosedServer>,
@@ -248,8 +250,9 @@ export class HaproxyWorker {
   }
 
   /**
-   * Reads the deadlines until which backends hold requests. A backend that is in the map of holds while its waiting
-   * room is disabled, after an interrupted change, gets the deadline 0, which differs from every desired deadline.
+   * Reads the deadlines until which backends hold requests. An interrupted change can leave a backend with a deadline
+   * although its WAITING_ROOM server is disabled. Such a backend is returned with the deadline 0, which differs from
+   * every desired deadline, so the change is repeated.
    */
   async #readHolds(rows: readonly StatsRow[]): Promise<WorkerSetup['holds']> {
     const rooms = new Map(rows.filter(({ server }) => server === WAITING_ROOM).map((row) => [row.backend, row]));

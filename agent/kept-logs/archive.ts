@@ -2,11 +2,10 @@
  * The log lines that this node keeps for its tasks: those on disk, in compressed blocks, and those buffered in memory
  * until the next write. The archive owns the database, and enforces the managers' rules: how long lines are kept, for
  * which services, and purges (deletions of a service's lines up to a given time). An origin describes the task that
- * wrote a line. A gap records a period whose lines were lost. A read position says how far a container's log has been
- * read.
+ * wrote a line. A gap records a period whose lines were lost.
  *
  * No lines are written while the disk is short of space (`db.room()` is the number of bytes by which the database may
- * grow). They stay buffered, and a task whose buffer has reached the size of a block is not read further.
+ * grow). They stay buffered, and the log of a task whose buffer has reached the size of a block is not read further.
  */
 import { HOUR, type Cancel, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -38,14 +37,20 @@ interface TaskBuffer {
   lines: KeptLine[];
   /** The estimated size of `lines` in memory, in bytes. */
   weight: number;
-  /** The read position after these lines. Undefined if the task is gone, or has no log that could be read again. */
+  /**
+   * How far the container's log has been read, including these lines. Undefined if the task is gone, or has no log that
+   * could be read again.
+   */
   position: LogReadPosition | undefined;
 }
 
 export interface ArchiveMatches {
   pieces: LogPiece[];
   gaps: KeptLogGap[];
-  /** Why the lines on disk are missing from `pieces`, which are references to blocks of lines. */
+  /**
+   * Set if the database could not be read, and says where to find the reason. `pieces` (references to blocks of lines)
+   * then lacks the lines on disk.
+   */
   trouble?: string;
 }
 
@@ -68,8 +73,9 @@ export class LogArchive {
   /** The block store and the rules that were last enforced on it. */
   #enforced: { store: BlockStore; rules: LogRules } | undefined;
   /**
-   * A write that is in progress, or has failed and may still have reached the disk. It has done so if the store's write
-   * counter is above `serial`, and `confirm` then drops its lines from the buffers.
+   * A write that is in progress, or has failed and may still have reached the disk. `serial` is the block store's write
+   * counter before that write. If the counter is higher later, the write has reached the disk, and `confirm` drops its
+   * lines from the buffers.
    */
   #unconfirmedWrite: { serial: number; confirm: () => void } | undefined;
   #isBlocked = false;
@@ -107,7 +113,8 @@ export class LogArchive {
    * and retries later.
    */
   async applyRules(change: Partial<LogRules>): Promise<void> {
-    // A change with only purges says nothing about the other rules, so those are loaded from disk first.
+    // A change without `unkept_service_ids` (the services whose lines are not kept) has only purges. So the other rules
+    // are loaded from disk first.
     if (!this.#receivedRules && !change.unkept_service_ids) await this.#withStore(() => undefined);
     const purges = mergePurges(this.#rules.purges, change.purges ?? []);
     this.#rules = this.#receivedRules = { ...this.#rules, ...change, purges };
@@ -222,7 +229,8 @@ export class LogArchive {
       () => void ignoreHistoryUnavailable(this.#withStore((current) => this.#expire(current))),
     );
     const liveTaskIds = new Set(this.#listOrigins().map((origin) => origin.task_id));
-    // Even a deletion is a write, and a write that fails on a full disk loses the whole database.
+    // Skips the expiry if the disk is almost full (the room is far below zero). Even a deletion is a write, and a write
+    // that fails on a full disk loses the whole database.
     if (this.#store.db.room() > -limits.history_leaves_free_bytes / 2)
       await store.expire(this.#rules, this.#clock.now(), (id) => liveTaskIds.has(id));
   }

@@ -1,12 +1,12 @@
 /**
  * Stores the log lines of tasks on disk, in compressed blocks, with an index in memory. A "head" is the index entry of
- * a block, and its "origin" describes the task that wrote the lines. The store also has the gaps (periods whose lines
- * were lost), the read position in each task's log, and the managers' rules: the retention, and purges, which delete a
- * service's lines up to a given time. Timestamps are strings that sort by time; "" is before all of them, and "~"
- * after.
+ * a block, and its "origin" describes the task that wrote the lines. This database also holds the gaps (periods whose
+ * lines were lost), the read position in each task's log, and the managers' rules: the retention, and purges, which
+ * delete a service's lines up to a given time. Timestamps are strings that sort by time; "" is before all of them, and
+ * "~" after.
  *
- * A position is written atomically with the lines before it, so a crash neither duplicates nor loses a line. A write
- * without a value deletes its key. Calls must not overlap. After a failure, the store must be loaded again.
+ * A read position is written atomically with the lines before it, so a crash neither duplicates nor loses a line. A
+ * write without a value deletes its key. Calls must not overlap. After a failure, the store must be loaded again.
  */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -147,11 +147,12 @@ export class BlockStore {
     const purgeCutoffs = new Map(
       rules.purges.map(({ service_name: name }) => [name, findPurgeCutoff(rules.purges, name)]),
     );
-    /** Returns the time before which the block's lines must be deleted. */
+    /** Returns the time before which the block's lines must be deleted: "" for none of them, "~" for all. */
     const getCutoff = (head: BlockHead): string =>
       shouldKeepLogs(rules, head.origin) ? (purgeCutoffs.get(head.origin.service_name) ?? '') : '~';
     const affected = this.#blocks.heads.filter((head) => head.first < getCutoff(head));
-    // The position is deleted, so that the task's log is read from its start if its lines are kept again later.
+    // Tasks whose logs are no longer kept. Their read positions are deleted, so that their logs are read from the start
+    // if keeping is turned on again.
     const disabledOrigins = [...origins, ...affected.map((head) => head.origin)].filter(
       (origin) => !shouldKeepLogs(rules, origin),
     );

@@ -1,7 +1,8 @@
 /**
- * A block contains log lines of one task, in order of arrival, and is compressed as a whole. Its format is: the number
- * of lines; three columns with the lines' seconds, nanoseconds and lengths; then the text, with a newline after each
- * line. So a search for a word scans the text in one pass, and decodes no line that lacks the word.
+ * The format in which a node keeps logs for later searches. A block contains log lines of one task, in order of
+ * arrival, and is compressed as a whole. It consists of: the number of lines; three columns with the lines' seconds,
+ * nanoseconds and lengths; then the text, with a newline after each line. So a search for a word scans the text in one
+ * pass, and decodes no line that lacks the word.
  */
 import type { EngineLogLine } from '../../engine/streams/logs.js';
 import { parseTime, formatRfc3339, SECOND, type Millis } from '../../lib/clock.js';
@@ -101,8 +102,9 @@ export interface StampRange {
 }
 
 /**
- * `lines` must not be empty. "~" sorts after every timestamp. Timestamps may be out of order: the engine reads two
- * streams, and clocks can be set back.
+ * Returns the earliest and the latest timestamp of `lines`, which must not be empty. All lines are compared, since
+ * timestamps may be out of order: the engine reads two streams, and clocks can be set back. The start value "~" sorts
+ * after every timestamp.
  */
 export function computeStampRange(lines: readonly KeptLine[]): StampRange {
   let [first, last] = ['~', ''];

@@ -1,6 +1,7 @@
 /**
  * Searches the engine's own log of a container. A log search uses this for lines that the node has not copied into its
- * archive on disk, because they are too old or the service's logs are not kept.
+ * archive on disk, because they are too old or archiving is off for the service. Matches use the archive's types, such
+ * as `KeptLine`.
  */
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
@@ -23,9 +24,11 @@ import type { SearchCandidate, LogSearch } from './search-results.js';
 const [compress, decompress] = [promisify(deflateRaw), promisify(inflateRaw)];
 
 /**
- * The engine sends the oldest line first, so the matches of one search are collected in `pieces`, as compressed blocks.
+ * Serves one log search. The engine can only send the oldest line first, so all matches are collected in memory before
+ * the search returns any.
  */
 export class EngineLogSearch {
+  /** The matching lines found so far, as compressed blocks. */
   readonly pieces: SearchCandidate[] = [];
   readonly #engine: Pick<Engine, 'logs'>;
   readonly #search: LogSearch;
@@ -46,7 +49,8 @@ export class EngineLogSearch {
     /** Whether the request simply asks for the last lines. `spans` is above 0 in a request for a histogram. */
     const isTail = request.newest_first && request.spans === 0 && pattern === '' && stdout && stderr;
     /**
-     * `task_limit` limits the lines of each task, and `limit` all lines. 0 means no limit, which is -1 for the engine.
+     * How many last lines to ask the engine for. That works only if the period has no end (LAST_STAMP). `task_limit`
+     * limits the lines of each task, and `limit` all lines. 0 means no limit, which is -1 for the engine.
      */
     const tailSize = isTail && period.until === LAST_STAMP ? request.task_limit || request.limit : 0;
     const query = { follow: false, tail: tailSize || -1, since: period.since, stdout, stderr };

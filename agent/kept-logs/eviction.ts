@@ -1,8 +1,7 @@
 /**
- * Chooses the blocks of log lines to evict when the store exceeds its size limit, and merges gaps. A gap records a
- * period in which a service's lines were lost, and why. `first` and `last` are the timestamps that bound a block or a
- * gap. An origin describes the task that wrote a block, or has `requests` set if the lines are the proxy's request log.
- * Pure.
+ * A node retains its tasks' log lines in a local database, in compressed blocks. This file chooses the blocks to evict
+ * when that database exceeds its size limit. It also merges "gaps": records of a period in which a service's lines were
+ * lost, and why. `first` and `last` are the timestamps that bound a block or a gap. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
@@ -15,6 +14,7 @@ export interface BlockHead extends StampRange {
    * The service's name and an increasing number, so that a service's blocks are adjacent in the database, oldest first.
    */
   id: string;
+  /** The task that wrote the lines. Has `requests` set if the lines are the reverse proxy's request log instead. */
   origin: KeptLogOrigin;
   count: number;
   /** `size` is the block's length in bytes before compression, and `stored` after. */
@@ -26,7 +26,9 @@ export interface KeptLogGap extends StampRange, Pick<KeptLogOrigin, 'service_nam
   cause: LogGap['cause'];
 }
 
-/** What a block's head is assumed to cost on disk and in memory. Counting it also limits the number of heads. */
+/**
+ * What a block's index entry is assumed to cost on disk and in memory. Counting it also limits the number of entries.
+ */
 const HEAD_BYTES = 2048;
 export const estimateBlockBytes = (head: BlockHead): number => head.stored + HEAD_BYTES;
 

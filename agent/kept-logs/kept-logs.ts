@@ -43,8 +43,8 @@ export interface LogKeeperOptions
 export type TaskLogs = Pick<LogKeeper, 'updateTask' | 'flushBeforeRemoval' | 'forgetTask'>;
 
 /**
- * The proxy's request lines cannot be read a second time, so this many blocks (the archive's unit of storage) of them
- * may be buffered in memory.
+ * How many blocks (the archive's unit of storage) of the reverse proxy's access log may be buffered in memory. Unlike a
+ * container's log, those lines cannot be read again later.
  */
 const REQUEST_BUFFER_BLOCKS = 8;
 
@@ -134,8 +134,8 @@ export class LogKeeper {
   }
 
   /**
-   * Stores lines of the proxy's request log for a service, under a made-up task id. It never waits: lines that do not
-   * fit are dropped, and recorded as a gap.
+   * Stores lines of the reverse proxy's access log for a service, under a made-up task id. It never waits: lines that
+   * do not fit are dropped, and recorded as a gap.
    */
   addRequests(
     { service_id, service_name, stack }: Pick<KeptLogOrigin, 'service_id' | 'service_name' | 'stack'>,

@@ -21,9 +21,9 @@ export class LogFileWatcher {
   #size: number | undefined;
   /** The file's fingerprint when the stream was opened. */
   #fingerprint: string | undefined;
-  /** The oldest rotated file when the stream was opened. */
+  /** The oldest rotated file when the stream was opened. Undefined if there was none. */
   #oldestRotatedFile: string | undefined;
-  /** The results of the last two calls of `hasChanged`. */
+  /** The results of the last call of `hasChanged` (`now`), and of the call before it (`before`). */
   #sizeChanges = { now: false, before: false };
 
   constructor(probe: LogFileProbe, path: string) {
@@ -74,9 +74,12 @@ export class LogFileWatcher {
     return this.#sizeChanges.now;
   }
   /**
-   * Whether the file may have lines that the stream has not delivered, given that the stream was silent between the
-   * last two calls of `hasChanged`. The file may also have been truncated just before: after the last line arrived, and
-   * before the first of these calls.
+   * Whether the file may have lines that the stream has not delivered. Call it only if the stream delivered nothing
+   * between the last two calls of `hasChanged`.
+   *
+   * If the size changed between those calls, something was written and not delivered. If it changed in the interval
+   * before them, the stream may have delivered a line and then lost its place through a truncation, so the fingerprint
+   * decides.
    */
   mayHaveUnreadLines(): boolean {
     return this.#sizeChanges.now || (this.#sizeChanges.before && !this.isSameFile());

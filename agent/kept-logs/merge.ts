@@ -43,8 +43,8 @@ export async function* mergeByTime<Piece extends StampRange, Line extends { time
   const queue = pieces.map((piece, i) => ({ piece, rank: sign * i }));
   queue.sort((a, b) => compare(getStartStamp(a.piece), getStartStamp(b.piece)));
   /**
-   * A run is the remaining lines of one piece. Both the runs and their lines are in reverse order, so that the next one
-   * can be popped.
+   * The loaded pieces that still have lines to yield. `rank` breaks ties between equal timestamps. Both the pieces and
+   * their lines are in reverse order, so that the next one can be popped.
    */
   const runs: { lines: Line[]; rank: number }[] = [];
   const insert = (run: (typeof runs)[number]): void => {
@@ -54,7 +54,9 @@ export async function* mergeByTime<Piece extends StampRange, Line extends { time
       (compare(other.lines.at(-1)?.timestamp ?? '', stamp) || other.rank - run.rank) > 0;
     runs.splice(runs.findLastIndex(isAfter) + 1, 0, run);
   };
-  /** Takes the lines that come before `bound`, which is where the next piece begins. */
+  /**
+   * Takes the lines that come before the start of the next piece to load. Undefined means that all pieces are loaded.
+   */
   const takeBatch = (bound: LogStamp | undefined): Line[] => {
     const batch: Line[] = [];
     for (let run = runs.at(-1); run && batch.length < most; run = runs.at(-1)) {

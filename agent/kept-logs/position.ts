@@ -1,6 +1,7 @@
 /**
- * A position says how far a container's log has been read. The engine provides no offsets, so a position consists of
- * timestamps. Pure.
+ * Tracks how far the agent has read a container's log, so that it can resume without storing a line twice. The engine
+ * provides no offsets, so a position consists of timestamps. A `KeptLine` is a log line whose timestamp (`LogStamp`) is
+ * normalized to sort as text. Pure.
  */
 import type { LogStamp } from '../../lib/log-stamp.js';
 import type { KeptLine } from './block.js';
@@ -34,8 +35,8 @@ export function advancePosition(position: LogReadPosition, lines: readonly KeptL
 }
 
 /**
- * For a read that begins before `position`. Returns a stateful filter that must see the lines in order, and accepts
- * those after the position.
+ * Returns a filter that drops the lines up to `position`, for when the engine sends lines again that were already read.
+ * The filter is stateful, and must see the lines in order.
  */
 export function createNewLineFilter(position: LogReadPosition): (line: KeptLine) => boolean {
   const unreached = {
@@ -46,7 +47,8 @@ export function createNewLineFilter(position: LogReadPosition): (line: KeptLine)
     const streamPosition = unreached[stream];
     if (!streamPosition) return true;
     const isNew = timestamp > streamPosition.stamp;
-    // All lines after the position are new, even if the clock is set back.
+    // Once the position is reached, stop filtering this stream: all further lines are new, even if the clock is set
+    // back.
     if (isNew || (timestamp === streamPosition.stamp && --streamPosition.count === 0)) unreached[stream] = undefined;
     return isNew;
   };

@@ -1,6 +1,6 @@
 /**
- * Interprets the managers' rules for the logs that this node keeps: the retention, the services whose logs are not
- * kept, and purges. A purge deletes a service's lines up to a given time. Pure.
+ * Interprets the managers' rules for the task logs that this node stores on its disk: the retention, the services whose
+ * logs are not kept, and purges. A purge deletes a service's lines up to a given time. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
 import { findPurgeCutoff } from '../../model/logs/filter.js';
@@ -25,12 +25,12 @@ export const maxStamp = (a: LogStamp, b: LogStamp): LogStamp => (a > b ? a : b);
 export const computeServiceCutoff = (rules: LogRules, serviceName: string, now: Millis): LogStamp =>
   maxStamp(computeRetentionCutoff(rules, now), findPurgeCutoff(rules.purges, serviceName));
 
-/** Twice the number of purges that the cluster's state holds. */
+/** The number of purges that a node remembers: twice as many as the managers store. */
 const PURGES_MAX = 2000;
 
 /**
- * Keeps the latest purge of each service. So a purge is never undone, not even by a manager that lags behind or was
- * restored from a backup.
+ * Merges the purges that a manager has sent into those that this node knows, and keeps the latest of each service. So a
+ * purge is never undone, not even by a manager that lags behind or was restored from a backup.
  */
 export function mergePurges(known: readonly LogPurge[], added: readonly LogPurge[]): LogPurge[] {
   const all = [...known, ...added].sort((a, b) => (a.until < b.until ? -1 : a.until > b.until ? 1 : 0));

@@ -1,11 +1,9 @@
 /**
- * Scans the pieces (references to blocks of log lines) that a log search has selected, and produces the search's
- * responses: either the matching lines, or a histogram of their counts over time. A block that was evicted meanwhile is
- * reported as a gap: a period whose lines are lost.
- *
- * In the request, `spans` is the number of the histogram's buckets (0 asks for lines), `limit` limits all lines, and
- * `task_limit` the lines of each task (0 for no limit). A piece's origin describes the task that wrote it, or has
- * `requests` set for the proxy's request log.
+ * Produces the responses to a search in the container logs that this node stores: either the matching lines, or a
+ * histogram of their counts over time. Lines are stored in blocks. The search has already selected the "pieces" to
+ * scan, which are references to such blocks. A piece's `origin` describes the task that wrote it, or has `requests` set
+ * for the reverse proxy's request log. A block that was evicted meanwhile is reported as a gap: a period whose lines
+ * are lost.
  */
 import { nextTurn, parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -23,6 +21,10 @@ import { loadWithPrefetch, mergeByTime } from './merge.js';
 export type SearchCandidate = LogPiece & LogTimeRange;
 
 export interface LogSearch {
+  /**
+   * `spans` is the number of the histogram's buckets, or 0 to ask for lines. `limit` limits all lines, and `task_limit`
+   * the lines of each task; 0 means no limit.
+   */
   request: SearchLogsRequest;
   period: LogTimeRange;
   nodeId: string;

@@ -91,6 +91,7 @@ export class LogSearcher {
     }
   }
 
+  /** Starts a worker thread that matches the pattern. Throws LOG_PATTERNS_BUSY if too many such threads run. */
   async #startThreadMatcher(pattern: LogPatternSource, signal: AbortSignal): Promise<BlockMatcher> {
     const { patternProgram, clock } = this.#deps;
     await compilePattern(pattern);
@@ -133,7 +134,10 @@ export class LogSearcher {
         (gap.cause === 'lost' || (gap.requests === requests && scopeIncludesService(scope, gap))),
     );
     const matchingSources = [...sources()].filter(({ origin }) => isInScope(origin));
-    /** A tailer has a `backlog` if it has failed or is far behind, so that the archive lacks the lines since then. */
+    /**
+     * A tailer has a `backlog` if it has failed or is far behind. The archive then lacks the container's lines from
+     * `backlog.since` on.
+     */
     const missing = matchingSources.flatMap(({ origin, tailer }) => {
       const backlog = tailer?.backlog;
       return backlog && backlog.since < period.until ? this.#describeMissingLines(origin, backlog.why) : [];

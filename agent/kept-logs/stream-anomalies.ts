@@ -1,6 +1,6 @@
 /**
- * Detects where the engine's log stream may have gone wrong. When the log file rotates, the stream can skip a file, or
- * send a file twice.
+ * Detects where the stream of a container's log lines from the Docker engine may have gone wrong. When the log file
+ * rotates, the stream can skip a file, or send a file twice. A `KeptLine` is a log line that this node stores.
  */
 import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import type { KeptLine } from './block.js';
@@ -12,12 +12,15 @@ const SKIPPED_FILE_MIN_GAP: Millis = 20;
  * Returns a function that finds the index of the first suspicious line in each batch of a new stream, or -1. Lines that
  * are older than the stream are safe, since the engine opens all its files at the start.
  *
- * If the log file is readable, a false alarm is cheap to rule out. Any time between two lines then counts as a possible
- * gap.
+ * `isFileReadable` says that this node can read the engine's log file directly. The caller can then rule out a false
+ * alarm cheaply, so any time between two lines counts as a possible gap.
  */
 export function createAnomalyFinder(clock: Clock, isFileReadable: boolean): (lines: readonly KeptLine[]) => number {
   const openedAt = clock.now();
   const lastByStream: Partial<Record<KeptLine['stream'], KeptLine>> = {};
+  /**
+   * When the previous line was written, and when it arrived. `Infinity` keeps the first line from counting as a gap.
+   */
   let previous = { written: Infinity, arrived: 0 };
   return (lines) => {
     const arrived = clock.now();
@@ -25,8 +28,8 @@ export function createAnomalyFinder(clock: Clock, isFileReadable: boolean): (lin
     lines.forEach((line, i) => {
       const writtenAt = parseTime(line.timestamp);
       const interval = writtenAt - previous.written;
-      // The engine skips files only while its reader is behind, that is, if this line was written before the previous
-      // one arrived.
+      // The engine skips files only while the stream lags behind the log, that is, if this line was written before the
+      // previous one arrived here.
       const mayHaveSkipped = isFileReadable
         ? interval > 0
         : interval >= SKIPPED_FILE_MIN_GAP && writtenAt < previous.arrived;

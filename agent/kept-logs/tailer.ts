@@ -27,7 +27,7 @@ export interface TailedContainer {
   origin: KeptLogOrigin;
   containerId: string;
   createdAt: LogStamp;
-  /** From an earlier inspection, which saves further ones. */
+  /** The result of an earlier inspection of the container, so that it need not be inspected again. */
   inspected?: Pick<ContainerDetails, 'logPath' | 'tty'> | undefined;
 }
 
@@ -47,14 +47,14 @@ export interface TailerDependencies extends LogFileProbe {
 type StreamResult = 'ended' | 'short' | 'doubt' | 'blocked';
 
 /**
- * The read position is first sought among this many last lines, since the engine reads all its files to find a
- * timestamp.
+ * To find the read position, the tailer first asks for only this many last lines. Asking by timestamp is the last
+ * resort, since the engine then reads all its log files.
  */
 const TAIL_SIZES = [500, 10_000];
 const TAIL_ALL = -1;
 /** The only query that works on a file that begins with a hole (zeros left by a truncation). */
 const TAIL_LAST_LINE = 1;
-/** Lines of stdout and stderr are out of order by less than this. */
+/** The engine may deliver stdout and stderr lines out of timestamp order, but by less than this. */
 const STREAM_SKEW_MAX: Millis = SECOND;
 /** The rate of reading is limited in windows of this length. */
 const THROTTLE_WINDOW: Millis = 100;
@@ -76,8 +76,9 @@ export class Tailer {
   #endBatchWait: () => void = () => undefined;
   #position: LogReadPosition = {};
   #hasEnded = false;
-  /** Whether the removal of the container is waiting for this tailer. */
+  /** True once `finish` was called: the container is removed as soon as this tailer is done. */
   #isRemovalWaiting = false;
+  /** Set while the engine refuses to read the log. `checks` counts the calls of `check` since the refusal. */
   #engineError: { message: string; checks: number } | undefined;
   #logFile: LogFileWatcher | undefined;
   #mayBeTruncated = false;
@@ -87,7 +88,7 @@ export class Tailer {
   #hasReceivedLines = false;
   /** The age of the last line when it was read. */
   #lag: Millis = 0;
-  /** When the current throttle window began, and how many bytes were read in it. */
+  /** When the current throttle window began (`since`), and how many bytes were read in it (`weight`). */
   #throttle = { since: -Infinity, weight: 0 };
   /** Resolves when all lines are read, or after `stop`. */
   readonly done: Promise<void>;
@@ -185,6 +186,10 @@ export class Tailer {
     }
   }
 
+  /**
+   * Reads the log from the read position on. It tries ever longer tails, until a stream overlaps the lines that were
+   * already read.
+   */
   async #read(follow: boolean): Promise<StreamResult> {
     const { engine, archive, clock } = this.#deps;
     if (follow && !this.#logFile) {
@@ -255,9 +260,9 @@ export class Tailer {
   }
 
   /**
-   * Adds lines to the archive, and may then sleep, for two reasons. First, a task that floods its log must get only a
-   * share of the CPU. Second, the engine sends each fresh line separately, which costs several times as much as a line
-   * in a batch.
+   * Adds lines to the archive, and may then sleep until the throttle window ends. If the task floods its log, the sleep
+   * limits the CPU that it costs. If the tailer has caught up, the sleep lets lines accumulate: the engine sends each
+   * fresh line separately, which costs several times as much as a line in a batch.
    */
   async #addThrottled(lines: readonly KeptLine[]): Promise<void> {
     const { archive, clock } = this.#deps;

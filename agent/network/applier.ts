@@ -1,13 +1,11 @@
 /**
  * Applies the network records that the managers send (networks, endpoints, services, published ports and peer nodes) on
- * this node: it writes the kernel's "entries" (nftables elements, neighbours, forwarding entries), updates the DNS
- * names, and ends connections to containers that are gone. Each record, and a few other owners such as `host`, claims
- * the entries that it needs; `touched` collects the keys of entries that may have changed. Faults are lasting problems
- * that the node reports to the managers.
+ * this node. It writes the kernel's "entries" (nftables elements, neighbours, forwarding entries), updates the DNS
+ * names, and ends connections to containers that are gone. Lasting problems are reported to the managers as "faults".
  *
- * Runs must not overlap. Each run applies all records that have become dirty since the last run, and the work of a
- * failed run stays pending. After the devices have been reconciled, `syncFirewallAndDns` also updates the host's
- * firewall and the DNS listeners.
+ * Each call of `run` applies all records that have changed (are "dirty") since the last call, and retries what failed
+ * then. Calls must not overlap. A separate reconciler creates the network devices. After it has worked,
+ * `syncFirewallAndDns` also updates the host's firewall and the DNS listeners.
  */
 import type { Clock } from '../../lib/clock.js';
 import { getErrorMessage, type SwarmError } from '../../lib/errors.js';
@@ -81,7 +79,10 @@ const DNS_FAULT = createRetryingFault('network_failed', 'containers there cannot
 
 export class NetworkApplier {
   readonly #options: NetworkApplierOptions;
-  /** The desired kernel entries. */
+  /**
+   * The desired kernel entries. Each record, and a few other owners such as `host`, claims the entries that it needs.
+   * `claim` adds the keys of entries that may have changed to its last argument.
+   */
   readonly #desiredEntries = new ClaimMap<EntryOwner>();
   readonly #goneAddresses: GoneAddressTracker;
   readonly #staleFlows: StaleFlowCleaner;
@@ -101,8 +102,8 @@ export class NetworkApplier {
   #failures = new Map<string, SwarmError>();
   #problems: string[] = [];
   /**
-   * Why the kernel has not accepted our nftables table yet. Undefined once it has accepted the table since this process
-   * started.
+   * Why the kernel has not accepted our nftables table yet. "" if no error is known yet. Undefined once it has accepted
+   * the table since this process started.
    */
   #tableError: string | undefined = '';
 
@@ -184,8 +185,9 @@ export class NetworkApplier {
     });
   }
   /**
-   * Applies all pending changes. Returns the errors; what has failed stays pending. `mayRemove` is whether a manager
-   * has sent a full set of records since this process started.
+   * Applies all pending changes. Returns the errors; what has failed stays pending. `mayRemove` allows removing our
+   * nftables table if there are no networks. It is true once a manager has sent a full set of records since this
+   * process started.
    */
   async run({ devices, isFullCheck }: NetworkApplyRequest, { mayRemove }: { mayRemove: boolean }): Promise<string[]> {
     const { records, nodeId, tunnels } = this.#options;
@@ -214,8 +216,8 @@ export class NetworkApplier {
     this.#staleFlows.recordChanges(dirty);
     this.#desiredEntries.claim('host', this.#options.ownPorts(), touched);
     if (devices) this.#updateDevices(devices, touched);
-    // The kernel accepts no overlapping subnets in a set, and a new network may overlap with one of the engine's own
-    // networks.
+    // Recompute the subnets of the engine's own networks whenever any network changes. A new network may overlap with
+    // one of them, and the kernel accepts no overlapping subnets in an nftables set.
     const hasChanged =
       devices?.networks ?? [...dirty.recordIds].some((recordId) => getRecordKind(recordId) === 'network');
     if (this.#engineNetworks && hasChanged)
@@ -277,9 +279,9 @@ export class NetworkApplier {
   }
 
   /**
-   * Only tasks of other nodes need TCP resets (a standalone container has no `task_id`). This kernel closes the
-   * connections of its own containers, and the address of a standalone container may have a new owner before any record
-   * says so.
+   * Ends the connections to containers that are gone. TCP resets are sent only for tasks of other nodes. This kernel
+   * closes the connections of its own containers. A standalone container (empty `task_id`) is skipped, because its
+   * address may have a new owner before any record says so.
    */
   async #endConnections(goneEndpoints: ReadonlyMap<string, NetworkEndpoint>): Promise<void> {
     const remote = [...goneEndpoints].filter(

@@ -1,8 +1,12 @@
 /**
- * Converts changes of kernel entries into input for the programs that write them: `ip -batch`, `bridge -batch` and `nft
- * -f`. An entry's key begins with its kind, followed by its device or nftables set. The kinds are a bridge's `address`,
- * a `neighbour`, a MAC address in the forwarding database of a VXLAN device (`forward`) or of its bridge (`port`), and
- * an nftables `chain` or `element`. `safeLine` and `toSafeWord` throw if a value is unsafe in a command. Pure.
+ * Converts changes to the kernel's network state into input for the programs that apply them: `ip -batch`, `bridge
+ * -batch` and `nft -f`. Pure. `safeLine` and `toSafeWord` throw if a value has characters that are unsafe in a command.
+ *
+ * The state is a map of entries, with keys of the form "KIND DEVICE-OR-SET ITEM". The kinds are:
+ * - `address`: an IP address of a bridge
+ * - `neighbour`: an ARP or NDP entry
+ * - `forward`, `port`: a MAC address in the forwarding database of a VXLAN device, or of its bridge
+ * - `chain`, `element`: an nftables chain, or an element of an nftables set
  */
 import { swarmError } from '../../lib/errors.js';
 import { formatForDisplay } from '../../proto/check.js';
@@ -65,8 +69,8 @@ function addChange(batches: CommandBatches, transaction: NftTransaction, { key, 
   const item = itemWords.join(' ');
   switch (kind) {
     case 'address':
-      // `nodad`: no other host has the address. With duplicate detection, the kernel would not use an IPv6 address for
-      // a second.
+      // `nodad` skips IPv6 duplicate address detection, which would make the address unusable for a second. No other
+      // host has the address.
       if (want !== undefined)
         batches.ipAdd.push(safeLine`address replace ${item} dev ${deviceOrSet}` + (item.includes(':') ? ' nodad' : ''));
       else batches.ipRemove.push(safeLine`address del ${item} dev ${deviceOrSet}`);
@@ -99,7 +103,10 @@ function addChange(batches: CommandBatches, transaction: NftTransaction, { key, 
   }
 }
 
-/** A link-local address, as used within the WireGuard tunnel, is meaningless without its device. */
+/**
+ * Returns the option that names the device of a link-local VXLAN endpoint address (`vtep`). Such addresses are used
+ * inside the WireGuard tunnel between nodes, and are meaningless without their device.
+ */
 const formatViaOption = (vtep: string | undefined): string =>
   vtep?.startsWith('fe80:') ? ` via ${WIREGUARD_DEVICE}` : '';
 

@@ -76,12 +76,13 @@ export class NetworkCapabilityChecker {
     const missing = [...this.#missingPrograms].flatMap(({ argv: [name], isEssential }) =>
       isEssential ? [`${name} does not run: ${adviseTool(commands.packaging, name)}`] : [],
     );
-    // A working network overrides a failed trial.
+    // If real networks work on this host, a failed trial is ignored.
     return missing.join('; ') || (applier.isWorking ? '' : this.#trialProblem) || applier.tableError;
   }
   /**
-   * A missing br_netfilter is reported to the managers as a fault of the node, not as `problem`, which would keep all
-   * these tasks away: tasks that use no virtual IP still work, so the managers decide whether the node gets tasks.
+   * Reports a missing br_netfilter module to the managers as a node fault, which lets them decide whether the node
+   * still gets tasks. It is not part of `problem`, because that would keep away all tasks in overlay networks, although
+   * those that use no virtual IP still work.
    */
   get faults(): KnownNodeFault[] {
     if (!this.#bridgeFilterError) return [];

@@ -30,15 +30,15 @@ export interface CommandRunner {
   run(argv: readonly string[], input?: string): Promise<ProgramResult>;
   /**
    * Runs a program that reports events, until it exits or `signal` is aborted. The program also ends with this process,
-   * even after SIGKILL. Resolves with the reason of its exit. Simulated hosts do not implement this.
+   * even after SIGKILL. Resolves with the reason for the program's exit. Simulated hosts do not implement this.
    */
   follow?(argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): Promise<string>;
   /**
-   * Like `run`, for a program that leaves a daemon behind. The daemon runs outside swarmd's cgroup, and so does not use
-   * swarmd's share of the host.
+   * Like `run`, for a program that leaves a daemon behind. The daemon runs outside swarmd's cgroup, and so does not
+   * count against swarmd's resources.
    */
   startDaemon?(argv: readonly string[]): Promise<ProgramResult>;
-  /** Whether a program would run, as far as that is known without starting it. */
+  /** Whether a program would run, judged without starting it. Undefined if that is unknown. */
   wouldRun?(program: string): boolean | undefined;
 }
 
@@ -106,7 +106,7 @@ const ERROR_DETAIL_LENGTH_MAX = 1000;
  */
 const IDLE_LAUNCHERS_MAX = 3;
 
-/** Folders of administrators' programs. Not every daemon has them on its path. */
+/** Folders of administrators' programs. Not every daemon has them in its PATH. */
 const PROGRAM_FOLDERS = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin'];
 const ENV = { PATH: PROGRAM_FOLDERS.join(':'), LC_ALL: 'C' };
 

@@ -24,6 +24,7 @@ export interface TrackedFlow extends ConntrackFlow {
 
 /**
  * Parses the output of `conntrack -L -p PROTOCOL`. Each line has the addresses of the request, then those of the reply.
+ * `isOver` marks a TCP connection that is already closed.
  */
 function parseFlows(listing: string): TrackedFlow[] {
   return listing.split('\n').flatMap((line) => {
@@ -75,7 +76,10 @@ export class StaleFlowCleaner {
   recordChanges(dirty: DirtyRecords): void {
     this.#detector.recordChanges(dirty);
   }
-  /** Call it when the kernel may have lacked rules or entries. Flows that began meanwhile have bypassed them. */
+  /**
+   * Makes the next `deleteStale` check the flows to all virtual IPs and published ports. Call it when the kernel may
+   * have lacked some of our rules for a while, since flows that began in that time have bypassed them.
+   */
   markAllSuspect(): void {
     this.#detector.markAllSuspect();
   }
@@ -123,9 +127,10 @@ async function deleteFlows(
 }
 
 /**
- * Returns the options that select the flows which one command deletes. Each command reads all connections of the
- * kernel. Network changes wait for the deletion of UDP flows, so one command deletes the flows of all clients, which
- * are equally stale. The responder is included because a client may have reconnected to another backend meanwhile.
+ * Returns the options that select the flows which one `conntrack -D` deletes.
+ * - Each command reads all connections of the kernel, and network changes wait for the deletion of UDP flows. So for
+ *   UDP the options omit the client, and one command deletes the equally stale flows of all clients.
+ * - The responder is always included, because a client may have reconnected to another backend meanwhile.
  */
 function buildDeleteOptions(protocol: string, flow: ConntrackFlow): string[] {
   const { source, destination, sourcePort, destinationPort, responder } = flow;
@@ -142,10 +147,12 @@ const getFamilyOptions = (addresses: ReadonlySet<string>): readonly string[][] =
 const LIST_ALL_THRESHOLD = 4;
 
 /**
- * Deletes the connections to addresses whose containers have exited, in the background, one pass at a time. The kernel
- * keeps some of them for minutes, in the state that they had at the exit. A client that reuses its port would be sent
- * to an address without a container. Peers that still send something get a reset, from our rules or from the backend
- * that receives the packet. After a failure, the connections expire by themselves.
+ * Deletes the conntrack entries of connections to addresses whose containers have exited, in the background, one pass
+ * at a time. The kernel keeps some of these entries for minutes, in the state that they had at the exit. A client that
+ * reuses its source port would match the old entry, and be sent to an address without a container.
+ *
+ * After the deletion, a peer that still sends something gets a reset, from our rules or from the backend that receives
+ * the packet. If the deletion fails, the entries expire by themselves.
  */
 export class GoneConnectionCleaner {
   readonly #commands: CommandRunner;

@@ -11,8 +11,8 @@ import { stripPrefixLength } from '../../lib/ip.js';
 import type { CommandRunner } from './commands.js';
 
 /**
- * /run/docker/netns has the network namespaces of the engine's containers. That of a container that has just exited may
- * be missing, so errors are ignored.
+ * Flushes the addresses in its arguments in each network namespace of the engine's containers. Errors are ignored,
+ * because the namespace of a container that has just exited may be missing.
  */
 const FLUSH_SCRIPT = `
 for namespace in /run/docker/netns/*; do
@@ -20,7 +20,10 @@ for namespace in /run/docker/netns/*; do
 done 2>/dev/null
 exit 0`;
 
-/** Returns the IP addresses of the endpoints whose MAC address is not derived from their IP address. */
+/**
+ * Returns the IP addresses of the endpoints (containers in a network) whose MAC address is not derived from their first
+ * IP address. Endpoints without a MAC address, or whose first address is IPv6, are skipped.
+ */
 export function listAddressesWithRandomMac(endpoints: Iterable<NetworkEndpoint | undefined>): string[] {
   return [...endpoints].flatMap((endpoint) => {
     const [first = ''] = endpoint?.addresses ?? [];

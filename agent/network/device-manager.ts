@@ -45,7 +45,7 @@ export interface DevicesState {
   replaced: Set<string>;
   /** What could not be removed yet, and other failures that concern no desired network, as messages. */
   left: string[];
-  /** The state of this node's end of the WireGuard tunnels. Undefined if the check has failed. */
+  /** The state of this node's end of the WireGuard tunnels. Undefined if the devices or networks could not be read. */
   ownEnd?: LocalTunnelStatus;
 }
 
@@ -130,7 +130,8 @@ export class DeviceManager {
       left: [],
     };
     try {
-      // In this order: a starting engine responds only when its bridges exist.
+      // The networks are listed before the devices: a starting engine responds only after it has created its bridges,
+      // so the list of devices then includes them.
       const networks = await engine.listNetworks();
       const { devices, tunnel } = await this.#ensureTunnel(desired, networks, await this.listDevices());
       state.devices = devices;

@@ -1,8 +1,10 @@
 /**
- * Compares the engine's networks and the VXLAN devices with the network records that the managers have sent, and
- * creates the missing ones. One pass is called a check. This loop is separate from the record reconciler, which writes
- * endpoints to the kernel: a busy engine takes seconds to respond or to create a network, and the tasks behind DNS
- * names and published ports keep changing meanwhile.
+ * Creates the Docker networks and VXLAN devices that the managers' network records call for, and that this node lacks.
+ * One pass is called a check.
+ *
+ * A second loop, the record reconciler, writes the addresses of tasks to the kernel. The two are separate because a
+ * busy Docker engine takes seconds to respond or to create a network, and changes to the tasks behind DNS names and
+ * published ports must not wait for that.
  */
 import { SingleFlight } from '../../lib/single-flight.js';
 import type { NetworkApplier } from './applier.js';
@@ -69,7 +71,10 @@ export class DeviceReconciler {
   waitUntilIdle(): Promise<void> {
     return this.#reconciliations.settled();
   }
-  /** Call it after `signal` is aborted. Does not wait for a check that still waits for the engine. */
+  /**
+   * Resolves when the last update of the firewall and DNS has finished. Call it after `signal` is aborted. Does not
+   * wait for a check that is still waiting for the engine.
+   */
   stop(): Promise<void> {
     return this.#firewallAndDnsSync;
   }

@@ -26,8 +26,8 @@ interface PolicyRule {
 }
 
 /**
- * Returns the faults to report to the managers, at most one for each IP version. The bridges of `networks` must exist.
- * Throws COMMAND_FAILED.
+ * Returns the faults (problems of this host that the managers raise an alert for), at most one for each IP version. The
+ * bridges of `networks` must exist. Throws COMMAND_FAILED.
  */
 export async function findDivertedRoutes(
   commands: CommandRunner,
@@ -35,7 +35,8 @@ export async function findDivertedRoutes(
 ): Promise<KnownNodeFault[]> {
   const subnets = networks.flatMap(({ ipam }) => ipam.flatMap(({ subnet }) => parseSubnet(subnet) ?? []));
   if (subnets.length === 0) return [];
-  // The last address of a subnet is the least likely to be this host's own.
+  // The kernel is asked for its route to one address of each subnet. The last usable address is chosen, since it is the
+  // least likely to be this host's own.
   const sampleAddresses = subnets.map((block) =>
     formatIpAddress({ family: block.family, value: block.base + countBlockAddresses(block) - 2n }),
   );
@@ -52,7 +53,10 @@ export async function findDivertedRoutes(
   return faults;
 }
 
-/** A conflict within the main table is an overlap of subnets: see host-subnets.ts. */
+/**
+ * Whether another table than the main one sends the packets to a device that swarmd did not create. A conflicting route
+ * in the main table is an overlap of subnets, which a separate check reports.
+ */
 const isDiverted = ({ dev = '', table = 'main', type = 'unicast' }: ChosenRoute): boolean =>
   type === 'unicast' && table !== 'main' && !isOwnDevice(dev);
 

@@ -1,7 +1,7 @@
 /**
- * Resolves names in the engine's own networks, such as those of a Compose project. A standalone container (`docker
- * run`) in an overlay network sends all its queries to our DNS server (resolv-file.ts), and so bypasses the engine's
- * resolver, which knows these names.
+ * Resolves the DNS names of containers in the engine's own (non-overlay) networks, such as those of a Compose project.
+ * A standalone container (`docker run`) in an overlay network sends all its queries to our DNS server (resolv-file.ts),
+ * and so bypasses the engine's resolver, which knows these names.
  */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -11,7 +11,7 @@ import { NETWORK_LABEL } from '../../engine/labels.js';
 
 /** The names are cached for as long as clients may cache our answers. */
 const CACHE_TTL: Millis = 1000;
-/** The engine lists a container only a moment after its start. */
+/** The engine lists a new container only after a short delay, so a lookup that does not find it is retried. */
 const RETRY_DELAY: Millis = 100;
 const ATTEMPTS_MAX = 4;
 /** Resolvers give up after five seconds. The upstream servers must be tried before that, even if the engine hangs. */
@@ -42,8 +42,8 @@ export class EngineNameResolver {
   }
 
   /**
-   * Returns the addresses of a name in the engine's networks of the container with the address `source`. Empty if there
-   * are none. Never rejects.
+   * Returns the addresses of the DNS name `name`, for the container whose IP address is `source`. Searches the engine's
+   * networks that this container is in. Empty if there are none. Never rejects.
    */
   async findAddresses(source: string, name: string): Promise<readonly string[]> {
     const now = this.#clock.monotonic();
@@ -81,7 +81,10 @@ export class EngineNameResolver {
     return new Map();
   }
 
-  /** Returns undefined if no container has the address. */
+  /**
+   * Returns the engine's own networks of the container whose IP address is `source`, without the cluster's overlay
+   * networks (NETWORK_LABEL). Returns undefined if no container has the address.
+   */
   async #findContainerNetworks(source: string): Promise<EngineNetworkDetails[] | undefined> {
     const networks = await this.#engine.listNetworks();
     const containers: NetworkContainer[] = [];

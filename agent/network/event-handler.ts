@@ -1,6 +1,8 @@
 /**
- * Handles the engine's network events: reconciles the devices when a network is created or destroyed, reports
- * containers that leave a network, and looks for standalone containers (`docker run --network`).
+ * Handles the engine's network events. When a network is created or destroyed, it reconciles the Linux devices of this
+ * node's overlay networks. It also reports containers that leave a network, and looks for standalone containers
+ * (`docker run --network`), which belong to no task. Only attachable networks admit those. A network's `range` holds
+ * the addresses for standalone containers, and is "" if the network is not attachable.
  */
 import type { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Millis } from '../../lib/clock.js';
@@ -17,9 +19,11 @@ import type { NetworkRecordIndex } from './records.js';
 import type { NetworksOptions } from './options.js';
 
 export interface NetworkEventHandlerOptions extends Pick<NetworksOptions, 'engine' | 'onLeft' | 'clock' | 'log'> {
+  /** The networks that the managers have told this node about. */
   records: NetworkRecordIndex;
   devices: DeviceManager;
   deviceReconciler: DeviceReconciler;
+  /** Applies those networks to this host. Only its list of the engine's networks is used here. */
   applier: NetworkApplier;
   standalone: StandaloneContainerTracker;
   /** Enables hairpin mode on the bridge ports of containers. */
@@ -27,7 +31,7 @@ export interface NetworkEventHandlerOptions extends Pick<NetworksOptions, 'engin
   scanStandalone: () => Promise<void>;
 }
 
-/** How long after an event the engine's list of containers reflects it: the engine writes to its disk first. */
+/** How long after an event the engine's list of containers shows the change. The engine writes to its disk first. */
 const ENGINE_LIST_DELAY: Millis = 250;
 
 export class NetworkEventHandler {
@@ -39,14 +43,17 @@ export class NetworkEventHandler {
     this.#options = options;
   }
 
-  /** Runs until `signal` is aborted. */
+  /**
+   * Follows the engine's events until `signal` is aborted. After a resubscription, events may have been missed, so
+   * `onLeft(undefined)` reports that any container may have left its network.
+   */
   watch(backoff: Backoff, signal: AbortSignal): Promise<void> {
     const { engine, devices, records, deviceReconciler, onLeft, clock, log } = this.#options;
     const onSubscribed = (): void => {
       devices.invalidateEngineInfo();
       if (this.#hasSubscribedBefore) onLeft(undefined);
       this.#hasSubscribedBefore = true;
-      // The engine may have restarted, and put its own rules before ours.
+      // The engine may have restarted, and put its own firewall rules before ours.
       if (records.networks.size > 0) void deviceReconciler.checkAll();
     };
     const onEvent = (event: NetworkEvent): void => this.#onEvent(event);
@@ -71,8 +78,9 @@ export class NetworkEventHandler {
     if (containerId !== '' && network && network.range !== '')
       void standalone.handleNetworkEvent(network, containerId, kind);
     const mayBeStandalone = [...records.networks.values()].some(({ id, range }) => {
-      // The next regular check finds containers in networks that are not attachable. An extra check for each task there
-      // is not worth the cost.
+      // An event that names no network may affect any of them. Events of networks that are not attachable are ignored:
+      // a scan for each task that starts there would cost too much, and the next regular check finds their containers
+      // anyway.
       const isAffected = (engineNetwork: EngineNetworkDetails): boolean =>
         networkId === '' || (engineNetwork.id === networkId && range !== '');
       return engineNetworks.some((engineNetwork) => hasNetworkId(engineNetwork, id) && isAffected(engineNetwork));

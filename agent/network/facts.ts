@@ -1,6 +1,9 @@
 /**
- * Converts the state that was read from the kernel and the engine into "facts" (model/network/facts.ts), which `swarm
- * network verify` compares with the facts that the managers expect. Pure.
+ * Converts the network state that was read from the kernel and the engine into "facts": one comparable statement for
+ * each overlay network, remote container, virtual IP, published port, DNS name and so on. `swarm network verify`
+ * compares them with the facts that the managers expect. `records` is the network configuration that the managers have
+ * sent to this node. `entries` are the addresses, neighbours, forwarding entries and nftables set elements in the
+ * kernel, each with a key such as "element members 10.0.0.2". Pure.
  */
 import { isEncrypted, getPeerTunnelAddress } from '../../model/network/encryption.js';
 import { createFact, buildNameTables, normalizeNetworkFacts } from '../../model/network/facts.js';
@@ -63,7 +66,7 @@ export function formatAppliedFacts(
   if ([...records.networks.values()].some(isEncrypted))
     applied.push(...tunnelPeers.map(({ addr, wireguard_key }) => createFact.tunnel(addr, wireguard_key)));
   // Managers do not know whether two nodes use WireGuard or plain VXLAN, so the peer is named by its host address in
-  // both cases. The set `members` also has these host addresses.
+  // both cases. The nftables set `members`, which lists the other nodes, also has these host addresses.
   const peerAddrByVtep = new Map(tunnelPeers.map((peer) => [getPeerTunnelAddress(peer), peer.addr]));
   /** This node's own addresses in the ingress network. All other addresses in `entries` are virtual IPs. */
   const nodeAddresses = new Set<string>();
@@ -137,8 +140,8 @@ function listBackends(
 }
 
 /**
- * Returns the fact for a published port. The set `ports` has the ports with backends, and `idle` those without. The
- * sets with `_at` have the ports that are published at one host address.
+ * Returns the fact for a published port. The nftables set `ports` has the ports with backends, and `idle` those
+ * without. The sets with `_at` have the ports that are published at one host address.
  */
 function formatPortFacts(entries: KernelEntries, key: string): NetworkFact[] {
   const [, set, ...rest] = key.split(' ');

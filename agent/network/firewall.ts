@@ -5,8 +5,8 @@
  * the probes by which this node tests its connectivity to other nodes. Our own nftables table decides which container
  * may query which gateway. Each rule has a comment by which we find it again.
  *
- * Users save their firewall with `nft list ruleset`, and one rule that fails to load again costs them all the others.
- * So no rule may need a device to exist, or use a match that nft cannot translate, such as an ICMP code.
+ * Users save their firewall with `nft list ruleset`. If one saved rule cannot be loaded again, none of their rules is
+ * loaded. So no rule may need a device to exist, or use a match that nft cannot translate, such as an ICMP code.
  */
 import { collectError, runForOutput, runIfInstalled, type CommandRunner } from './commands.js';
 import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
@@ -16,9 +16,12 @@ import { parseToolOutput } from './readback.js';
 import { NFT_LIST, SWARM_TABLE } from '../../host/network/table.js';
 
 const RULE_COMMENT = 'swarm-ts';
-/** The chain for users' rules about forwarded packets. If the engine has not created it, FORWARD decides. */
+/**
+ * The chains that filter forwarded packets. Our rules go into DOCKER-USER if the engine has created that chain, and
+ * otherwise into FORWARD.
+ */
 const FORWARD_CHAINS = ['DOCKER-USER', 'FORWARD'] as const;
-/** Prefix of all our bridges: see device-names.ts. */
+/** The prefix of the names of all our bridge devices. */
 export const BRIDGE_PREFIX = 'sw-';
 
 /** Whether a chain of another program is one in which we put rules, as far as its name tells. */
@@ -148,7 +151,7 @@ export interface FirewallOpening {
 
 /** `port` is the VXLAN port within the tunnel, or undefined if there is no encrypted network. */
 export const listOpenings = (hasNetworks: boolean, port: number | undefined): FirewallOpening[] => [
-  // Earlier versions opened port 53 with this comment.
+  // Deletes the rule by which earlier versions opened port 53, and which has this comment.
   { family: 'ip', comment: RULE_COMMENT, match: undefined },
   {
     family: 'ip',

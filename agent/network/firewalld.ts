@@ -38,8 +38,9 @@ export async function readZones(commands: CommandRunner): Promise<FirewalldZones
 }
 
 /**
- * Returns the interface names to bind. The wildcard opens all ports of the host, so it is only for bridges that neither
- * the engine nor the administrator has given a zone, and must not match somebody's own device, such as sw-lan.
+ * Returns the interface names to bind to the trusted zone. Binding the wildcard opens all ports of the host to the
+ * matching devices. So the wildcard is returned only if some bridge has no zone from the engine or the administrator,
+ * and if it matches no device that is not ours, such as a user's "sw-lan".
  */
 export function listInterfacesToTrust(devices: readonly HostDevice[], zones: FirewalldZones): string[] {
   const bridges = devices.map(({ name }) => name).filter((name) => name.startsWith(BRIDGE_PREFIX));

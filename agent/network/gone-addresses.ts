@@ -45,9 +45,10 @@ export class GoneAddressTracker {
     return this.#addresses.has(address) && !this.#isAssigned(address);
   }
   /**
-   * Takes the changed endpoints (attachments of containers to networks). Adds the set's elements for their gone
-   * addresses to `desired`, and removes the expired ones by claiming nothing for them. Adds to `touched` the keys whose
-   * value may have changed. Returns the newly gone addresses, each with its endpoint.
+   * Updates the gone addresses from the changed endpoints (attachments of containers to networks). In `desired`, the
+   * map of desired kernel entries, each gone address claims one element of the nftables set, and an expired address
+   * claims nothing. Adds the keys of entries that may have changed to `changedKeys`. Returns the newly gone addresses,
+   * each with its endpoint.
    */
   update(
     { endpoints }: DirtyRecords,

@@ -16,7 +16,10 @@ export interface HairpinHost {
   devices: { listDevices(): Promise<HostDevice[]> };
 }
 
-/** Our own devices have a VNI in their name. All other ports of our bridges belong to containers. */
+/**
+ * The devices that the agent creates have the VXLAN network identifier (VNI) of their overlay network in their name.
+ * All other ports of our bridges belong to containers.
+ */
 const isContainerPort = (name: string): boolean => parseDeviceVni(name) === undefined;
 
 function isOwnBridge(name: string): boolean {
@@ -24,7 +27,11 @@ function isOwnBridge(name: string): boolean {
   return vni !== undefined && name === getBridgeName(vni);
 }
 
-/** `knownDevices` are the host's devices as of the last check. */
+/**
+ * Enables hairpin mode on every container port of the overlay networks' bridges. `knownDevices` are the host's network
+ * devices as the caller last listed them. `commands.deviceFolder` is the sysfs folder of network devices; if it is
+ * undefined or unusable, `ip` is run instead.
+ */
 export async function enableHairpins(
   { commands, devices }: HairpinHost,
   knownDevices: readonly HostDevice[],
@@ -38,7 +45,7 @@ export async function enableHairpins(
   );
   if (ports.length === 0) return;
   const lines = ports.map(({ name }) => safeLine`link set dev ${name} type bridge_slave hairpin on` + '\n');
-  // A port may have been removed with its container since the check.
+  // `-force` continues after an error: a port may have been removed with its container since it was listed.
   await commands.run(['ip', '-force', '-batch', '-'], lines.join(''));
 }
 

@@ -50,8 +50,8 @@ export class HostFirewall {
   }
 
   /**
-   * Returns the errors that are worth a quick retry. A rejection by the program that owns a table is not among them,
-   * since it will not change soon.
+   * Returns the errors that are worth a quick retry. If another program has locked its nftables table against our
+   * rules, that error is left out, since a retry would fail too.
    */
   async reconcile(devices: readonly HostDevice[]): Promise<string[]> {
     const { commands, records, faults } = this.#options;
@@ -75,8 +75,8 @@ export class HostFirewall {
     const otherChains = chains.filter((chain) => !firewalldChains.includes(chain));
     const chainErrors = await reconcileInputChains(commands, otherChains, openings);
 
-    // Either method opens firewalld: our rules if firewalld has not locked its table, and otherwise the zone
-    // `trustedInterfaces`.
+    // firewalld can be opened in two ways: by adding our rules to its nftables table, or by putting our interfaces into
+    // its trusted zone. Both are tried. If firewalld has locked its table, only the second way works.
     const isTableLocked = (await reconcileInputChains(commands, firewalldChains, openings)).length > 0;
     let trustedInterfaces = [WIREGUARD_DEVICE];
     const zoneErrors: string[] = [];

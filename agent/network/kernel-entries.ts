@@ -25,7 +25,7 @@ import { getBridgeName, getTunnelVxlanName, getVxlanName } from '../../host/netw
 import { getRecordKind, type NetworkRecordIndex, type NetworkRecordId } from './records.js';
 import { formatBalancerChainName, type SetName } from '../../host/network/table.js';
 
-/** The values of kernel entries, by key. */
+/** The values of kernel entries, by key. The value is "" if an entry has none, such as an element of a set. */
 export type KernelEntries = Map<string, string>;
 
 /** Builds the key of each kind of entry. */
@@ -80,9 +80,9 @@ const ifDefined = <T>(record: T | undefined, add: (record: T) => void): void => 
 const isIpv6 = (address: string): boolean => address.includes(':');
 
 /**
- * `pairs` allows traffic within one bridge. `nets` has the subnets of overlay networks, and `inside` those of all the
- * engine's networks. `ranges` has the addresses for standalone containers (`docker run`), and `nodes` the nodes'
- * addresses in the ingress network.
+ * Adds a network to the nftables sets. `pairs` allows traffic within one bridge. `nets` has the subnets of overlay
+ * networks, and `inside` those of all the engine's networks. `ranges` has the addresses for standalone containers
+ * (`docker run`), and `nodes` the nodes' addresses in the ingress network.
  */
 function addNetworkEntries(entries: KernelEntries, network: NodeNetwork): void {
   const { vni, ipam, ingress, internal, node_address, node_address6, data_path_port, range } = network;
@@ -122,8 +122,9 @@ function addNetworkEntries(entries: KernelEntries, network: NodeNetwork): void {
 }
 
 /**
- * `members` has the host addresses of other nodes, and `plain` those that may send unencrypted VXLAN. `marks` gives a
- * connection the conntrack mark of the node through which it came in, and `back` sends its replies to that node.
+ * Adds another node to the nftables sets and maps. `members` has the host addresses of other nodes, and `plain` those
+ * that may send unencrypted VXLAN. `marks` gives a connection the conntrack mark of the node through which it came in,
+ * and `back` sends its replies to that node.
  */
 function addPeerEntries(entries: KernelEntries, peer: NetworkPeer, records: NetworkRecordIndex): void {
   const { mesh } = records;
@@ -194,8 +195,8 @@ function addRemoteEntries(
 }
 
 /**
- * `vips` leads from a virtual IP to the chain that chooses a backend ('n' is the kind of such chains). `led_vips` lists
- * the virtual IPs that have backends.
+ * Load-balances a service's virtual IP. The nftables map `vips` sends the IP's packets to the chain that chooses a
+ * backend ('n' marks such chains in their names). The set `led_vips` lists the virtual IPs that have backends.
  */
 function addServiceEntries(
   entries: KernelEntries,
@@ -216,8 +217,8 @@ function addServiceEntries(
 }
 
 /**
- * The set `idle` lists the published ports without backends, and `led` those with backends. Ports at a single host
- * address use the sets with `_at`, and chains of the kind 'a' instead of 'p'.
+ * The set `idle` lists the published ports without backends, and `led` those with backends. A port that is published on
+ * only one host address uses the sets with `_at`, and its load-balancing chain has 'a' in its name instead of 'p'.
  */
 function addPortEntries(entries: KernelEntries, port: PublishedPort, records: NetworkRecordIndex): void {
   const { service_id, protocol, published_port: published, target_port, host_ip: hostIp, sticky } = port;
@@ -239,7 +240,7 @@ function addPortEntries(entries: KernelEntries, port: PublishedPort, records: Ne
   entries.set(entryKey.element(targetMap, ...keyParts), String(target_port));
   for (const [i, backend] of backends.entries()) entries.set(entryKey.element(backendMap, ...keyParts, i), backend);
   const backends6 = records.listPortBackends(service_id, 6);
-  // One chain chooses for both IP families, so both must have the same number of backends.
+  // One chain chooses the backend for both IP families, so both must have the same number of backends.
   if (hostIp !== '' || backends6.length !== backends.length) return;
   entries.set(entryKey.element('led6', ...keyParts), '');
   for (const [i, backend] of backends6.entries())

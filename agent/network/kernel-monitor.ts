@@ -13,8 +13,8 @@ import { isOwnDevice } from '../../host/network/device-names.js';
 import { isOwnChain, SWARM_TABLE } from '../../host/network/table.js';
 
 /**
- * `loss` means that rules of ours may be gone, as after a reload of the firewall. Published ports do not work until the
- * rules are back.
+ * What a line of a monitor program means. `loss`: some of swarmd's firewall rules may be gone, as after a reload of the
+ * firewall, and published ports do not work until they are back. `change`: any other relevant change.
  */
 type EventKind = 'loss' | 'change' | 'nothing';
 
@@ -60,21 +60,27 @@ export class KernelMonitor {
   readonly #options: KernelMonitorOptions;
   readonly #running = new Set<MonitorProgram>();
   #hasChanged = true;
-  /** The kernel sends no notifications about the rules of iptables-legacy. */
+  /** Whether the host may use iptables-legacy, about whose rules the kernel sends no notifications. */
   #mayBeLegacy = true;
 
   constructor(options: KernelMonitorOptions) {
     this.#options = options;
   }
 
-  /** Whether the kernel has reported a change since the last call, or could not have reported one. */
+  /**
+   * Whether the host's networks may have changed since the last call: the kernel has reported a change, or a change
+   * could have gone unreported.
+   */
   consumeChange(): boolean {
     const hasChanged = this.#hasChanged;
     this.#hasChanged = this.#running.size < MONITORS.length;
     return hasChanged || this.#hasChanged || this.#mayBeLegacy;
   }
 
-  /** Runs until `signal` is aborted. */
+  /**
+   * Runs the monitor programs until `signal` is aborted. Does nothing on a simulated host, which lacks
+   * `commands.follow`.
+   */
   async watch(signal: AbortSignal): Promise<void> {
     if (!this.#options.commands.follow) return;
     await Promise.all([this.#detectLegacyIptables(), ...MONITORS.map((monitor) => this.#keepRunning(monitor, signal))]);
@@ -118,9 +124,10 @@ export class KernelMonitor {
 }
 
 /**
- * Checks a line such as "delete rule inet swarm pre handle 70". The kernel also reports each rule of a deleted chain or
- * table. The chains that choose a backend come and go with our own changes, and the engine deletes rules with each
- * container. Neither is worth an immediate check.
+ * Whether a line such as "delete rule inet swarm pre handle 70" may mean that swarmd's rules are gone. Deleted chains
+ * and tables are covered too, since the kernel reports each of their rules. Two routine deletions do not count: in the
+ * chains that choose a backend, which swarmd itself adds and removes (`isOwnChain`), and of the rules that the engine
+ * removes with each container.
  */
 function mayMeanLostRules(line: string): boolean {
   const [, table, chain] = /^delete rule (\S+ \S+) (\S+)/.exec(line) ?? [];

@@ -1,8 +1,8 @@
 /**
  * Reads and writes the kernel's network entries: the elements of our nftables table, neighbours, forwarding entries and
  * bridge addresses. It uses as few commands as possible. It caches what it has written, but reads the kernel again
- * after a failed command. Each entry is a string key, "kind device-or-set item", with a string value. In a change,
- * `have` is the current value and `want` the desired one.
+ * after a failed command. Each entry has a string value and a key of the form "KIND OWNER ITEM", in which OWNER is a
+ * network device or an nftables set. In a change, `have` is the current value and `want` the desired one.
  */
 import { SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -62,8 +62,8 @@ export class KernelWriter {
 
   /**
    * Reads the kernel, and repairs all differences from `desired`, in the entries and in the table as a whole. Entries
-   * of missing devices are skipped until the devices exist. Returns the keys that somebody else has changed since the
-   * last known state.
+   * of missing devices are skipped until the devices exist. Returns the keys of the entries that another program has
+   * changed since they were cached.
    */
   async repair(desired: ReadonlyMap<string, string>, devices: readonly HostDevice[]): Promise<string[]> {
     const cached = this.#cachedEntries;
@@ -81,8 +81,8 @@ export class KernelWriter {
   }
 
   /**
-   * Sets the entries with these keys to their desired values. Throws COMMAND_FAILED, after which `repair` must be
-   * called.
+   * Sets the entries with these keys to their desired values. Does nothing while the current entries are unknown.
+   * Throws COMMAND_FAILED, after which `repair` must be called.
    */
   async change(
     keys: Iterable<string>,
@@ -135,8 +135,9 @@ export class KernelWriter {
   /** A new table is created with its elements in one transaction: without them, every connection would be refused. */
   async #createTable(elements: readonly string[]): Promise<void> {
     const failure = await catchCommandError(this.#runNft([buildTableScript(), ...elements]));
-    // The kernel may lack `ct timeout`, so that is tested separately. nft's error does not distinguish a missing kernel
-    // feature from other failures, some of which are temporary.
+    // If the creation has failed, test separately whether the kernel supports `ct timeout`, and if it does not, create
+    // the table without timeouts. The test is needed because nft's error does not distinguish a missing kernel feature
+    // from other failures, some of which are temporary.
     const timeoutsError =
       failure && (await catchCommandError(runForOutput(this.#commands, TIMEOUTS_PROBE.argv, TIMEOUTS_PROBE.input)));
     if (failure && !timeoutsError) throw failure;
@@ -157,7 +158,7 @@ export class KernelWriter {
   /**
    * Runs the commands for the changes, and updates the cache. A failed addition concerns only its own network, so the
    * other commands continue, and the error is thrown at the end. After a failure, the current entries are unknown.
-   * `refused` has the keys that are unsafe in a command.
+   * `batches.refused` has the keys of entries that are skipped because their text is not safe to put into a command.
    */
   async #applyChanges(
     changes: readonly EntryChange[],
@@ -173,8 +174,8 @@ export class KernelWriter {
     if (isNewTable) await this.#createTable(nft);
     else if (nft.length > 0) await this.#runNft(nft);
     const removeErrors = [await this.#runBatch('bridge', bridgeRemove), await this.#runBatch('ip', ipRemove)];
-    // The entry may have been removed with its device, which is not a failure. If it still exists, the next check finds
-    // it.
+    // A failed removal is only logged, because the entry may have disappeared with its device. If the entry still
+    // exists, the next `repair` finds it.
     for (const error of removeErrors)
       if (error) this.#log.debug({ err: error.message }, 'something to remove was gone already');
     for (const error of addErrors) if (error) throw error;

@@ -1,7 +1,7 @@
 /**
- * Starts programs through a small, long-lived shell. Node.js forks its own process for each start, which blocks its
- * main thread for milliseconds, and longer with every megabyte of memory. A change of the networks starts several
- * programs on each node.
+ * Starts external programs, such as nft, through a small, long-lived shell, because starting them directly is slow.
+ * Node.js forks its own process for each start, which blocks its main thread for milliseconds, and longer with every
+ * megabyte of memory. That adds up, since every change of the cluster's networks starts several programs on each node.
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Socket } from 'node:net';
@@ -21,7 +21,10 @@ export interface LaunchRequest {
   bytesMax: number;
 }
 
-/** Only the program is killed, not its process group: the wireguard-go daemon stays in that group after its start. */
+/**
+ * Waits for the program, and kills it if the shell is terminated. It does not kill the process group, because the
+ * wireguard-go daemon stays in that group after its start and must keep running.
+ */
 const WAIT_SCRIPT = `trap 'kill -KILL $!; exit' TERM; wait $!; code=$?; trap - TERM`;
 /** The shell appends this marker, with the exit code, to stdout and stderr. No text output contains a zero byte. */
 const PRINT_END_MARKER = String.raw`printf '\0end %03d' $code`;
@@ -29,7 +32,7 @@ const END_MARKER = { start: '\0end ', length: '\0end 000'.length };
 
 /**
  * The shell prefixes errors with a line number, as in "sh: 12: exec: nft: not found". The prefix is removed, so that
- * the same fault always has the same message.
+ * the same error always has the same message.
  */
 const SHELL_ERROR_PREFIX = /^sh: (line )?\d+: (exec: )?/;
 

@@ -1,16 +1,16 @@
 /**
- * Makes path MTU discovery work when the path to another node has a smaller MTU than the overlay network.
+ * Makes path MTU discovery work when the network path to another node has a smaller MTU than the overlay network.
  *
- * A VXLAN device responds to a packet that is too big with an ICMP error. But it builds the error in the packet's own
- * buffer, which conntrack still associates with the packet's connection. So NAT is not reversed for the error, which
- * never reaches a client of a virtual IP or a published port. Passing through a veth pair clears that association.
- * Therefore each network has such a pair, and a tc filter on the VXLAN device sends these errors into its one end (the
- * "inlet"), from where they reach the bridge like any other packet. An nftables rule would have to name both devices,
- * and so keep a saved ruleset from loading at boot.
+ * First problem: a VXLAN device responds to a packet that is too big with an ICMP error. But it builds the error in the
+ * packet's own buffer, which conntrack still associates with the packet's connection. So NAT is not reversed for the
+ * error, and the error never reaches a client of a virtual IP or a published port. Passing through a veth pair clears
+ * that association. Therefore each network has such a pair: a tc filter on the VXLAN device sends these errors into one
+ * end (the "inlet"), and the other end is a port of the bridge. An nftables rule is not used, since it would name both
+ * devices, and a saved ruleset would then fail to load at boot, before they exist.
  *
- * The kernel also caches the smaller size in its route to the task, and then drops larger fragments for a virtual IP
- * without an error. So the MTU of each bridge's route is locked, and the VXLAN packet is fragmented instead. Linux does
- * that only over IPv4. Over IPv6, the cached size at least helps the node's own programs.
+ * Second problem: the kernel caches the smaller MTU in its route to the task, and then silently drops larger fragments
+ * for a virtual IP. So the MTU of each bridge's route is locked, and the VXLAN packet is fragmented instead. Linux does
+ * that only over IPv4. Over IPv6, the MTU is not locked, since the cached MTU at least helps the node's own programs.
  *
  * This file owns the filters, the veth pairs (plan-devices.ts removes them with their networks), and the MTU of our
  * bridges' routes. Networks work without all this, except over paths with a small MTU. So a failure is only reported.
@@ -54,6 +54,10 @@ function planVethPair(vni: number, devices: ReadonlyMap<string, HostDevice>): st
   return buildErrorPairLines(vni, { exists: existingPort !== undefined });
 }
 
+/**
+ * Returns the `ip` command that locks the MTU of a bridge's route. Returns none for other routes, for IPv6, or if the
+ * route already has that MTU.
+ */
 function planRouteMtuLock(
   { subnet, device, source, mtu }: HostRoute,
   devices: ReadonlyMap<string, HostDevice>,
@@ -76,8 +80,12 @@ function planFilters(vni: number, listing: string): string[] {
 
 export class MtuErrorRelay {
   readonly #commands: CommandRunner;
+  /** Reports this node's network problems to the managers. */
   readonly #faults: FaultTracker;
-  /** Its message, `loss`, says what does not work without the filters. */
+  /**
+   * Logs a warning when the errors change. Its text (`OPTIONAL_PARTS.tc.loss`) says what does not work without the
+   * filters.
+   */
   readonly #warning: DedupedWarning;
   #mayHaveLegacyTable = true;
 

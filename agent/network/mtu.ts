@@ -26,7 +26,7 @@ export const WIREGUARD_BYTES = { ipv4: 60, ipv6: 80 };
 const PADDING = 16;
 export const MTU_DEFAULT = 1500;
 
-/** The device by which the host's packets leave. */
+/** The host's network device that carries the overlay traffic to other nodes. */
 export interface Underlay {
   mtu: number;
   isIpv6: boolean;
@@ -43,8 +43,8 @@ const computeMinTunnelMtu = (underlay: Underlay): number =>
   Math.max(IPV6_MIN_MTU, subtractOverhead(underlay, WIREGUARD_BYTES));
 
 /**
- * Returns the largest packet in the tunnel that needs no fragmentation. Over IPv4, this leaves room for a home router's
- * PPPoE.
+ * Returns the largest packet in the tunnel that needs no fragmentation. It always subtracts WireGuard's overhead for
+ * IPv6, so over IPv4 there is room left for a home router's PPPoE header.
  */
 export const computeTunnelPacketMax = (underlayMtu: number): number =>
   Math.floor((underlayMtu - WIREGUARD_BYTES.ipv6) / PADDING) * PADDING;
@@ -62,8 +62,9 @@ export function computeNetworkMtu(network: NodeNetwork, underlay: Underlay): num
 }
 
 /**
- * Returns the MTU of the network's VXLAN devices. Containers keep the MTU that their network was created with. If the
- * host's MTU has become smaller since, the bridge must not drop their large packets.
+ * Returns the MTU of the network's VXLAN devices. It is never below the MTU with which the network was created in the
+ * engine (`existing`). Containers keep that MTU even if the host's MTU has become smaller since, and the bridge must
+ * not drop their large packets.
  */
 export function computeVxlanMtu(
   network: NodeNetwork,

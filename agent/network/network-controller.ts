@@ -1,14 +1,14 @@
 /**
  * The overlay networks of one node. This class takes the managers' records (networks, endpoints, services, published
- * ports and peer nodes), and connects the components that apply them. `paths` probes the connectivity to other nodes,
- * and `faults` are lasting problems that the node reports to the managers.
+ * ports and peer nodes), and connects the components that apply them. `faults` are lasting problems that the node
+ * reports to the managers. `applier.dirty` collects the changed records that are still to be applied.
  *
  * Owns: the engine's networks with our label and their devices, the nftables table `inet swarm`, our rules in the
  * host's firewall, the DNS listeners on the gateways, and the copy of the records on disk.
  * Watches: the records (`update`), the engine's network events, and the kernel's notifications.
- * Reports: what is applied, standalone containers (`docker run --network`), and containers that leave a network.
- * Never: removes an unknown network or device before a manager has sent a full set of records since this process
- * started, or touches the rules, routes and devices of other programs.
+ * Reports: what is applied, standalone containers (`docker run --network`), and containers that leave a network. Never:
+ * removes an unknown network or device before a manager has sent a full set of records since this process started, or
+ * touches the rules, routes and devices of other programs.
  */
 import { Backoff } from '../../lib/backoff.js';
 import type { Millis } from '../../lib/clock.js';
@@ -61,6 +61,7 @@ import type { EncryptionStatus } from '../../proto/gen/swarm/v1/EncryptionStatus
 const RETRY_BACKOFF: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 
 export class NodeNetworkController {
+  /** Probes the network paths to other nodes. */
   readonly paths: PathController;
   readonly hostSubnets: HostSubnetWatcher;
   readonly #options: NetworksOptions;
@@ -71,6 +72,9 @@ export class NodeNetworkController {
   readonly #devices: DeviceManager;
   readonly #kernel: KernelWriter;
   readonly #wireguard: WireguardDevice;
+  /**
+   * The WireGuard tunnels to other nodes. A "stage" says how far the traffic with one node has switched to its tunnel.
+   */
   readonly #tunnels: TunnelController;
   readonly #applier: NetworkApplier;
   readonly #capabilities: NetworkCapabilityChecker;
@@ -207,16 +211,17 @@ export class NodeNetworkController {
   /** Reads the records from disk, and begins to apply them. Throws STATE_DAMAGED. */
   async open(): Promise<void> {
     const { commands, log, random } = this.#options;
-    // Continues after any failure: managers send all records again, and missing programs may be installed later. The
-    // node sends its description next. Without its WireGuard key in the description, the other nodes would close its
-    // tunnel and cut off its tasks.
+    // Continues after any failure: managers send all records again, and missing programs may be installed later. These
+    // steps come first because the node next sends its description to the managers. If that description lacked the
+    // node's WireGuard key, the other nodes would close their tunnels to it and cut off its tasks.
     const results = await Promise.allSettled([
       warnIfConntrackMissing(commands, log),
       this.#readStore(),
       this.#capabilities.check(),
     ]);
-    // Applying stored networks tests the host as well as a trial in a scratch namespace, which would delay the session
-    // after a crash.
+    // Tests in a scratch network namespace whether the host supports overlay networks, but only if no networks are
+    // stored. Applying stored networks is as good a test, and the extra test would delay the agent's session after a
+    // crash.
     const trial = this.#records.networks.size === 0 ? this.#capabilities.runTrial() : undefined;
     await Promise.all([trial, this.hostSubnets.refresh()]);
     this.#watching = [
@@ -269,8 +274,8 @@ export class NodeNetworkController {
     const changed = [...new Set([...previous.keys(), ...networks.keys()])].filter(
       (id) => previous.get(id) !== networks.get(id),
     );
-    // A new session may begin with a full set again. Only the first one triggers a check of all networks, which costs
-    // CPU time that the first writes after an election need.
+    // Each new session of the agent may begin with all records again. Only the first such update triggers a check of
+    // all networks. That check costs CPU time, which the first writes after a leader election need.
     const isFirstFullSet = kind === 'full' && !this.#hasFullSet;
     if (kind === 'full') this.#hasFullSet = true;
     this.#deviceReconciler.markChanged(isFirstFullSet ? networks.keys() : changed);

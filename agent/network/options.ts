@@ -1,4 +1,7 @@
-/** The dependencies and callbacks of `NodeNetworkController`, which runs the overlay networks of one node. */
+/**
+ * The dependencies and callbacks of `NodeNetworkController`, which runs the overlay networks of one node.
+ * `PathProbeOptions` adds the options for probing the network paths to other nodes.
+ */
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -17,17 +20,17 @@ export interface NetworksOptions extends PathProbeOptions {
   commands: CommandRunner;
   /** Used to reset TCP connections. Undefined for simulated hosts, which have none. */
   sendSyn?: SendSyn | undefined;
-  /** The records are stored in `<stateDir>/networks`. */
+  /** The network configuration that the managers have sent is stored in `<stateDir>/networks`. */
   stateDir: string;
   databases?: DatabaseFactory | undefined;
   /** Returns the IP address of this node's end of the overlay (VTEP). */
   selfAddr: () => string;
   /**
-   * Returns the TCP port that this node uses itself, if any. On this node, no service gets that port: see the set
-   * `own_ports` in table.ts.
+   * Returns the TCP port that this node uses itself, if any. On this node, connections to that port are never forwarded
+   * to a service, even if one publishes it (nftables set `own_ports`).
    */
   ownPort?: () => number | undefined;
-  /** Further ports of the daemon. No service gets their connections either. */
+  /** Further ports on which the daemon listens. Their connections are not forwarded to a service either. */
   listeners?: readonly OwnListener[];
   /** Called with all standalone containers in attachable networks, whenever they have changed. */
   onAttached: (containers: AttachedContainer[]) => void;
@@ -36,14 +39,20 @@ export interface NetworksOptions extends PathProbeOptions {
    * undefined if events were missed, so that any container may have left.
    */
   onLeft: (containerId: string | undefined) => void;
-  /** Called when `wireguardKey` or `problems` have changed, or when programs of the host were installed or removed. */
+  /**
+   * Called when this node's ability to run overlay networks may have changed: its WireGuard key, the reasons why tasks
+   * cannot start in such networks, or the programs installed on the host.
+   */
   onAbility?: () => void;
-  /** Called when `encryption` has changed. */
+  /** Called when the status of the encryption of this node's overlay traffic has changed. */
   onEncryption?: () => void;
+  /** Called when the subnets that the host itself uses have changed. */
   onHostSubnets?: () => void;
+  /** Called when the list of network problems that this node reports to the managers has changed. */
   onFaults?: () => void;
   /**
-   * Called after a repair, or after a loss of rules that needs no repair. Somebody may have changed more on this host.
+   * Called when somebody else had changed this node's network setup, and it was repaired, or the lost firewall rules
+   * needed no repair. Other things on this host may have been changed too.
    */
   onRepaired?: (() => void) | undefined;
   clock: Clock;

@@ -8,7 +8,8 @@ import { entryKey, type KernelEntries } from './kernel-entries.js';
 
 /**
  * `managerPort` is undefined on a worker. `listeners` are swarmd's other ports, where the address "" means all
- * addresses. The elements of a set have no value, hence "".
+ * addresses. Returns a map from each nftables element to its value. These elements belong to plain nftables sets and
+ * have no value, so each value is "".
  */
 export function computeOwnPortEntries(
   managerPort: number | undefined,

@@ -121,7 +121,7 @@ export interface LocalNetworkInfo {
   local: string;
   /** The engine's firewall backend, such as "iptables" or "nftables". */
   firewall: string;
-  /** This node's address within the tunnel of encrypted networks, or why it has none. */
+  /** This node's address within the WireGuard tunnel, or why it has none. */
   tunnel: { address: string } | { problem: string };
 }
 
@@ -145,7 +145,7 @@ export function planDevices(
     ({ labels }) => NETWORK_LABEL in labels && !ids.has(labels[NETWORK_LABEL] ?? ''),
   );
   plan.removeNetworks = obsoleteNetworks.map(({ id }) => id);
-  // The engine itself removes the bridges that it knows.
+  // Skip the bridges that the engine knows, since it removes them itself.
   const vnis = new Set(desired.map(({ vni }) => vni));
   const engineBridges = new Set(observed.networks.map(({ options }) => options[BRIDGE_OPTION]));
   const unneededTunnelVxlans = new Set(
@@ -178,8 +178,8 @@ function findNetworkProblem(
   if (sameName && sameName.labels[NETWORK_LABEL] === undefined) {
     return `the engine already has a network of that name, with driver ${sameName.driver}${describeForeignNetwork(sameName)}`;
   }
-  // An existing network is not checked for overlaps: rejecting it would block its next task, and would not give the
-  // subnet back to the host.
+  // An existing network is not checked for overlaps: rejecting it would only block its next task, and the overlap would
+  // remain.
   return networks.some(({ labels }) => labels[NETWORK_LABEL] === network.id)
     ? undefined
     : findSubnetOverlap(network, observed);

@@ -22,7 +22,10 @@ export class RunnableProgramCache {
     return () => void this.#workingFingerprints.set(program, fingerprint);
   }
 
-  /** Returns undefined if the program has changed or failed since it last succeeded. */
+  /**
+   * Returns true if the program is unchanged since its last run, which succeeded, and false if it is not installed.
+   * Otherwise returns undefined: only a run can tell.
+   */
   wouldRun(program: string): boolean | undefined {
     const fingerprint = this.#computeFingerprint(program);
     if (fingerprint === '') return false;

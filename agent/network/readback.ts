@@ -172,8 +172,9 @@ export function parseNftTable(json: string): ParsedNftTable {
 }
 
 /**
- * The chains that we add and remove at runtime (`isOwnChain`) are entries, and not part of the structure. Such a chain
- * has the value "" if it has the right number of rules.
+ * The chains that we add and remove at runtime (`isOwnChain`) are entries, and not part of the structure. The value of
+ * such an entry is "" if the chain has the expected number of rules. Otherwise it is the actual number, so that the
+ * entry differs from the desired one.
  */
 function toParsedTable({ nftables }: { nftables: NftObject[] }): ParsedNftTable {
   const entries: KernelEntries = new Map();
@@ -201,7 +202,11 @@ function addElement(entries: KernelEntries, set: SetName, element: NftElement): 
   entries.set(entryKey.element(set, hasBackendIndex(set) ? text.replace(/[^ ]+$/, parseBackendIndex) : text), value);
 }
 
-/** For our nftables sets of published ports, whose keys contain a protocol, the index of the protocol in the key. */
+/**
+ * For our nftables sets of published ports, whose keys contain a protocol, the index of the protocol in the key. `idle`
+ * has ports without a task behind them, and `led` those that are forwarded to tasks. The sets with "at" in their names
+ * are for ports at one host address, which comes first in the key.
+ */
 const PROTOCOL_PART: Partial<Record<SetName, number>> = {
   ports: 0,
   port_targets: 0,
@@ -221,8 +226,8 @@ const PROTOCOL_PART: Partial<Record<SetName, number>> = {
 const PROTOCOLS: Record<string, string> = { '6': 'tcp', '17': 'udp', '132': 'sctp' };
 
 /**
- * Our maps store a backend's index as a packet priority, which nft prints as "none" for 0, and otherwise as two
- * hexadecimal halves.
+ * Our load-balancing maps number the tasks behind an address (its backends), and store that index in nft's type for
+ * packet priorities. nft prints this type as "none" for 0, and otherwise as two hexadecimal halves.
  */
 function parseBackendIndex(text: string): string {
   if (text === 'none') return '0';
@@ -235,7 +240,7 @@ function formatKey(value: NftValue, protocolPart?: number): string {
   if (typeof value === 'number') return String(value);
   if ('elem' in value) return formatKey(value.elem.val, protocolPart);
   if ('prefix' in value) return `${value.prefix.addr}/${String(value.prefix.len)}`;
-  if ('range' in value) return value.range.map((end) => formatKey(end)).join('-'); // none of our sets has these
+  if ('range' in value) return value.range.map((end) => formatKey(end)).join('-'); // our nftables sets have no ranges
   const parts = value.concat.map((part) => formatKey(part));
   return parts.map((part, i) => (i === protocolPart ? (PROTOCOLS[part] ?? part) : part)).join(' . ');
 }
@@ -246,7 +251,7 @@ const formatValue = (value: NftValue | NftVerdict): string =>
 /**
  * Parses a tool's JSON output, and converts it with `convert`. An empty output, as older versions print it, counts as
  * `emptyValue`. Throws COMMAND_FAILED if the output is not valid JSON, which happens with some versions for rare kinds
- * of devices, or if `convert` fails: no tool's output may crash swarmd.
+ * of devices, or if `convert` fails: no tool's output may crash the daemon.
  */
 export function parseToolOutput<T, R>(command: string, json: string, emptyValue: T, convert: (parsed: T) => R): R {
   const createError = (what: string, cause: unknown): Error =>

@@ -23,7 +23,10 @@ export class NetworkRecordFilter {
     this.#log = log;
   }
 
-  /** Returns the valid changes. An invalid update becomes a removal of the record. */
+  /**
+   * Returns the valid changes. `kind` says whether they are a full snapshot, which replaces all earlier records. An
+   * invalid update becomes a removal of the record.
+   */
   filter(changes: NetworkChanges, kind: 'full' | 'increment'): NetworkChanges {
     const previousErrors = new Map(this.#errors);
     if (kind === 'full') this.#errors.clear();
@@ -53,7 +56,10 @@ export class NetworkRecordFilter {
   get invalidRecordIds(): Iterable<NetworkRecordId> {
     return this.#errors.keys();
   }
-  /** The skipped records, as facts for `swarm network verify` (model/network/facts.ts). */
+  /**
+   * Describes the skipped records in the form that `swarm network verify` collects from each node
+   * (model/network/facts.ts).
+   */
   get facts(): NetworkFact[] {
     return [...this.#errors].map(([recordId, violation]) => createFact.unused(formatForDisplay(recordId), violation));
   }

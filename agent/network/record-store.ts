@@ -1,11 +1,12 @@
 /**
- * Persists the managers' network records in <state dir>/networks, one database entry for each. With them, a restarted
- * swarmd keeps all networks and names while no manager responds.
+ * Persists the network records that the managers have sent in <state dir>/networks, one database entry for each. With
+ * them, a restarted swarmd keeps all networks and DNS names while no manager responds.
  *
- * Changes are batched while a write is in progress. Writes are not synced, because a manager sends all records again.
- * The exception are the records of the kind `pair`, which only this node knows. Each has the "stage" of the connection
- * with one peer: whether it uses WireGuard or plain VXLAN. The initial stage, `new`, is not stored. A full disk must
- * not stop the network: a failed write is retried with the next change.
+ * Changes are batched while a write is in progress. A full disk must not stop the network: a failed write is retried
+ * with the next change. Writes are not synced to disk, because a manager sends all records again.
+ *
+ * Only records of the kind `pair` are synced, since only this node knows them. Each holds the "stage" of the connection
+ * between this node and one peer: whether it uses WireGuard or plain VXLAN. The initial stage, `new`, is not stored.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -63,9 +64,9 @@ export class NetworkRecordStore {
   }
 
   /**
-   * Returns the stored records as a full set. They are dropped if they belong to another node (after a leave and a new
-   * join), or if they cannot be read. Then managers send all of them again. Throws STATE_DAMAGED if another process
-   * uses the database.
+   * Returns all stored records, in the form of an update from a manager. They are dropped if they belong to another
+   * node (after a leave and a new join), or if they cannot be read. Then managers send all of them again. Throws
+   * STATE_DAMAGED if another process uses the database.
    */
   async open(): Promise<NetworkChanges> {
     try {

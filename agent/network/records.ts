@@ -61,8 +61,8 @@ export const createDirtyRecords = (): DirtyRecords => ({
 });
 
 /**
- * Marks these changes as already applied by an earlier swarmd process. They stay dirty, but count as the previous state
- * for later changes.
+ * Records that an earlier swarmd process has already applied these changes to the kernel. The records stay dirty, but
+ * their current values count as the "before" of later changes.
  */
 export function markInherited(dirty: DirtyRecords): void {
   for (const change of dirty.endpoints.values()) change.before = change.after;
@@ -150,7 +150,7 @@ export class NetworkRecordIndex implements NetworkRecords {
       if (!this.peers.has(id)) this.#put('pair', this.#pairStages, id, undefined, dirty);
   }
 
-  /** The ingress network and its extensions. */
+  /** The networks of the routing mesh: the ingress network, and its extensions (networks that add subnets to it). */
   get mesh(): readonly NodeNetwork[] {
     return this.#ingressNetworks;
   }
@@ -216,7 +216,7 @@ export class NetworkRecordIndex implements NetworkRecords {
     for (const key of removals.remove_services) this.#putService(key, undefined, dirty);
     for (const id of removals.remove_peers) this.#putPeer(id, undefined, dirty);
     for (const id of removals.remove_networks) this.#putNetwork(id, undefined, dirty);
-    // A full set repeats known records. They are not changes.
+    // A `full` update repeats the records that are already known. Those do not count as changes.
     const hasChanged = <T extends object>(records: ReadonlyMap<string, T>, key: string, record: T): boolean =>
       !isSameMessage(records.get(key), record);
     for (const network of changes.update_networks) {
@@ -236,7 +236,7 @@ export class NetworkRecordIndex implements NetworkRecords {
     }
   }
 
-  /** Returns all records as a full set. */
+  /** Returns all records in the form of a `full` update. */
   toChanges(): NetworkChanges {
     return {
       ...createEmptyNetworkChanges(),
@@ -259,7 +259,8 @@ export class NetworkRecordIndex implements NetworkRecords {
     const putAll = (ids: Iterable<string>, stage: PairStage): void =>
       this.putStages(new Map([...ids].map((id) => [id, stage])), dirty);
     if (mode === 'off' && this.#pairStages.size > 0) putAll(this.#pairStages.keys(), 'new');
-    // Existing traffic must keep flowing until its tunnel is established.
+    // When encryption is turned on, the current peers begin as `plain`, so that their traffic keeps flowing until their
+    // tunnels are established.
     if (previousMode === 'off' && mode === 'on') putAll(this.#listPeersInNetworks(), 'plain');
     if (mode !== previousMode) for (const id of this.peers.keys()) dirty.recordIds.add(`peer/${id}`);
   }

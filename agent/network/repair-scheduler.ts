@@ -1,7 +1,7 @@
 /**
- * Decides when a node checks for changes that other programs have made to its networks, and repairs them: at once when
- * rules of ours were deleted, soon after any other notification of the kernel, and otherwise rarely, for what the
- * kernel does not report.
+ * Decides when a node checks for changes that other programs have made to its overlay networks, and repairs them. A
+ * check runs at once when firewall rules of ours were deleted (a "rule loss"), and soon after any other notification of
+ * the kernel. Otherwise checks are rare, and find the changes that the kernel does not report.
  */
 import { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
@@ -30,7 +30,10 @@ export interface RepairSchedulerOptions {
 
 /** Regular checks take at most a twentieth of the time, even with ten thousand services. */
 const INTERVAL_TO_DURATION_RATIO = 20;
-/** The fastest of this many checks shows what a check costs. The slower ones have waited for a busy host. */
+/**
+ * The durations of this many recent checks are kept. The fastest shows what a check costs. The slower ones have waited
+ * for a busy host.
+ */
 const DURATION_SAMPLES = 3;
 /**
  * The delay from a loss of rules to its check, since a firewall reloads in several steps. The delay grows while losses

@@ -1,12 +1,11 @@
 /**
- * Points the resolv.conf of standalone containers (`docker run`) in overlay networks at our DNS server. The engine's
- * own resolver would query the host's servers, which know no service. It sends those queries from the host or, in
- * engines up to 24, from the container. Our nftables rules redirect the latter if they arrive by one of our bridges,
- * but a container that is also in one of the engine's own networks may send them through that network. So the
- * container's resolv.conf must name our gateway.
+ * Points the resolv.conf of standalone containers (`docker run`) in overlay networks at our DNS server, which listens
+ * on the network's gateway address. The engine does not overwrite this file once somebody else has changed it.
  *
- * The engine does not overwrite this file once somebody else has changed it. For names that only the engine's resolver
- * knows, see engine-names.ts.
+ * Otherwise the engine's resolver would forward queries to the host's DNS servers, which know no service names. Newer
+ * engines send those queries from the host, and engines up to 24 from the container. Our nftables rules redirect
+ * queries from a container only if they arrive by one of our bridges. They may not, if the container is also in one of
+ * the engine's own networks.
  */
 import { watch } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
@@ -53,9 +52,9 @@ const getContainerFolder = async ({ rootDir, containerId }: ContainerResolvFile)
   join(await rootDir(), 'containers', containerId);
 
 /**
- * Calls `onWritten` after each change of the file, until `signal` is aborted. Engines write their resolver into the
- * file after they have reported that the container connects to a network, and just before its program starts. Resolves
- * when the watch has begun. Never rejects.
+ * Calls `onWritten` after each change of the file, until `signal` is aborted. A watch is needed because of the order of
+ * events: the engine first reports that the container connects to a network, then writes its resolver into the file,
+ * and then starts the container's program. Resolves when the watch has begun. Never rejects.
  */
 export async function watchResolvFile(
   target: ContainerResolvFile,

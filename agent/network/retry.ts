@@ -2,7 +2,10 @@ import type { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
 import type { DedupedWarning } from './deduped-warning.js';
 
-/** Schedules retries with backoff, until an attempt reports no problem. */
+/**
+ * Schedules retries with backoff, until an attempt reports no problem. `warning` logs the problem, without repeating
+ * the same text.
+ */
 export class RetryTimer {
   readonly #options: { clock: Clock; backoff: Backoff; warning: DedupedWarning; retry: () => void };
   #cancel: Cancel | undefined;

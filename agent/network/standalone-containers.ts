@@ -4,7 +4,8 @@
  *   the engine has chosen from `range`, the part of the subnet that the managers have reserved for this node.
  *   `onAttached` gets all of them whenever they change.
  * - Containers that have joined with an address outside that range (`--ip`), which may belong to another container.
- *   They are disconnected. Nothing else on this node prevents this: to the engine, each network is a local bridge.
+ *   This class disconnects them. The engine does not refuse such an address, because it sees each overlay network only
+ *   as a local bridge.
  *
  * This class watches nothing. Callers start each scan.
  */
@@ -39,14 +40,14 @@ export class StandaloneContainerTracker {
   #runningScan: Promise<void> | undefined;
   #isScanPending = false;
   /**
-   * Containers that have connected to a network, but that the engine does not list as running yet, by attachment key.
-   * They are reported early, because responses to their first packets would get lost on nodes that do not know them.
-   * Their resolv.conf is watched meanwhile.
+   * Containers that have connected to a network, but that the engine does not list as running yet, by
+   * "NETWORK/CONTAINER" ids. They are reported early, because responses to their first packets would get lost on nodes
+   * that do not know them. Their resolv.conf is watched meanwhile.
    */
   readonly #connecting = new Map<string, { network: NodeNetwork; containerId: string; watching: AbortController }>();
   /**
-   * The attachment keys of containers that have disconnected, until a scan confirms that. The engine lists them for a
-   * moment longer.
+   * The containers that have disconnected, by "NETWORK/CONTAINER" ids. The engine still lists them briefly, so each
+   * stays here until a scan no longer finds it.
    */
   readonly #disconnected = new Set<string>();
   /** Files are changed one at a time, in order. */
@@ -90,7 +91,10 @@ export class StandaloneContainerTracker {
     this.#connecting.delete(key);
   }
 
-  /** Points the container's resolv.conf at our name server, or back at the engine's resolver. */
+  /**
+   * Points the container's resolv.conf at the agent's DNS server, which listens on the network's IPv4 gateway, or back
+   * at the engine's resolver.
+   */
   async #updateResolvConf(network: NodeNetwork, containerId: string, kind: 'connect' | 'disconnect'): Promise<void> {
     const { log, rootDir } = this.#options;
     const gateway = network.ipam.find(({ subnet }) => !subnet.includes(':'))?.gateway;
@@ -148,8 +152,8 @@ export class StandaloneContainerTracker {
         log.error({ ...logFields, err: getErrorMessage(error) }, 'cannot disconnect a container from a network');
       }
     }
-    // The running containers whose resolv.conf must name our server. This also covers those whose connect event was
-    // missed.
+    // The running containers whose resolv.conf must name the agent's DNS server. This also covers those whose connect
+    // event was missed.
     const connected = new Map(
       found
         .filter(isStandalone)
@@ -185,6 +189,9 @@ export class StandaloneContainerTracker {
 
 const toAttachmentKey = (networkId: string, containerId: string): string => `${networkId}/${containerId}`;
 
-/** There are no ranges for IPv6, where duplicate addresses are unlikely. */
+/**
+ * Whether all IPv4 addresses of a container are in this node's range. An empty `range` means that standalone containers
+ * may not join the network. IPv6 has no ranges, since duplicate addresses are unlikely there.
+ */
 const isInRange = ({ addresses }: NetworkEndpointInfo, { range }: NodeNetwork): boolean =>
   range !== '' && addresses.every((address) => address.includes(':') || containsAddress(range, address));

@@ -37,7 +37,10 @@ export interface DesiredTunnel {
 export class WireguardDevice {
   readonly #commands: CommandRunner;
   #keys: KeyPair | undefined;
-  /** The public key from the device's alias, for when `wg` cannot read the keys. */
+  /**
+   * The public key as read from the device's interface alias (`ip link set … alias`). Used if `wg` cannot read the
+   * keys.
+   */
   #aliasKey = '';
   #problem = '';
   #initializing: Promise<void> | undefined;
@@ -54,7 +57,7 @@ export class WireguardDevice {
   get address(): string | undefined {
     return this.#keys && computeTunnelAddress(this.#keys.public);
   }
-  /** Why no further task can use the tunnel; "" if tasks can. */
+  /** Why new tasks cannot use the tunnel, or "" if they can. */
   get problem(): string {
     return this.#problem;
   }

@@ -66,11 +66,12 @@ export async function planVolumeMerge(
   const found = new Map<string, FoundEntry>();
   for (const path of listPathsToRead(base, desired)) {
     const entry = await tree.read(path, listFileSizes(base.get(path), desired.get(path)));
-    // A file can replace a folder only if the merge empties that folder.
+    // Whether the new version has a file where the volume has a folder. The file can replace the folder only if the
+    // merge empties it. So a folder with files of a task is recorded as kind 'other', which matches no manifest entry.
     const blocksFile = entry?.kind === 'folder' && (desired.get(path)?.kind ?? 'folder') !== 'folder';
     if (entry) found.set(path, blocksFile && (await hasTaskFiles(tree, input, path)) ? { kind: 'other' } : entry);
   }
-  /** Folders in which the new version changes a binary file, and a task has written one too. */
+  /** Folders in which the new version changes a binary file, and in which a task has also written a binary file. */
   const dataFolders: string[] = [];
   for (const folder of listChangedBinaryFolders(base, desired))
     if (await hasWrittenBinary(tree, folder, base, desired)) dataFolders.push(folder);
@@ -78,8 +79,8 @@ export async function planVolumeMerge(
 }
 
 /**
- * Returns `base` and `taskPaths` updated by the merge steps that have already taken effect in the volume. Otherwise
- * they would look like writes of a task.
+ * Returns `base` and `taskPaths` updated by the merge steps that have already taken effect in the volume. Otherwise the
+ * results of those steps would look like writes of a task.
  */
 export async function withCompletedSteps(
   tree: SafeTree,

@@ -11,8 +11,8 @@ const TABLE_BYTES_MAX = 1024 * 1024;
 const isNumericId = (text: string): boolean => /^\d{1,9}$/.test(text);
 
 /**
- * Resolves "user" or "user:group", each a name or an id, as the engine does. An unknown name needs no error here, since
- * the engine rejects it at the start.
+ * Resolves "user" or "user:group", each a name or an id, as the engine does. An unknown name yields id 0. It needs no
+ * error here, since the engine rejects it when the container starts.
  */
 export async function resolveContainerUser(
   client: Pick<VolumeClient, 'find' | 'open'>,

@@ -2,8 +2,8 @@
  * Keeps the project folders of running tasks up to date. A project folder is a local folder that a stack file mounts,
  * and that each deploy uploads as a "fileset" with a digest. A task gets it as a read-only copy, or merged into a
  * volume. This class tracks which version the managers want on this node, and merges a changed version into the volumes
- * of running tasks. A merge normally happens when a task starts, but after a failed deploy no task starts that could
- * restore the earlier files.
+ * of running tasks. A merge normally happens when a task starts. That is not enough after a failed deploy: the old
+ * tasks keep running, so no task start would restore their earlier files.
  */
 import { parseTime, type Cancel, type Clock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -28,13 +28,18 @@ interface DesiredFilesOptions {
   /** Returns the task's own folder. */
   getTaskFolder: (task: Task) => string;
   engine: Pick<VolumeEngine, 'findVolume'>;
+  /** Merges uploaded files into volumes. */
   volumes: SeededVolumeManager;
+  /** Reports ongoing problems of this node to the managers. An empty error message clears a problem. */
   faults?: FaultTracker | undefined;
   clock: Clock;
   log: Log;
 }
 
 const OUTDATED_FILES_FAULT = createRetryingFault('daemon_failing', 'running tasks there keep outdated project files');
+/**
+ * `folders` has the desired versions of folders that are merged into volumes, and `copies` those of read-only copies.
+ */
 const NO_VERSIONS: ProjectVersions = { folders: [], copies: [] };
 
 export class DesiredProjectFiles {

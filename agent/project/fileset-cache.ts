@@ -33,8 +33,8 @@ export class FilesetCache {
   }
 
   /**
-   * Downloads the fileset if necessary, and passes it to `use`. A hard link in the task's folder serves as a reference
-   * count. Throws FILESET_MISSING, FILESET_UNREACHABLE.
+   * Downloads the fileset if necessary, and passes it to `use`. The cached file is hard-linked into the task's folder,
+   * so its link count shows whether any task still uses it. Throws FILESET_MISSING, FILESET_UNREACHABLE.
    */
   async read<Result>(
     fileset: FilesetRef,

@@ -1,11 +1,11 @@
 /**
- * Provides the project mounts of this node's tasks: relative bind mounts of a stack file, whose files the cluster
- * distributes. A read-only mount becomes a private copy of the files for each task. A writable mount becomes a volume
- * into which the files are merged ("seeded").
+ * Provides the "project mounts" of this node's tasks. Those are a stack file's bind mounts with a relative source, such
+ * as `./conf`. The source is in the project, the folder of the stack file, and the cluster distributes its files as an
+ * archive (a "fileset"). A read-only mount becomes a private copy of the files for each task. A writable mount becomes
+ * a volume into which the files are merged. A mount's "seed" is the version of the files that it should have.
  *
- * A mount's files arrive as an archive (a "fileset"), and its "seed" is the version that it should have. In a
- * `ProjectMount`, an empty `volume` means a read-only copy, an empty `file` means a whole folder, and an empty `digest`
- * means that there are no files. This class owns a folder with the cache of filesets and a subfolder for each task.
+ * In a `ProjectMount`, an empty `volume` means a read-only copy, an empty `file` means a whole folder, and an empty
+ * `digest` means that there are no files.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
@@ -64,6 +64,7 @@ interface ProjectMountManagerOptions {
 
 type HostInfo = Pick<EngineInfo, 'apiVersion' | 'containerRoot'>;
 
+/** Owns a folder on the host, with the cache of filesets and a subfolder for each task. */
 export class ProjectMountManager {
   readonly desiredFiles: DesiredProjectFiles;
   readonly #options: ProjectMountManagerOptions;

@@ -1,5 +1,6 @@
 /**
- * Reads and writes below a folder in which containers may write at the same time. A path is resolved component by
+ * Reads and writes files below a folder in which containers may write at the same time. A container could replace a
+ * subfolder with a symbolic link, to make the agent access other files of the host. So a path is resolved component by
  * component through open folder handles, and never through a symbolic link. Node.js has no openat(2), so /proc/self/fd
  * is used instead.
  */
@@ -112,7 +113,10 @@ export class SafeTree {
     };
   }
 
-  /** Creates or replaces an entry. A reader sees either the old file or the new file. */
+  /**
+   * Creates or replaces the file, folder or symbolic link that `entry` describes. A reader sees either the old file or
+   * the new file.
+   */
   async put(
     path: string,
     entry: ManifestEntry,

@@ -1,9 +1,11 @@
 /**
- * Reads and writes a volume's seed record. A deploy can fill ("seed") a volume with local files of the stack's project,
- * and later merge new versions into it. The record lists the files that were last written (`base`), and those of them
- * whose content a task wrote first (`taskPaths`). It is a file beside the volume's data folder, where no container sees
- * it, and is valid only for the data folder that it was written for. It goes along when the volume is moved to another
- * node or backed up.
+ * Reads and writes a volume's seed record. A deploy can fill ("seed") a volume with files from the stack's directory on
+ * the user's machine, and later merge new versions of these files into the volume. The record lists the files as they
+ * were last deployed (`base`), and the files among them whose content a task had written before a deploy did
+ * (`taskPaths`).
+ *
+ * The record is a file beside the volume's data folder, where no container sees it. It is valid only for the data
+ * folder that it was written for, and is included when the volume is moved to another node or backed up.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { open, rename, writeFile } from 'node:fs/promises';
@@ -23,7 +25,7 @@ export interface SeedRecord extends MergeBase, Pick<MergeInput, 'replaced'> {
    * complete, so no task has run yet.
    */
   digest: string;
-  /** Whether the last merge had no conflicts, so that `base` is the manifest of its fileset. */
+  /** Whether the last merge had no conflicts. If so, `base` lists exactly the files of the version `digest`. */
   isSettled: boolean;
   /** Whether a task has written to the volume, or the volume had data before. */
   isWritten: boolean;

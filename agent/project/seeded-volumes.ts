@@ -1,11 +1,11 @@
 /**
- * Manages seeded volumes: the volumes behind a stack's writable mounts of local ("project") files. Such a volume is
- * first filled with those files. Later versions (each a "fileset" with a digest) are merged in without overwriting what
- * tasks have written.
+ * Manages seeded volumes. When a Compose file has a writable bind mount of files beside it (the "project's" files), the
+ * deploy uploads those files, and tasks mount a volume that is first filled with them. Later uploads (each a "fileset"
+ * with a digest) are merged in without overwriting what tasks have written. "Data" here means what tasks have written.
  *
- * Each volume has a seed record. In it, `base` lists the files that were last written, `taskPaths` those whose content
- * a task wrote first, and `pending` the merge steps that are not done yet. `isSettled` means that the last merge had no
- * conflicts, and an empty `digest` that the first fill is not complete.
+ * Each volume has a seed record. In it, `base` lists the uploaded files that were last written, `taskPaths` those whose
+ * content a task wrote first, and `pending` the merge steps that are not done yet. `isSettled` means that the last
+ * merge had no conflicts, and an empty `digest` that the first fill is not complete.
  */
 import { syncToDisk, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -47,7 +47,10 @@ export interface VolumeSeed {
 }
 
 interface MergeOptions {
-  /** Called only for the first fill. Undefined if no task is starting. Then only a changed version is merged. */
+  /**
+   * Returns the owner for the files of the first fill. Undefined if no task is starting: an empty volume is then not
+   * filled, and a filled one is merged only if the version has changed.
+   */
   getOwner?: () => Promise<FileOwnerIds>;
   /** The paths in the volume that running tasks mount individually, as subpaths. */
   mounted?: ReadonlySet<string>;
@@ -61,7 +64,8 @@ interface UpcomingContent {
 }
 
 function needsMerge({ digest, isData, isFirst }: VolumeSeed, record: SeedRecord | undefined): boolean {
-  // A version without files is merged only to remove the files of a folder's first version again, in a rollback.
+  // A version without files is normally not merged. The exception is a rollback to it, which must remove the files that
+  // a later version has added.
   if (digest === '' || (isData && (isFirst || !hasFiles(record?.base ?? EMPTY_MANIFEST)))) return false;
   return !(record?.digest === digest && record.isSettled);
 }
@@ -79,8 +83,8 @@ export class SeededVolumeManager {
   }
 
   /**
-   * Downloads the files, and reserves an empty volume for its first fill. After that, `prepare` can add what the
-   * creation of a container needs, which would otherwise count as data.
+   * Downloads the files, and reserves an empty volume for its first fill. Then calls `prepare`, which may add what
+   * Docker needs to create the container. Without the reservation, those additions would be mistaken for data.
    */
   reserve(
     volume: EngineVolume,
@@ -103,8 +107,8 @@ export class SeededVolumeManager {
       if (record?.digest === '') return getOwner && this.#fill(volume, tree, seed, await getOwner());
       if (!needsMerge(seed, record) || (!getOwner && record?.digest === digest)) return;
       await seed.read(async (fileset) => {
-        // The data came from a volume copy, or from a backup without a record. Leave it unchanged, and record the new
-        // version's files as its `base`.
+        // The volume has data but no record, because it was copied, or restored from a backup that had none. Leave it
+        // unchanged, and record the new version's files as its `base`.
         if (!record)
           return writeSeed(volume, {
             ...UNFILLED_RECORD,
@@ -182,6 +186,7 @@ export class SeededVolumeManager {
     });
   }
 
+  /** The handlers for the managers' requests about these volumes. */
   get calls(): NodeCallHandlers<keyof ProjectCalls> {
     const { engine } = this.#volumeGuard;
     return {

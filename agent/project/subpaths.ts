@@ -2,7 +2,8 @@
  * Mounts a single file or folder (a subpath) of a volume that holds files uploaded with a stack. Engines before API
  * 1.45 do not support subpaths, so they get a bind mount instead. A task could replace the bind mount's source with a
  * symbolic link to a path on the host, so a file is mounted through a hard link that no container can reach. A folder
- * can only be checked just before the start.
+ * cannot be hard-linked, so it is only checked just before the container starts. `SafeTree` accesses a volume's files
+ * without following symbolic links.
  */
 import { createHash } from 'node:crypto';
 import { lstat, mkdir, rename, rm, writeFile } from 'node:fs/promises';
@@ -16,10 +17,12 @@ import type { Mount } from '../../proto/types.js';
 import type { SafeTree } from './safe-tree.js';
 import { getSiblingPath } from './seed-record.js';
 
+/** The first version of the Engine API with volume subpaths. */
 export const SUBPATHS_SINCE = '1.45';
 
 export const getSubpath = ({ volume_options }: Mount): string => volume_options?.subpath ?? '';
 
+/** The link is beside the volume's data folder, where containers cannot see it. */
 const getHardLinkPath = (volume: EngineVolume, subpath: string): string =>
   getSiblingPath(volume, `swarm-links/${createHash('sha256').update(subpath).digest('hex')}`);
 
@@ -35,7 +38,10 @@ export async function ensureFile(tree: SafeTree, path: string): Promise<void> {
   if (!(await tree.stat(path))) await tree.put(path, { kind: 'file', mode: 0o644, size: 0, hash: '', isBinary: false });
 }
 
-/** Returns the bind mount that replaces a subpath mount. */
+/**
+ * Returns the bind mount that replaces a subpath mount. For a file, its source is an empty file until `pinBindSource`
+ * replaces that with the hard link.
+ */
 export async function toBindMount(mount: Mount, volume: EngineVolume, isFile: boolean): Promise<Mount> {
   const source = isFile ? getHardLinkPath(volume, getSubpath(mount)) : join(volume.Mountpoint, getSubpath(mount));
   if (isFile) {

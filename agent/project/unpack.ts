@@ -1,6 +1,7 @@
 /**
- * Writes the files that were uploaded with a stack into a folder, either all at once or as the steps of a merge with an
- * earlier version. A fileset is the packed content of one mounted file or folder, and its manifest lists its paths.
+ * Writes files that a deploy has uploaded with a stack into a folder on this node: either all at once, or as steps that
+ * merge them with an earlier version. A fileset is the packed content of one mounted file or folder, and its manifest
+ * lists its paths. `tree` is the target folder, and `time` the modification time that written files get.
  */
 import { buffer } from 'node:stream/consumers';
 import type { Millis } from '../../lib/clock.js';
@@ -42,7 +43,10 @@ export async function applyMergeSteps(
   }
 }
 
-/** Sets the modification time `time` on the files that still have the time of the previous merge. */
+/**
+ * Sets the modification time `time` on those files of the manifest that still have `previousTime`, the time of the
+ * previous merge. If `previousTime` is undefined, all of them get it.
+ */
 export async function updateFileTimes(
   tree: SafeTree,
   base: FilesetManifest,

@@ -12,7 +12,10 @@ import type { Log } from '../../lib/log.js';
 import { mayBeReproducible } from '../../model/project/mounts.js';
 import type { Task } from '../../proto/types.js';
 
-/** A large folder is checked less often, so that checking takes no more than a hundredth of the time. */
+/**
+ * The delay between two checks is at least this many times the duration of a check. So a large folder is checked less
+ * often.
+ */
 const DELAY_FACTOR = 100;
 
 interface WriteWatcherDeps {
@@ -35,7 +38,10 @@ export class VolumeWriteWatcher {
     this.#worker = new BackgroundWorker({ clock: deps.clock, run: () => this.#run() });
   }
 
-  /** Idempotent. */
+  /**
+   * Starts polling; further calls change nothing. `seed_watch_ms` is the usual polling interval, and the first check
+   * comes sooner.
+   */
   start(task: Task): void {
     if (!this.#hasUnwrittenVolumes(task)) return;
     this.#task ??= task;
@@ -46,7 +52,8 @@ export class VolumeWriteWatcher {
   }
 
   /**
-   * Only logs a failure. The next check, or the managers' next listing of this node's volumes, finds the write later.
+   * Checks the volumes once. If that fails, the error is only logged: the next check, or the managers' next listing of
+   * this node's volumes, finds the write later.
    */
   async check(task: Task): Promise<void> {
     if (!this.#hasUnwrittenVolumes(task)) return;
@@ -65,6 +72,10 @@ export class VolumeWriteWatcher {
   #hasUnwrittenVolumes({ spec }: Task): boolean {
     return spec.container_spec.project_mounts.filter(mayBeReproducible).length > this.#writtenCount;
   }
+  /**
+   * Checks the volumes, and returns the delay until the next check (at most `volume_watch_ms`), or 'idle' to stop
+   * polling once all volumes have been written to.
+   */
   async #run(): Promise<NextRun> {
     const { clock } = this.#deps;
     const task = must(this.#task, 'the task of a watch that has begun');

@@ -56,8 +56,9 @@ export interface ReadinessCheckerDeps {
 }
 
 /**
- * An update waits for each task's first successful check. So until then, the delay between checks is a share of the
- * time since the start, within bounds.
+ * A rolling update waits for each task's first successful check, so a starting task is checked more often than its
+ * interval says. The delay between those checks is a fraction of the time since the start, between `least` and `most`
+ * milliseconds.
  */
 const STARTUP_DELAY = { share: 0.1, least: 100, most: 1_000 };
 const computeStartupDelay = (elapsed: Millis): Millis =>
@@ -120,6 +121,7 @@ export class ReadinessChecker {
     for (let before = initial; !signal.aborted;) {
       const startedAt = clock.monotonic();
       let result = await runWithTimeout(clock, timeout, probe);
+      /** A result that is an object describes a failure. */
       const isFailedCommand = before.isReady && typeof result === 'object' && check.command.length > 0;
       if (isFailedCommand && !signal.aborted && (await this.#hasRuntimeStalled(startedAt))) result = undefined;
       if (signal.aborted) return;
@@ -140,7 +142,8 @@ export class ReadinessChecker {
 }
 
 /**
- * `why` is the reason for not being ready. `overdue` is set if the task has not become ready within its start period.
+ * Whether the status differs in a way that must be reported. `why` is the reason for not being ready. `overdue` is set
+ * if the task has not become ready within its start period.
  */
 const hasChanged = (a: ReadinessStatus, b: ReadinessStatus): boolean =>
   a.isReady !== b.isReady || a.why !== b.why || (a.overdue === undefined) !== (b.overdue === undefined);

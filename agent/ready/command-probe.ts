@@ -9,8 +9,9 @@ import type { ReadinessProbe, ProbeTarget } from './checker.js';
 import type { ReadinessProbeResult } from './readiness.js';
 
 /**
- * A command that times out is killed. If it survives that, no further command is started while it runs. The probe
- * resolves to undefined if the engine is unavailable, since that says nothing about the task.
+ * Returns a probe that runs the command once per call. The caller aborts `signal` when the check times out, which kills
+ * the command. If the command survives that, later calls fail without starting another one until it has ended. The
+ * probe resolves to undefined if the engine is unavailable, since that says nothing about the task.
  */
 export function createCommandProbe(
   deps: ExecDeps,

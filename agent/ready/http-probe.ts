@@ -1,6 +1,7 @@
 /**
  * Checks a task's readiness with an HTTP GET request. The request comes from this host, so the image needs no HTTP
- * client.
+ * client. A failed check reports the start of the response body, at most `ready_said_bytes_max` bytes, after `redact`
+ * has hidden the task's secret values.
  */
 import { get, type IncomingMessage } from 'node:http';
 import { truncateToBytes } from '../../lib/truncate.js';
@@ -15,7 +16,7 @@ import type { ReadinessProbeResult } from './readiness.js';
 export const createHttpProbe =
   ({ check: { path, port, timeout }, addresses }: ProbeTarget, redact: TextRedactor): ReadinessProbe =>
   async (signal) => {
-    // Leave out the path: it may contain a token, and everybody who may list tasks can read the failure.
+    // Leave out the URL path: it may contain a token, and everybody who may list tasks can read the failure.
     const requestLabel = `GET on port ${port}`;
     let reason = 'the task has no address';
     // A program may listen on only one of its addresses, such as that of its host name.

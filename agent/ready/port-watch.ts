@@ -59,6 +59,10 @@ export class RoutedPortWatcher {
     await this.#loop;
   }
 
+  /**
+   * Probes until all routed ports are open. Once one port is open, the task waits only a limited time for the others,
+   * so that one dead route does not take down the rest.
+   */
   async #run(pid: number): Promise<void> {
     const { clock, probes } = this.#deps;
     const { signal } = this.#stopController;

@@ -12,7 +12,7 @@ import type { ReadinessCheckerDeps } from './checker.js';
 
 /**
  * Returns the `ports` that accept a connection on the task's address in the ingress network, which is where the proxies
- * connect. That is the last of the task's networks.
+ * connect. The ingress network is the last of the task's networks.
  */
 export async function findOpenPorts(
   { probes, clock }: ReadinessCheckerDeps,
@@ -41,6 +41,10 @@ export const computePortPollDelay = (age: Millis): Millis => Math.min(Math.max(a
 
 const PORTS_NAMED_MAX = 5;
 
+/**
+ * Returns the message for a routed port that accepts no connections. `listeners` are the addresses on which the task
+ * listens.
+ */
 export function explainClosedPort(port: number, listeners: readonly HostPort[]): string {
   const message = `routed port ${port} accepts no connections`;
   const hosts = listeners.filter((listener) => listener.port === port).map(({ host }) => host);

@@ -1,6 +1,8 @@
 /**
- * The probes with which a real host checks its containers. The code for readiness checks is loaded when the first task
- * needs it.
+ * Creates the probes with which the agent checks its containers on a real host (tests use fakes). A readiness check
+ * with a URL `path` sends an HTTP request; one without runs a command in the container. The code for these checks is
+ * loaded when the first task needs it. `unit` is the engine's unit in the init system, if known. Its `guard` refuses
+ * requests while the engine is stopping or stopped.
  */
 import { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';

@@ -1,11 +1,11 @@
 /**
- * Runs "quick checks": a few extra runs of a new task's checks, ahead of their regular interval. The checks at the
- * start let the task serve before the engine's first health check. One more check after the task's first seconds of
- * running (its "trial") lets a deploy finish before the update's monitor period is over.
+ * Runs "quick checks": a few extra runs of a new task's health and readiness checks, ahead of their regular interval.
+ * They happen at two points. While the task starts, a passed check lets it serve before the engine's first health
+ * check. After the task's first seconds of running (its trial period), a passed check lets a deploy finish before the
+ * update's monitor period is over.
  *
- * The results go into the `QuickCheckStatus` fields of the task's status.
- * A quick check never fails a task, takes its traffic away, or counts toward the check's `retries`. After a failure,
- * only the regular checks count.
+ * The results go into the `QuickCheckStatus` fields of the task's status. A quick check never fails a task, takes its
+ * traffic away, or counts toward the check's `retries`. After a failure, only the regular checks count.
  */
 import { millisToNanos, nanosToMillis, parseTime, pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -79,7 +79,8 @@ export class QuickChecker {
   }
 
   /**
-   * Starts checking a running container, if the leader has enabled quick checks for the task. Later calls do nothing.
+   * Starts checking a running container, if the leader has enabled quick checks for the task. `task.quick_checks` is
+   * 'never', 'after_trial' (only after the trial period) or 'from_start' (during startup too). Later calls do nothing.
    */
   start(task: Task, { id, pid, health, check }: ContainerDetails, readinessTarget: ProbeTarget | undefined): void {
     if (task.quick_checks === 'never' || this.#targets || this.#runningSince !== undefined) return;
@@ -134,7 +135,10 @@ export class QuickChecker {
     this.#status = { ...this.#status, passed_quick_checks: true };
     this.#onChange();
   }
-  /** Runs one check, and returns whether it has passed. Skips the check if the signal is aborted while it is queued. */
+  /**
+   * Runs one check, and returns whether it has passed. An HTTP check (one with a `path`) runs at once. Other checks
+   * queue in the node's concurrency limiter, and are skipped if the signal is aborted meanwhile.
+   */
   async #runCheck(target: ProbeTarget, signal: AbortSignal): Promise<boolean> {
     const { probes, clock, checkGate } = this.#deps;
     const timeout = { ms: nanosToMillis(target.check.timeout), signal: this.#killController.signal };

@@ -38,7 +38,10 @@ export interface ReadinessState extends ReadinessStatus {
   reported: { how: string; at: Millis };
 }
 
-/** Continues from the task's last status, so that a restart of the daemon changes nothing. */
+/**
+ * Builds the initial state from the task's last status, so that a restart of the daemon does not change the task's
+ * readiness.
+ */
 export function restoreReadiness(status: TaskStatus, now: Millis): ReadinessState {
   const isReady = isRunningAndReady({ status });
   const why = getTaskReason(status) === 'not_ready' ? status.err : '';

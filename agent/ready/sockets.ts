@@ -4,7 +4,9 @@ import { connect } from 'node:net';
 import type { HostPort } from '../../proto/rpc/address.js';
 import { parseListeners, parseQueuedConnections, type QueuedConnection } from '../../proto/rpc/tcp-table.js';
 
-/** The engine's name server, which listens in each container. */
+/**
+ * The address of Docker's embedded DNS server. It listens in each container, so its ports are not the application's.
+ */
 const ENGINE_RESOLVER = '127.0.0.11';
 
 export function acceptsConnections(to: HostPort, signal: AbortSignal): Promise<boolean> {

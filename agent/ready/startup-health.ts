@@ -1,7 +1,9 @@
 /**
- * Tracks a starting container until its health check passes for the first time. Until then, the agent may override the
- * health that the engine reports: the managers may have granted the task time beyond its start period
- * (`extra_start_time`), and an old engine applies no start interval, so the agent runs the check itself.
+ * Tracks a starting container until its health check passes for the first time. Until then, the agent overrides the
+ * health that the engine reports in two cases:
+ * - The managers have granted the task time beyond the check's start period (`extra_start_time`). While that time
+ *   lasts, "unhealthy" counts as "starting".
+ * - An old engine does not support the check's `start_interval`, so the agent runs the frequent early checks itself.
  *
  * This class only computes the container's effective health. The caller reports the task's status, or stops the task.
  */
@@ -110,7 +112,8 @@ export class StartupHealthTracker {
       signal,
     };
     const isStarting = (): boolean => this.#phase.is === 'starting' && !signal.aborted;
-    // Unless the user has set a start interval, wait until the program listens, since an early check can do harm.
+    // Unless the user has set a start interval, wait until the program listens on a port, since an early check can do
+    // harm.
     const listenTimeout = { ms: limits.listener_wait_ms, signal };
     const listening =
       configuredInterval > 0

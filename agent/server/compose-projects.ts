@@ -1,6 +1,6 @@
 /**
- * Reports the Docker Compose projects on this node's engine to the managers, so that a deploy's plan can warn about
- * them. Changes nothing.
+ * Reports the Docker Compose projects on this node's engine to the managers, so that the preview of a stack deploy (its
+ * plan) can warn about them. Changes nothing.
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
@@ -36,6 +36,7 @@ export function createComposeHandlers(engine: Pick<EngineClient, 'get'>): NodeCa
         engine.get<{ Volumes: EngineVolume[] | null }>('/volumes', { filters: { driver: ['local'] } }),
       ]);
       const volumes = Volumes ?? [];
+      /** Leaves out the containers that this orchestrator has created. */
       const foreign = containers.filter((container) => classifyOwnContainer(container) === undefined);
       return {
         projects: groupIntoProjects(foreign, volumes),

@@ -1,7 +1,7 @@
 /**
- * Ensures that the name of an image that a deploy has built matches its content on this node. Such a name is derived
- * from a digest of the content (model/image/built.ts), so image archives are verified on their way to the engine, and
- * managers can ask for the content digests of an image.
+ * Guards against a built image whose name does not match its content. When a deploy builds an image, it derives the
+ * image's name from a digest of the content (model/image/built.ts). So this node verifies image archives on their way
+ * to its engine, and computes the content digests of a local image when a manager asks for them.
  */
 import type { Readable } from 'node:stream';
 import type { EngineClient } from '../../engine/client.js';
@@ -15,8 +15,8 @@ import { checkBuiltName } from '../../model/image/built.js';
 
 /**
  * Returns the archive stream to pass to the engine. The stream fails with IMAGE_NOT_AS_NAMED if a name does not match.
- * For a multi-platform image, `variants` has the image names of the single platforms, separated by commas. The sender
- * is a manager (`isTrusted`), so names that cannot be verified are accepted.
+ * For a multi-platform image, `platformImageNames` has the image names of the single platforms, separated by commas.
+ * The sender is a manager (`isTrusted`), so names that cannot be verified are accepted.
  */
 export const verifyImageArchive = (archive: Readable, variants: string | null): Readable =>
   inspectArchiveInTransit(archive, {
@@ -29,6 +29,7 @@ export const verifyImageArchive = (archive: Readable, variants: string | null): 
     },
   });
 
+/** Computes and caches the content digests of the engine's images. */
 export class ImageDigestCache {
   readonly #engine: Pick<EngineClient, 'stream'>;
   readonly #log: Log;

@@ -126,6 +126,10 @@ export class NodeServer {
     for (const stream of this.#streams) stream.destroy();
   }
 
+  /**
+   * Serves an RPC call, or authorizes a Docker API request and answers it, mostly by forwarding it to the engine. An
+   * uploaded image archive is verified on its way, unless the query has the flag `checked`.
+   */
   async #handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { engine, calls, builtImages, clock } = this.#options;
     const call = getCallName(request);
@@ -133,6 +137,7 @@ export class NodeServer {
     const { apiVersion, url, path, query } = await this.#authorize(request);
     const translate =
       request.method === 'GET' ? TRANSLATED_PATHS.find(([pattern]) => pattern.test(path))?.[1] : undefined;
+    /** Passes the request to the engine, and its response back, unchanged. */
     const forward = async () => engine.forward(request, response, await engine.buildVersionedPath(url, apiVersion));
     const [, volume] = VOLUME_ARCHIVE_PATH.exec(path) ?? [];
     if (volume !== undefined) return this.#copyVolume(volume, query, request, response);
@@ -218,7 +223,7 @@ export class NodeServer {
   async #findExecContainer(exec: string): Promise<string> {
     const { client } = this.#options.engine;
     const instance = await client.find<{ ContainerID: string }>(`/exec/${encodeURIComponent(exec)}/json`);
-    return instance?.ContainerID ?? exec; // engines forget an exec instance soon after its end
+    return instance?.ContainerID ?? exec; // a forgotten exec id fails the container check
   }
 
   #sendError(response: ServerResponse, error: unknown): void {

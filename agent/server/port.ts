@@ -17,12 +17,13 @@ interface PortForwardRequest {
   port: number;
   /** The client's connection, which will be upgraded. */
   stream: Duplex;
+  /** The bytes that the client has already sent after its HTTP headers. */
   head: Buffer;
 }
 
 /**
  * Connects the client to the port. After the 101 response, bytes flow both ways, and each side closes its half
- * separately. Throws PORT_SILENT, CONTAINER_NOT_FOUND.
+ * separately. Throws CONTAINER_NOT_FOUND, or PORT_SILENT if no address of the container accepts the connection.
  */
 export async function connectToPort({ engine, container, port, stream, head }: PortForwardRequest): Promise<void> {
   const inspected = await engine.find<InspectedContainer>(`/containers/${container}/json`);

@@ -7,8 +7,9 @@ import { isImmutableImage, isRegistryUnreachable, withoutDigest, type ImagePulle
 import type { NodeCallHandlers } from './calls.js';
 
 /**
- * The call succeeds in the same cases in which creating the task's container would find an image (task/create.ts).
- * `login` has the registry credentials. With `tagAs`, the image also gets that name.
+ * Returns the handler of the managers' call `image-prepare`. Like the creation of a task's container, the call accepts
+ * a local image if the pull finds none: either the same image, or, if the registry is unreachable, the same name
+ * without its digest. `login` has the registry credentials. With `tagAs`, the image is also tagged with that name.
  */
 export function createImageHandlers(
   engine: Pick<EngineClient, 'find' | 'post'>,

@@ -1,6 +1,7 @@
 /**
- * Finds the layers of an image that this node's engine already has, so that a manager can skip them in an upload. Also
- * removes "partial" images, which only served to hold such layers.
+ * Finds the layers of an image that this node's engine already has, so that a manager can skip them when it uploads the
+ * image. Also removes "partial" images, which have only the first layers of an image, and only served to keep these
+ * layers in the engine.
  */
 import type { EngineClient } from '../../engine/client.js';
 import type { InspectedImage } from '../../engine/images/platforms.js';
@@ -12,9 +13,10 @@ import type { BuiltImageCleaner } from '../disk/built-images.js';
 import type { NodeCallHandlers } from './calls.js';
 
 /**
- * `image-layers` returns the local image that shares the most leading layers with the request, and as `present` their
- * number. `partial` names the partial images that consist only of such layers. With `stacks`, only the images of those
- * stacks are considered.
+ * Returns the handlers of the manager's two calls. `image-layers` finds the local image that shares the most leading
+ * layers with the requested image, and returns it with the number of these layers (`present`). Its result `partial`
+ * names the partial images that consist only of layers of the requested image. If the request has `stacks` (those that
+ * the user may deploy), only images built for these stacks are considered.
  */
 export function createLayerHandlers(
   engine: Pick<EngineClient, 'find'> & ImageRemover,

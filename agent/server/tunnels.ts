@@ -44,6 +44,7 @@ export interface NodeTunnelsOptions {
   identity: LiveIdentity;
   /** Address of the container engine. */
   engine: string;
+  /** Rejects while no request may be sent to the engine, e.g. because it was stopped on purpose. */
   guard?: EngineGuard | undefined;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
@@ -52,7 +53,7 @@ export interface NodeTunnelsOptions {
    * Where this node keeps the files that were uploaded with a stack for its tasks' mounts, and how it downloads them.
    */
   projectFiles: { folder: string; fetch: FetchFileset; faults?: FaultTracker | undefined };
-  /** Calls that other parts of the agent serve. */
+  /** Handlers for the managers' calls that other parts of the agent serve. */
   calls?: Partial<NodeCallHandlers>;
   /** Called before a manager learns that its request has removed a volume. */
   onVolumeRemoved?: (() => Promise<void>) | undefined;
@@ -67,16 +68,19 @@ export interface NodeTunnelsOptions {
 }
 
 export class NodeTunnels {
+  /** Applies the driver options of the volumes that tasks mount. */
   readonly driverOptions: VolumeDriverReconciler;
   /** Keeps anonymous volumes with data for a while after their container is removed. */
   readonly keptVolumes: VolumeRetainer;
   readonly anonymousVolumes: AnonymousVolumeScanner;
+  /** Provides the tasks' mounts of files that were uploaded with their stack. */
   readonly projectMounts: ProjectMountManager;
-  /** Gives the volume of a PostgreSQL standby, which was cloned from its primary, to the user of its container. */
+  /** Makes the user of a PostgreSQL standby's container the owner of its volume, which was cloned from the primary. */
   readonly chownClone: ChownClone;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
   readonly #volumes: VolumeArchiveService;
+  /** Manages temporary volumes, which receive data before it replaces that of a real volume. */
   readonly #staging: StagingVolumeManager;
   readonly #sender: VolumeSender;
   readonly #backups: BackupService;

@@ -7,18 +7,21 @@ interface WaitingCall {
 }
 
 /**
- * Limits the number of concurrent calls to the engine. Further calls wait in order of arrival, urgent calls first. A
- * call that takes long gives up its slot: it is not loading the engine, but waiting, perhaps for minutes, for something
- * else, such as the server of a volume.
- *
- * Calls that share a CPU core all finish late, so a second limit allows one call per core. That limit is suspended
- * while a call with a slot is older than `task_start_busy_ms`, since a few hung calls would otherwise block all others.
+ * Limits the number of concurrent calls to the container engine. Further calls wait in order of arrival, urgent calls
+ * first. There are two limits:
+ * - At most `maxCalls` calls run at once. A call stops counting after `task_start_usual_ms`: by then it no longer loads
+ *   the engine, but waits, perhaps for minutes, for something else, such as the server of a volume.
+ * - At most one call runs per CPU core, because calls that share a core all finish late. This limit is suspended while
+ *   a counted call is older than `task_start_busy_ms`, since a few hung calls would otherwise block all others.
  */
 export class ConcurrencyLimiter {
   readonly #slots: number;
   readonly #clock: Clock;
   readonly #countCores: () => number;
-  /** The calls that count toward the limit of slots, and toward the limit of cores. */
+  /**
+   * The calls that count toward `maxCalls`, and those among them that are recent enough to count toward the limit per
+   * core.
+   */
   readonly #slotHolders = new Set<symbol>();
   readonly #coreHolders = new Set<symbol>();
   readonly #queue: WaitingCall[] = [];

@@ -1,8 +1,9 @@
 /**
  * Enforces the restrictions of the role `deploy`, whose users may deploy stacks but must not gain control of a host. A
  * task of a service that such a user has deployed is "confined": `task.confinement` names the user (`holder`), and the
- * volumes that an administrator has allowed. The managers have checked the user's request, but they do not know this
- * engine's volumes, and a task may also arise without a request, as in a rollback.
+ * volumes that an administrator has allowed. The managers have already checked the user's request. The agent checks
+ * again, because the managers do not know this engine's volumes, and because a task may be created without a request,
+ * as in a rollback.
  */
 import { swarmError } from '../../lib/errors.js';
 import { listServiceViolations, explainVolumeDriverRefusal } from '../../model/access/confinement.js';

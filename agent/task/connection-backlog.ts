@@ -12,8 +12,9 @@ import type { ReadinessCheckerDeps } from '../ready/checker.js';
 const POLL_PERIOD: Millis = 100;
 
 /**
- * Resolves when no connection is queued, when the program makes no progress, or after the time limit. Later requests on
- * accepted connections do not count, because their clients may never pause.
+ * Resolves when no connection is queued, when the program makes no progress, or after the time limit. It does not wait
+ * for requests that arrive later on connections that are already accepted, because their clients may never stop
+ * sending.
  */
 export async function waitForBacklog(
   deps: ReadinessCheckerDeps & { log: Log },
@@ -21,7 +22,8 @@ export async function waitForBacklog(
   pid: number,
 ): Promise<void> {
   const { probes, clock, log } = deps;
-  // In the host's network, the sockets of all programs are in one table.
+  // A task in the host's network shares its socket table with all programs of the host, so its own queue cannot be told
+  // apart.
   if (task.spec.networks.some(({ target }) => target === 'host')) return;
   let queued = await probes.listQueuedConnections(pid);
   if (queued.length === 0) return;

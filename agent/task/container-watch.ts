@@ -30,19 +30,25 @@ export interface ContainerWatch {
   readonly exitCode: number | undefined;
   /** How long the engine took to answer the last inspection of the container. */
   readonly answeredIn: Millis;
-  /** Who is assumed to have sent the next signal that the engine reports, since its events do not say. */
+  /**
+   * Who is assumed to have sent the next signal that the engine reports, since its events do not say: the agent
+   * ('ours'), or somebody else ('foreign').
+   */
   readonly nextSignal: 'ours' | 'foreign';
   /**
-   * Whether somebody other than the agent may have stopped the container, and so may start it again, as `docker
+   * Tracks whether somebody other than the agent may have stopped the container, and so may start it again, as `docker
    * restart` does.
    */
   readonly outsideStop: OutsideStop;
-  /** `permanent` means that the engine refuses to change the container's restart policy. */
+  /**
+   * Whether the agent can remove the container's restart policy. `permanent` means that the engine has refused to
+   * change it.
+   */
   readonly restartPolicy: 'removable' | 'permanent';
 }
 
 export type ContainerWatchEvent =
-  /** An event says that the container has changed. */
+  /** The engine has sent an event that says that the container has changed. */
   | { is: 'hint'; exitCode: number | undefined }
   | { is: 'events-missed' }
   | { is: 'signal'; signal: number | undefined }
@@ -55,7 +61,10 @@ export type ContainerWatchEvent =
   | { is: 'stop-sent' }
   | { is: 'stop-answered'; wasRunning: boolean }
   | { is: 'policy-change-refused' }
-  /** A call of the runner, or the time that it waited, may have changed the container. */
+  /**
+   * The last inspection is outdated: the runner has called the engine or has waited, and the container may have changed
+   * meanwhile.
+   */
   | { is: 'outdated' }
   | { is: 'removed' }
   | { is: 'not-found' };
@@ -86,7 +95,7 @@ export function applyWatchEvent(watch: ContainerWatch, event: ContainerWatchEven
     case 'events-missed':
       return { ...watch, isStale: true, outsideStop: onEventsMissed(watch.outsideStop) };
     case 'signal':
-      if (event.signal === SIGKILL) return watch; // `docker kill` or a grace timeout: it begins no stop
+      if (event.signal === SIGKILL) return watch; // no graceful stop begins with SIGKILL
       if (watch.nextSignal === 'ours') return { ...watch, nextSignal: 'foreign' };
       return { ...watch, outsideStop: onOutsideSignal(watch.outsideStop) };
     case 'between-steps':
@@ -167,8 +176,8 @@ export const hasRemovablePolicy = (watch: ContainerWatch): boolean =>
   getLastSeenContainer(watch)?.hasRestartPolicy === true && watch.restartPolicy === 'removable';
 
 /**
- * Returns how much longer somebody else may restart the exited container, as with `docker restart`. Returns 0 if its
- * exit is final, or it has not exited.
+ * Returns how much longer the exited container may still come back (until `returnsUntil`), because its stop may be the
+ * first half of somebody's `docker restart`. Returns 0 if its exit is final, or it has not exited.
  */
 export function getRemainingRestartWindow(watch: ContainerWatch, monotonic: Millis): Millis {
   const { outsideStop } = watch;

@@ -8,6 +8,7 @@ import { createTaskContainer, type ContainerCreationDeps, type CreatedTaskContai
  * the image from another node when this node cannot pull it.
  */
 export class ImageCopyWaiter {
+  /** Set by the first failed pull, and thrown again in place of any further pull. */
   #awaitedError: SwarmError | undefined;
 
   /**
@@ -20,8 +21,9 @@ export class ImageCopyWaiter {
   }
 
   /**
-   * Pulls only until the first failure, since registries lock accounts after many failed logins. Waiting for a copy is
-   * preferred to the node's own image with the same tag, which may be another version.
+   * Pulls only until the first failure, since registries lock accounts after many failed logins. After that failure,
+   * the task waits for the copy even if the node has an image with the same tag, because that image may be another
+   * version.
    */
   async #pullOnce({ images }: ContainerCreationDeps, image: string, login: string): Promise<void> {
     if (this.#awaitedError) throw this.#awaitedError;

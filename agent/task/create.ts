@@ -1,8 +1,8 @@
 /**
  * Creates a task's container, and pulls its image if necessary. A digest always means the same image, so the node pulls
  * it only if the image is missing. The image behind a tag may change, so the node pulls it each time, as Docker does.
- * If that fails, or the registry does not answer, the node uses the image that it has. An image that was copied from
- * another node can replace an image with a digest.
+ * If that fails, or the registry does not answer, the node uses the image that it has. If the node lacks an image with
+ * a digest, it can use a copy of that image from another node.
  */
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { toImageCopyName } from '../../model/image/pulled.js';
@@ -67,8 +67,8 @@ async function createWithPull(
   pull: PullFunction,
 ): Promise<CreatedTaskContainer | undefined> {
   /**
-   * 'not yet': an image with a digest is pulled only if the creation fails. An error is thrown only if the node lacks
-   * the image.
+   * An image with a tag is pulled now. One with a digest is pulled only if the creation fails ('not yet'). If
+   * `pullResult` is an error, it is thrown later, and only if the node turns out to lack the image.
    */
   const pullResult = deps.spec.never_pull
     ? createNotCopiedError(config.Image, deps)
@@ -133,7 +133,10 @@ async function createContainer(
   return { container, note: '', warning: warnings.join(' ') };
 }
 
-/** Uses the image itself, or else a copy from another node if the task expects one. */
+/**
+ * Creates the container without a pull. If the node lacks the image and the task expects a copy from another node,
+ * tries that copy, which has a different image name.
+ */
 async function createFromLocalImage(
   deps: ContainerCreationDeps,
   config: ContainerConfig,

@@ -74,7 +74,10 @@ export interface TaskRunnerHandle {
    * stays valid.
    */
   onDriverVolumes(names: string[]): void;
-  /** Checks whether the task has written to a volume that held only files uploaded with its stack. */
+  /**
+   * Checks whether the task has written to a volume that so far held only files uploaded by a deploy. Such a volume
+   * then has data that exists only on this node.
+   */
   checkForWrites(): Promise<void>;
   onReleased(): void;
 }
@@ -187,8 +190,9 @@ export class TaskEffectExecutor {
   }
 
   /**
-   * Prepares the container's files and networks, and starts it. `chownClone` gives a PostgreSQL standby's volume to the
-   * container's user.
+   * Prepares the container's files and networks, and starts it. `writeProjectFiles` writes the files that the deploy
+   * uploaded from the stack's folder. `chownClone` gives a PostgreSQL standby's volume to the container's user. The
+   * event `outdated` makes the runner inspect the container again.
    */
   async #start(id: string): Promise<void> {
     const { engine, runtime, gate, preparer } = this.#deps;

@@ -5,7 +5,10 @@ import { parseImageRegistry } from '../../model/image/reference.js';
 import { RegistryTimeoutError } from '../engine/docker-errors.js';
 import type { Engine } from '../engine/engine.js';
 
-/** How long a task waits for a registry that did not answer last time, if the node may have the image. */
+/**
+ * How long a task waits for a registry that did not answer the previous pull. The limit applies if the node may already
+ * have the image.
+ */
 const UNRESPONSIVE_REGISTRY_WAIT: Millis = 1_000;
 
 export type ImagePuller = Pick<Engine, 'pullImage'>;

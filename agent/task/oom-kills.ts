@@ -18,10 +18,10 @@ export class OomKillTracker {
   readonly #clock: Clock;
   readonly #report: (count: number) => void;
   #count: number;
-  /** By the host's clock, like the container's exit time. */
+  /** When the last OOM event arrived, by the host's wall clock, like the container's exit time. */
   #lastKillAt: Millis | undefined;
   #mayHaveMissedEvents = false;
-  /** This time and the next are monotonic. */
+  /** `#reportedAt` and `#countedAt` are monotonic times. -Infinity means never. */
   #reportedAt: Millis = -Infinity;
   #countedAt: Millis = -Infinity;
   #cancelReport: Cancel | undefined;
@@ -54,6 +54,7 @@ export class OomKillTracker {
       this.#report(this.#count);
     });
   }
+  /** Records that some events of the engine may have been missed, so that a kill may have gone unnoticed. */
   markEventsMissed(): void {
     this.#mayHaveMissedEvents = true;
   }

@@ -1,10 +1,11 @@
 /**
- * Tracks whether somebody other than the agent may have stopped a task's container, and so may start it again: `docker
- * restart` begins like `docker stop`. A pure state machine. "Watched" means that no event of the engine was missed.
+ * A pure state machine that tells whether a container's exit is final. If somebody other than the agent has stopped a
+ * task's container, it may be started again, since `docker restart` begins like `docker stop`. The agent learns of such
+ * a stop from the engine's events. The state is `watched` as long as no event was missed.
  *
- *     watched ── events were missed ──> unwatched ── seen running ──> watched
- *     watched, unwatched ── a signal from somebody else ──> signalled
- *     unwatched, signalled ── seen ended ──> ended ── seen running ──> watched
+ *      watched ── events were missed ──> unwatched ── seen running ──> watched
+ *      watched, unwatched ── a signal from somebody else ──> signalled
+ *      unwatched, signalled ── seen ended ──> ended ── seen running ──> watched
  */
 import type { Millis } from '../../lib/clock.js';
 
@@ -13,7 +14,10 @@ export type OutsideStop =
   | { readonly is: 'watched' }
   /** A signal may have been missed. */
   | { readonly is: 'unwatched' }
-  /** The container may run on for its grace period, so seeing it run does not end this state. */
+  /**
+   * Somebody else has sent the container a signal. The container may run on for its stop grace period, so seeing it run
+   * does not end this state.
+   */
   | { readonly is: 'signalled' }
   /**
    * The container has exited, but may be restarted until `returnsUntil`. That time is monotonic and set once, so
@@ -40,6 +44,7 @@ export const onSeenRunning = (state: OutsideStop): OutsideStop =>
   state.is === 'signalled' ? state : INITIAL_OUTSIDE_STOP;
 
 export interface ObservedExit {
+  /** The current time, on the monotonic clock. */
   monotonic: Millis;
   /** How long ago the container exited. Negative if the date was set back since. */
   ago: Millis;

@@ -73,8 +73,10 @@ export class PodCoordinator {
 }
 
 /**
- * To "withdraw" a task is to report that it must get no new connections, which precedes its stop. A container that is
- * 'unknown' must be inspected first.
+ * Decides a member's step from the state of its owner's namespace: wait while the namespace is `coming`, and stop when
+ * it is `ending`. Before the stop, the member is "withdrawn": it reports that it must get no new connections. Returns
+ * undefined (the ordinary step) if the container must be inspected first ('unknown'), if the engine itself restarts it
+ * (`hasRestartPolicy`), or if the task ends anyway.
  */
 function decideStepFromOwner(input: TaskStepInput, namespace: PodNamespaceState, err: string): TaskStep | undefined {
   const { state, desired, container, reason, isWithdrawn } = input;

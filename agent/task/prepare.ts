@@ -38,12 +38,15 @@ export interface TaskPreparerOptions {
   allowed: readonly string[];
   /** Returns the engine's last known info. */
   info: () => EngineInfo;
+  /** The secrets and configs that the managers have sent to this node. */
   store: Pick<DependencyStore, 'secret' | 'config'>;
+  /** Keeps each task's secrets and configs as files in memory. */
   folder: TaskFileStore;
   networks?: TaskNetworks;
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string | undefined;
   volumes?: Pick<VolumeGuard, 'check' | 'mark'> | undefined;
+  /** Returns the component that applies the driver options of the task's volumes. */
   driverOptions?: () => TaskMountResolver | undefined;
   projectMounts?: TaskProjectMounts | undefined;
   chownClone?: ChownClone | undefined;
@@ -90,6 +93,7 @@ export class TaskPreparer {
       resolveVariableValues(container_spec, this.#options.store),
     );
     const files = needsTaskFiles(container_spec) ? await this.#writeTaskFiles(task, container_spec) : [];
+    /** `network_owner` names the service whose network namespace the task joins, and is "" if the task has its own. */
     const sharedNetwork = task.spec.network_owner === '' ? undefined : createSharedNetworking(ownerContainerId);
     const networking = sharedNetwork ?? (await networks?.prepare(task)) ?? DEFAULT_NETWORKING;
     await this.#checkVolumes(task, container_spec);
@@ -113,7 +117,10 @@ export class TaskPreparer {
     return buildContainerConfig(expanded, hostContext);
   }
 
-  /** Returns a function that redacts the variable values that `buildConfig` fills in from a text. */
+  /**
+   * Returns a function that hides, in any text, the values of the stack's variables that `buildConfig` gives to the
+   * task.
+   */
   createRedactor(task: Task): TextRedactor {
     return createRedactor(task.spec.container_spec, this.#options.store);
   }
@@ -133,9 +140,10 @@ export class TaskPreparer {
 
   /**
    * Repeats the checks just before the start. Writes the task's files again if they have disappeared since the
-   * container was created: they are in memory, so turning the host off loses them. `unpack` writes links to the Docker
-   * API's socket into a container that mounts Docker's socket. Throws VOLUME_AWAITED or VOLUME_UNFILLED if a copy to
-   * one of the task's volumes has begun since the creation, and DIRECTORY_IN_USE or OLDER_DATA.
+   * container was created: they are in memory, so turning the host off loses them. `unpack` extracts a tar archive in
+   * the container. If the task mounts Docker's socket, it is used to add symbolic links to the cluster's Docker API
+   * socket. Throws VOLUME_AWAITED or VOLUME_UNFILLED if a copy to one of the task's volumes has begun since the
+   * creation, and DIRECTORY_IN_USE or OLDER_DATA.
    */
   async beforeStart(task: Task, unpack: (archive: Buffer) => Promise<void>): Promise<void> {
     const { dockerApi } = this.#options;
@@ -149,7 +157,7 @@ export class TaskPreparer {
     const { links } = planDockerSockets(expanded, dockerApi);
     if (links.length > 0) await unpack(await createLinkArchive(links));
   }
-  /** Writes the files of the project. Call this after `beforeStart`. */
+  /** Writes the files that were uploaded with the stack into the task's mounts. Call this after `beforeStart`. */
   async writeProjectFiles(task: Task, containerId: string): Promise<void> {
     await this.#findProjectMounts(task)?.beforeStart(task, this.#expandSpec(task), containerId, this.#options.info());
   }

@@ -4,8 +4,9 @@ import type { ReadinessCheckerDeps, ContainerProbes } from '../ready/checker.js'
 import type { TaskEffectDeps } from './effects.js';
 
 /**
- * Wraps the engine and the readiness probes so that the text which they return contains none of the task's secret
- * variable values. They are the only ways in which the code that runs a task gets text from its container.
+ * Keeps passwords out of a task's status and error messages. A task's `variables` are secret values that the cluster
+ * stores for its stack. This function wraps the engine and the readiness probes, so that these values are removed from
+ * all text that they return. The code that runs a task gets text from its container in no other way.
  */
 export function addRedaction<Deps extends TaskEffectDeps & ReadinessCheckerDeps>(deps: Deps, task: Task): Deps {
   if (task.spec.container_spec.variables.length === 0) return deps;

@@ -4,7 +4,9 @@ import type { TaskLogs } from '../kept-logs/kept-logs.js';
 import type { VolumeRetainer } from '../volumes/retained-volumes.js';
 
 export interface RemovalHooks {
+  /** Copies the container's remaining log lines to the node's log archive. */
   logs?: Pick<TaskLogs, 'flushBeforeRemoval'> | undefined;
+  /** Runs the removal of the container, and decides whether its anonymous volumes are kept. */
   keptVolumes?: Pick<VolumeRetainer, 'withRetention'> | undefined;
 }
 

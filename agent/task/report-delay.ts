@@ -19,8 +19,9 @@ export function chooseReportDelay(task: Task, { state, err }: TaskStatus, starte
 }
 
 /**
- * Managers use the states before `running` to decide whether a task on a lost node may have written to its mounts, or
- * done its job.
+ * Whether no state may be skipped: for a task with mounts (`project_mounts` are files that a deploy has uploaded), a
+ * job's task, or a one-off task of `swarm run` (`run`). If such a task's node is lost, managers use the states before
+ * `running` to decide whether it may have written to its mounts, or done its work.
  */
 function needsEveryState({ spec, job_iteration, run }: Task): boolean {
   const { mounts, project_mounts } = spec.container_spec;

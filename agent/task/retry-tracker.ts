@@ -48,7 +48,7 @@ export class RetryTracker {
   clearError(): void {
     this.#lastError = '';
   }
-  /** Whether the task has waited too long for an address, a name or its image. */
+  /** Whether the task has waited too long for an IP address or a container name to become free, or for its image. */
   hasTimedOut({ code }: SwarmError): boolean {
     const now = this.#clock.monotonic();
     const since = this.#firstSeenByCode.get(code) ?? now;

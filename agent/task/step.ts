@@ -27,7 +27,7 @@ export interface TaskStepInput {
    * Why the task cannot continue: the engine's refusal, or the reason why the agent stopped it. "" if there is none.
    */
   cause: string;
-  /** A suffix for the task's status messages, or "". */
+  /** Text to append to the status messages "prepared" and "started", or "". */
   note: string;
   /** Whether the task needs data, such as secrets, that no manager has sent since the daemon's start. */
   awaitsManager: boolean;
@@ -40,8 +40,8 @@ export interface TaskStepInput {
   /** Whether the task was reported as waiting for a routed port (a port to which the reverse proxy sends requests). */
   awaitsPort: boolean;
   /**
-   * The result of probing those ports. `is: 'over'` means that the task no longer waits for them, and `why` describes a
-   * closed port.
+   * The result of probing those ports. `is: 'over'` means that the task no longer waits for them, 'overdue' that it has
+   * waited too long, and `why` describes a closed port.
    */
   ports: PortWaitStatus;
   /** Whether the health check has passed at least once. */
@@ -83,7 +83,10 @@ export type TaskStep =
   | { do: 'forbid-restart' }
   /** Removes the files of the task's secrets and configs. */
   | { do: 'release' }
-  /** Reports a new status. `unheard` means that the task stopped with its engine, and did not fail by itself. */
+  /**
+   * Reports a new status. `unheard` marks a task that was lost with its engine or host, so the exit was not the task's
+   * own fault.
+   */
   | {
       do: 'report';
       state: TaskState;
@@ -203,7 +206,7 @@ function decidePortWait({ ports: { is, why }, awaitsPort, reason, err }: TaskSte
   return { ...reportStep('starting', 'starting', why), reason_code, awaits_port: true };
 }
 
-/** A task is `running` once it is both healthy and ready. Everything that waits for a task waits for that state. */
+/** A task is `running` once it is both healthy and ready. Traffic and rolling updates wait for that state. */
 function decideWhileStarting(
   { readiness: { isReady, why, overdue }, note, reason, err }: TaskStepInput,
   { health }: ContainerDetails,
@@ -238,8 +241,8 @@ function findFault(
     const fault = container.failedCheck ? `${UNHEALTHY}: ${describeFailedCheck(container.failedCheck)}` : UNHEALTHY;
     return wasHealthy ? fault : `${fault}. It was never healthy. ${START_PERIOD_ADVICE}`;
   }
-  // A restart is a fault: what the agent prepared for the first start, and what managers know about the container, is
-  // no longer valid.
+  // A container that was restarted from outside must be stopped: what the agent prepared for its first start, and what
+  // the managers know about it, is no longer valid.
   if (state === 'running' && (reason === 'container_ended' || (pid !== 0 && container.pid !== pid))) return RESTARTED;
   return lostAddress === undefined ? undefined : describeDisconnect(lostAddress);
 }

@@ -9,10 +9,11 @@ type Mount = ContainerSpec['mounts'][number];
  * Whether `task` must wait until the container of `previous` has exited. The task `previous` is over, but its container
  * may still run.
  *
- * Two versions of one service may overlap, because updates control that, and start-first needs both. This check covers
- * three cases that the managers cannot see. A container was restarted after its task terminated. A container still uses
- * the volume of a service that was removed and created again. Or a database server is being stopped, and the managers
- * do not know it because they were restored from a backup.
+ * Normally two tasks of one service may overlap: the update logic controls that, and start-first updates need it. This
+ * check covers three cases that the managers cannot see:
+ * - A container was restarted after its task had terminated.
+ * - A container still uses the volume of a service that was removed and created again.
+ * - A database server is still stopping, which the managers do not know because they were restored from a backup.
  */
 export function hasToWaitFor(task: Task, previous: Task, previousState: Task['status']['state']): boolean {
   if (task.id === previous.id) return false;

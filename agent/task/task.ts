@@ -1,12 +1,12 @@
 /**
  * Runs one task on this node. One loop takes one step at a time, so its engine calls never overlap: container-watch.ts
  * tracks what is known about the container, step.ts decides the next step, and effects.ts executes it. The runner owns
- * the container, and the task's status from `assigned` on. It never goes back in state, treats an unreachable engine as
- * a failure of the task, or starts a container twice.
+ * the container, and the task's status from `assigned` on. It never moves a task to an earlier state, never fails a
+ * task because the engine is unreachable, and never starts a container twice.
  *
- * A "withdrawn" task gets no new connections, and is about to stop. `unheard` means that it stopped with its engine.
- * "Quick checks" are extra health checks that let a new task serve sooner. A "pod" is a group of tasks that share a
- * network namespace. The journal records which services have had writable directories on this node.
+ * A "withdrawn" task gets no new connections, and is about to stop. `unheard` means that its container stopped together
+ * with the engine. "Quick checks" are extra health checks that let a new task serve sooner. A "pod" is a group of tasks
+ * that share a network namespace. The journal records which services have had writable directories on this node.
  */
 import type { Backoff } from '../../lib/backoff.js';
 import { formatRfc3339 } from '../../lib/clock.js';
@@ -54,7 +54,7 @@ export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps {
    * after any runner's `onFreed`.
    */
   obstacle: (task: Task) => string;
-  /** Called when the container of a task that is over has stopped running. */
+  /** Called when the container of a task that has ended or is meant to stop has stopped running. */
   onFreed: () => void;
   pods: PodCoordinator;
   journal?: Pick<WriteJournal, 'recordTask'> | undefined;
@@ -137,7 +137,7 @@ export class TaskRunner implements PodTask {
   get status(): TaskStatus {
     return this.#status;
   }
-  /** Whether the task is over, but its container runs or may run. */
+  /** Whether the task has ended or is meant to stop, but its container runs or may run. */
   get isLingering(): boolean {
     return this.#isOver && this.mayBeRunning;
   }

@@ -2,8 +2,8 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import { resolvesWithin } from '../../lib/timeout.js';
 
 /**
- * Wakes everything that a task's runner is waiting for, when anything about its task changes. A `wake` is not
- * remembered: a wait that begins later needs another `wake`.
+ * Interrupts the waits of the loop that runs a task on this node, when anything about that task changes. A `wake` is
+ * not remembered: a wait that begins later needs another `wake`.
  */
 export class Wakeup {
   readonly #clock: Clock;

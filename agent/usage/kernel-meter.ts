@@ -16,7 +16,7 @@ import type { CounterReading, UsageCounters } from '../../model/usage/use.js';
 import type { MeteredFolders, UsageMeter, MeterReading, MeteredContainer } from './meter.js';
 import { parseBusySeconds, parseDiskstats, parseNetDev, parseMeminfo, sumTraffic } from './proc.js';
 
-/** Where the counters of one run of a container are. */
+/** Where to read a container's counters. Valid until the container restarts. */
 interface CounterLocation {
   pid: number;
   cgroups: ContainerCgroups;
@@ -39,6 +39,9 @@ export class KernelMeter implements UsageMeter {
     this.#files = new KernelFiles(root);
   }
 
+  /**
+   * `folders` are the engine's data directory and swarmd's state directory. The result says how full their disks are.
+   */
   async read(running: readonly MeteredContainer[], folders: MeteredFolders): Promise<MeterReading> {
     const files = this.#files;
     const disks = parseDiskstats(await files.readText('/proc/diskstats'));

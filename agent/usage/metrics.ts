@@ -1,4 +1,7 @@
-/** Exposes a node's last usage measurement as Prometheus metrics. */
+/**
+ * Exposes a node's last measurement of resource usage (CPU, memory, network and disk) as Prometheus metrics, for the
+ * host and for each task slot.
+ */
 import { groupBy } from '../../lib/group-by.js';
 import {
   defineCounter,
@@ -39,8 +42,9 @@ export const createUsagePrinters = ({ host, tasks }: NodeUsageSample): MetricPri
 ];
 
 /**
- * While two tasks share a slot, the slot's series shows only the older task. Their sum would drop when one task
- * terminates, and Prometheus would treat that as a counter reset and count the remainder as new usage.
+ * While two tasks share a slot, as during a start-first update, the slot's series shows only the older task. Their sum
+ * would drop when one task terminates, and Prometheus would treat that as a counter reset and count the remainder as
+ * new usage.
  */
 function groupTotalsBySlot(tasks: NodeUsageSample['tasks']): SlotTotals {
   const slots = groupBy(tasks, ({ task }) => `${task.service_name} ${task.slot} ${task.canary}`);

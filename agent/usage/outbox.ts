@@ -22,7 +22,8 @@ export class SampleOutbox {
   readonly #clock: Clock;
   #buffered: { at: Millis; sample: SampleInput }[] = [];
   /**
-   * The time of the last sample that was sent in this session. Undefined if there is no session that accepts samples.
+   * The time of the last sample that was sent in this session. -Infinity if none was sent yet. Undefined if there is no
+   * session, or if its manager does not accept samples.
    */
   #sentUntil: Millis | undefined;
 

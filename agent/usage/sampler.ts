@@ -33,6 +33,7 @@ export interface UsageSamplerOptions {
   proxy?: Pick<Proxy, 'takeSamples'> | undefined;
   anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
   tasks: () => readonly RunningTask[];
+  /** Returns the folders whose disk usage is measured. */
   folders: () => MeteredFolders;
   /** `at` is on the monotonic clock. */
   onMeasured: (sample: NodeUsageSample, at: Millis) => void;
@@ -65,7 +66,8 @@ export class UsageSampler {
     const { meter, proxy, anonymousVolumes, tasks, folders } = this.#options;
     const running = tasks().slice(0, limits.sample_tasks_max);
     const containers = running.map(({ container }) => container);
-    // The proxy is queried at once, since the leader assumes that the counted requests end at `at`.
+    // Query the proxy first, without waiting for the other readings: the leader assumes that the request counts cover
+    // the time up to `at`.
     const [requests, reading, volumes = []] = await Promise.all([
       proxy?.takeSamples(),
       meter.read(containers, folders()),

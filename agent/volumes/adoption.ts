@@ -1,12 +1,14 @@
 /**
- * The last step of moving a volume to this node or restoring it. The new data has been written to a temporary "staging"
- * volume. "Adopting" that volume atomically makes its data the data of the target volume. The old data is "set aside"
- * in a new volume, and is never deleted.
+ * Replaces a volume's data with new data, as the last step of moving the volume to this node or of restoring it. The
+ * new data has been written to a temporary "staging" volume. `adopt` atomically makes it the data of the target volume.
+ * The old data is set aside in a new volume, and is never deleted.
  *
  * Two renames do this: the old folder is set aside, and the new folder takes its place. So the folder keeps its owner
- * and mode, and stopped containers need no change. While the staging volume still has its folder, the adoption has not
- * happened, and `revert` brings the old folder back. If only the engine can access the folders, the engine copies them
- * instead, through "placeholders": containers that mount a volume and never start.
+ * and mode, and stopped containers need no change. While the staging volume still has its folder, the replacement has
+ * not happened, and `revert` brings the old folder back.
+ *
+ * If only the engine can access the folders, the engine copies the data instead, through placeholder containers that
+ * mount a volume and never start.
  */
 import { existsSync, opendirSync, renameSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -35,14 +37,16 @@ export class StagingAdopter {
   }
 
   /**
-   * Returns the name of the volume with the old data, or "" if there was none. The target then no longer counts as
-   * "unfilled" (left without its data by a failed copy). Throws IN_USE, VOLUME_ELSEWHERE.
+   * Returns the name of the volume with the old data, or "" if there was none. If a failed copy had left the target
+   * without its data ("unfilled"), that record is cleared. Throws IN_USE, or VOLUME_ELSEWHERE if the target is not a
+   * plain local volume.
    */
   async adopt(staging: EngineVolume, target: CopyTarget, signal: AbortSignal): Promise<string> {
     const { name } = target;
     await this.#volumeGuard.findUnfilled(name); // throws while another copy replaces the data
     const old = await ensureReplaceable(this.#engine, name);
-    // If the folder exists on this host, it is the staging volume's, since no other engine has a volume with that name.
+    // If this process can see the staging volume's folder, it can rename it. The folder cannot belong to another
+    // engine, since no other engine has a volume with that name.
     const setAside = existsSync(staging.Mountpoint)
       ? await this.#adoptByRename(staging, old, target, signal)
       : await this.#volumeGuard.runCopy(() => this.#adoptByCopy(staging, old, target, signal));
@@ -159,8 +163,8 @@ export async function ensureReplaceable(engine: VolumeEngine, name: string): Pro
   const volume = await engine.findVolume(name);
   if (!volume) return undefined;
   if (!isPlainVolume(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
-  // Remove restic containers that still read the volume. A volume has one operation at a time, so their backup was
-  // cancelled, or its leader was lost.
+  // Remove the containers of restic (the backup program) that still read the volume. They are leftovers: a volume has
+  // one operation at a time, so their backup was cancelled, or the leader that ran it was lost.
   const readers = (await engine.listContainers({ volume: name })).filter(
     (user) => classifyOwnContainer(user) === 'restic',
   );

@@ -23,7 +23,10 @@ import type { RetainedVolumeInfo, VolumeRetainer } from './retained-volumes.js';
 import { inspectTaskVolumes, type TaskAnonymousVolume, type TaskContainerVolumes } from './task-volumes.js';
 import { measureWrites } from './written.js';
 
-/** How long a usage sample waits for the scan. After that, a later sample gets the result. */
+/**
+ * How long the node's periodic report of resource usage (a "usage sample") waits for the scan. If the scan takes
+ * longer, its result goes into a later sample.
+ */
 const SCAN_WAIT: Millis = 1000;
 /**
  * A container's volumes are scanned again no sooner than this multiple of the scan's duration, so that scans do not
@@ -151,6 +154,9 @@ interface ImageConfig {
   Healthcheck?: { Test?: string[] | null; Interval?: Nanos; StartPeriod?: Nanos } | null;
 }
 
+/**
+ * Returns the image's VOLUME paths and the timing of its health check. `check_interval` is 0 if it has no health check.
+ */
 function describeImage(image: string, { Volumes, Healthcheck: check }: ImageConfig): ImageVolumes {
   const hasCheck = (check?.Test?.[0] ?? 'NONE') !== 'NONE';
   return {

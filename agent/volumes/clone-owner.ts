@@ -1,7 +1,8 @@
 /**
- * Changes the owner of a PostgreSQL standby's volume to the user of its container. That volume is called the "clone",
- * since it is filled from the primary. A new volume gets its owner from the image, PostgreSQL refuses another user's
- * folder, and only root could change the owner from within the container.
+ * Changes the owner of a PostgreSQL standby's data volume to the user of its container. That volume is called the
+ * "clone", since it is filled from the primary. The agent must do this for three reasons: a new volume gets its owner
+ * from the image, PostgreSQL refuses a data folder that belongs to another user, and a container that does not run as
+ * root cannot change the owner itself.
  */
 import { existsSync } from 'node:fs';
 import { lchown } from 'node:fs/promises';
@@ -13,8 +14,8 @@ import type { FileOwnerIds } from '../project/safe-tree.js';
 import type { VolumeEngine } from './engine.js';
 
 /**
- * Does nothing unless both the labels and the name prefix of the task's service are those of a standby. `root` is the
- * user on this host that is root in containers. Throws STANDBY_FAILED.
+ * Does nothing unless both the labels and the name prefix of the task's service are those of a standby. `root` has the
+ * host's ids for the containers' root user, which are not 0 with user namespaces. Throws STANDBY_FAILED.
  */
 export type ChownClone = (task: Task, containerId: string, root: FileOwnerIds) => Promise<void>;
 

@@ -1,7 +1,7 @@
 /**
  * Ensures that a task gets a volume with the driver and options that its mount describes. An engine ignores the driver
- * and the options of a mount if a volume of that name exists, so after a change, nodes would silently use different
- * data.
+ * and the options of a mount if a volume of that name exists, so after a change of these settings, nodes with the old
+ * volume would silently use other data than nodes that create it anew.
  *
  * A volume that only names a device, such as an NFS export or a folder, has no data of its own, so it is recreated. The
  * engine refuses that while containers use the volume, as the old tasks do during an update. Then the new tasks mount a
@@ -99,7 +99,7 @@ export class VolumeDriverReconciler {
 
   /**
    * Recreates the volume if its settings differ and no container needs it. Returns undefined if the volume matches the
-   * mount, or will match once it is created.
+   * mount, or will match once it is created. Otherwise returns what blocks the recreation.
    */
   async #recreateIfChanged(mount: Mount, desired: DriverSettings): Promise<BlockedVolume | undefined> {
     const name = mount.source;
@@ -164,7 +164,8 @@ const sortOptions = ({ Options }: DriverSettings): [string, string][] =>
   Object.entries(Options).sort(([a], [b]) => (a < b ? -1 : 1));
 
 /**
- * Names only the keys, since any value may contain a password, and everybody who may list tasks can read the message.
+ * Lists only the keys of the options, since any value may contain a password, and everybody who may list tasks can read
+ * the message.
  */
 function describeSettings(settings: DriverSettings): string {
   const keys = sortOptions(settings).map(([key]) => key);

@@ -34,8 +34,8 @@ export class VolumeEngine {
   readonly client: VolumeClient;
   readonly #closing = new AbortController();
   /**
-   * Options for a request without a timeout. Reading, filling or removing a volume may take any amount of time. And
-   * once the old data is removed, a slow engine must not be treated as unreachable.
+   * Options for a request without a timeout. Reading, filling or removing a volume may take any amount of time. Also,
+   * once a copy has removed a volume's old data, it must not give up just because the engine is slow.
    */
   readonly #noTimeout = { signal: this.#closing.signal };
 
@@ -83,8 +83,8 @@ export class VolumeEngine {
   }
 
   /**
-   * Runs `use` with a new, empty image, since the node may have no other image. No files are copied from it into
-   * volumes.
+   * Runs `use` with a new, empty image for placeholders, since the node may have no other image. Being empty, the image
+   * has no files that the engine would copy into a volume.
    */
   async withImage<Result>(use: (image: string) => Promise<Result>): Promise<Result> {
     const { status: image } = (await this.#request('POST', '/images/create?fromSrc=-', EMPTY_TAR)) as {
@@ -135,7 +135,10 @@ export class VolumeEngine {
     const detail = (await buffer(response)).toString();
     throw swarmError('ENGINE_REFUSED', { action: 'reading the volume', detail });
   }
-  /** Fills the container's volume. */
+  /**
+   * Fills the container's volume from `plain`, the uncompressed tar file. `root` is a second tar file with only the
+   * entry of the volume's top folder, which sets that folder's owner and mode.
+   */
   async unpack(container: string, { plain, root }: OpenedArchive): Promise<void> {
     await this.#unpack(container, `/${PLACEHOLDER_MOUNT_PATH}`, plain);
     if (root) await this.#unpack(container, '/', Readable.from([root]));
@@ -166,8 +169,8 @@ export class VolumeEngine {
 }
 
 /**
- * Runs `use`, and then `cleanup`. If both fail, the engine may be unreachable. The first error is thrown then, since it
- * says more, and `VolumeGuard.removeLeftovers` removes what remains.
+ * Runs `use`, and then `cleanup`. If both fail, as when the engine is unreachable, the error of `use` is thrown, since
+ * it says more. `VolumeGuard.removeLeftovers` later removes what `cleanup` has left.
  */
 export async function withCleanup<Result>(
   use: () => Promise<Result>,

@@ -1,7 +1,7 @@
 /**
  * Finds the data of services on this host without asking the managers, for a node that leaves its cluster. Each node
- * may have its own volume of the same name. The one with the authoritative data has a "mark", a file with a random id.
- * `readMark` gives "" for no mark, and undefined if it cannot tell.
+ * may have its own volume of the same name. The one with the authoritative data has a marker file with a random id,
+ * called its mark.
  */
 import { usesCustomDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
@@ -39,13 +39,15 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
   const hasData = (volume: EngineVolume): boolean => {
     if (usesCustomDriver(volume) || isAnonymousName(volume.Name)) return false;
     const { mark } = readMark(volume);
-    // A volume whose data has been moved to another node has no mark, but stopped containers still mount it. So an
-    // unmarked volume counts only if a running task uses it, unless marks cannot be read here.
+    // A volume with a mark has data. An unmarked volume counts only if a running task uses it: a volume whose data has
+    // been moved to another node has no mark, but stopped containers still mount it. If marks cannot be read, stopped
+    // containers count too.
     return (
       Boolean(mark) || listMounts(mark === undefined ? containers : running).some(({ Name }) => Name === volume.Name)
     );
   };
-  // The task of a global service is named after its node, and has no successor on another node.
+  // Leaves out the tasks of global services, which are not replaced on another node. Their container names contain the
+  // node's id.
   const movable = running.filter(({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)));
   const folders = listMounts(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
   const built = await client.get<unknown[]>('/images/json', toFilterQuery('label', BUILT_LABEL));

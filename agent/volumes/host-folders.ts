@@ -98,15 +98,16 @@ export class HostFolderCopier {
     if ((original.file === '') !== (file === '')) throw createRefusal('it has been replaced since the plan');
     await this.#checkWriters(path, isLastPass);
     /**
-     * A file that has changed since this time is copied again in the next pass, since file times are too coarse to show
-     * a second change.
+     * File times are too coarse to show a second change soon after the first. So a file that has changed after this
+     * time is copied again in the next pass.
      */
     const settledBefore = isLastPass ? Infinity : this.#clock.now() - limits.file_time_step_ms;
     if (!isLastPass) await syncToDisk(this.#clock, original.top); // so that the next write to a mapped file changes its times
     const manifest = await buildVolumeManifest(walkSource(original, signal), settledBefore);
     const difference = await diffVolumeManifests(previousManifest, manifest, isLastPass);
     if (!previousManifest) checkSpaceForCopy([path], difference.bytes, readDiskSpace(targetFolder).free);
-    // The original already has this host's owners, even if the engine remaps users.
+    // HOST_ROOT means that user ids are not translated: the original already has this host's ids, even if the engine
+    // remaps users.
     const chunks = packPass({ path: original.top, root: undefined }, difference, {
       root: HOST_ROOT,
       mayChange: !isLastPass,
@@ -132,8 +133,9 @@ export class HostFolderCopier {
   }
 
   /**
-   * Throws FOLDER_IN_USE if a container can write to the path. Tasks are allowed until the last pass, before which they
-   * stop. Other containers would keep using the original.
+   * Throws FOLDER_IN_USE if a container has a writable bind mount of the path. The containers of tasks are tolerated
+   * before the last pass, since they are stopped for that pass. Any other container is refused at once, since it would
+   * keep writing to the original after the conversion.
    */
   async #checkWriters(path: string, isLastPass: boolean): Promise<void> {
     const names = [path, await realpath(path)];

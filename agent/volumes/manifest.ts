@@ -19,8 +19,8 @@ interface ManifestItem {
   path: TreePath;
   kind: 'file' | 'folder' | 'other';
   /**
-   * The file's inode, size and times, which stay the same while it is unchanged. UNSETTLED means that the file may
-   * change without a new stamp.
+   * The file's inode, size and times, which stay the same while it is unchanged. RECENTLY_MODIFIED_STAMP means that the
+   * times are too recent to reveal a further change.
    */
   stamp: string;
   bytes: number;
@@ -40,8 +40,9 @@ const UNSETTLED = '?';
 const BLOCK_BYTES = 512;
 
 /**
- * A file that has changed after `settledBefore` counts as changed in the next comparison too: file times have a coarse
- * resolution, so a second change may leave the same time. Throws MOVE_TOO_MANY_FILES.
+ * Lists the files in a manifest. A file that was changed at or after `recentSince` also counts as changed in the next
+ * comparison: file times have a coarse resolution, so a second change may leave the same time. Throws
+ * MOVE_TOO_MANY_FILES.
  */
 export async function buildVolumeManifest(
   entries: AsyncIterable<TreeEntry>,

@@ -1,8 +1,8 @@
 /**
- * Reads and writes a volume's mark: a random id that tells the authoritative copy of a volume from volumes with the
- * same name, on other nodes or created later (model/volume/marks.ts). The mark is a file beside the volume's data
- * folder, where no container sees it. The engine deletes that file with the volume, and the file moves along with the
- * engine's folder.
+ * Reads and writes a volume's mark: a random id that identifies the Docker volume that holds the real data. It
+ * distinguishes that volume from others with the same name, on other nodes or created later (model/volume/marks.ts).
+ * The mark is a file beside the volume's data folder, where no container sees it. The engine deletes that file with the
+ * volume, and the file moves along with the engine's folder.
  *
  * The engine itself offers nothing as good: a volume cannot get a label later, and `CreatedAt` is the time at which its
  * folder last changed.

@@ -1,8 +1,10 @@
 /**
  * Promotes a PostgreSQL standby on this node to be the primary (model/volume/calls/standby.ts). The standby has its own
- * volume (`clone`), whose data then replaces the data of the database's volume on this node ("adoption"). Any old data
- * is kept in a new volume (`setAside`). A volume's "mark" is an id that identifies the authoritative copy of its data.
- * It contains an epoch, a number that rises with each new primary, so an outdated request is refused.
+ * volume (`clone`). After the promotion, the database's volume on this node "adopts" that data: the data is moved into
+ * it. Any data that it had before is kept in a new volume, whose name is returned as `setAside`.
+ *
+ * A volume's "mark" is an id that identifies the authoritative copy of its data. It contains an epoch, a number that
+ * rises with each new primary, so an outdated request is refused.
  */
 import { existsSync } from 'node:fs';
 import type { Clock } from '../../lib/clock.js';
@@ -24,6 +26,10 @@ export function createPromotionHandlers(
 ): Handlers {
   const adopter = new StagingAdopter(volumeGuard, clock);
   const mutex = new Mutex();
+  /**
+   * Can be repeated after an interruption. If the database's volume already has the new mark, nothing is left to do.
+   * `revert` undoes an adoption that was begun but not finished.
+   */
   const promote: Handlers['standby-promote'] = async ({ volume: name, labels, clone, mark, promotion }, context) => {
     const [databaseVolume, standbyVolume] = await Promise.all([
       volumeGuard.engine.findVolume(name),
@@ -37,8 +43,8 @@ export function createPromotionHandlers(
       parseMarkEpoch(currentMark) >= parseMarkEpoch(mark)
     )
       return { refused: true };
-    // If the clone already has the new mark, this is a retry, and only the adoption is left. Otherwise run the
-    // promotion command in the standby's container.
+    // If the standby's volume already has the new mark, this is a retry, and only the adoption is left. Otherwise run
+    // the promotion command in the standby's container, which the handler 'archive-command' does.
     if (readMark(standbyVolume).mark !== mark) {
       await ensureReplaceable(volumeGuard.engine, name);
       const { code, output } = await commands['archive-command']({ ...promotion, input: '' }, context);

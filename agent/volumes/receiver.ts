@@ -58,7 +58,10 @@ export async function applyPass(
   return digest;
 }
 
-/** Removes the paths that are listed at the beginning of an upload, and returns the rest of the upload. */
+/**
+ * Removes the paths that are listed at the beginning of an upload, and returns the rest of the upload, which is a tar
+ * archive. Each path ends with a NUL byte, and an empty path ends the list.
+ */
 async function applyRemovals(
   rootFolder: string,
   chunks: AsyncIterableIterator<Buffer>,

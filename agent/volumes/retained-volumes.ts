@@ -1,7 +1,8 @@
 /**
  * Retains the anonymous volumes that tasks have written to, for some days after their containers are removed. Each such
- * volume gets a retention record (see `getRecordPath`). The engine keeps all of a container's anonymous volumes or
- * none, so the record's `isWanted` says whether this one holds data worth keeping.
+ * volume gets a retention record (see `getRecordPath`). The engine keeps either all of a container's anonymous volumes
+ * or none. So volumes without useful data may be left too: their records have `isWanted` false, and the next sweep
+ * removes them.
  *
  * This class never removes a volume that has no record or that a container uses, and never keeps a container from being
  * removed.
@@ -27,7 +28,10 @@ import { inspectTaskVolumes } from './task-volumes.js';
 import { ignoreVanished } from './tree.js';
 import { measureWrites } from './written.js';
 
-/** Half of the time for which a disk must be nearly full before an alert is raised. */
+/**
+ * Half of the time for which a disk must be nearly full before an alert is raised, so that a sweep can free space
+ * first.
+ */
 const SWEEP_INTERVAL: Millis = 300_000;
 
 export interface VolumeRetainerOptions {

@@ -1,11 +1,8 @@
 /**
- * The sending side of moving a volume from one node to another (model/volume/calls/transfer.ts). Each pass scans the
- * volume, and sends what has changed since the previous pass. The last pass runs while the tasks are stopped. To find
- * the changes, this class remembers a manifest (a list of the files with their sizes and times) from the previous pass.
- * It never changes a volume.
- *
- * `mark` is the id that the volume must have to be the authoritative copy. `seed` lists the files that a deploy has put
- * into it.
+ * The sending side of moving a volume from one node to another. The leader drives the move by calls to this node. Each
+ * pass scans the volume, and sends what has changed since the previous pass. The last pass runs while the tasks are
+ * stopped. To find the changes, this class remembers a manifest (a list of the files with their sizes and times) from
+ * the previous pass. It never changes a volume.
  */
 import { Readable } from 'node:stream';
 import {
@@ -34,6 +31,7 @@ interface OutgoingTransfer {
   volume: EngineVolume;
   /** The manifest of what the receiving node has. */
   sent?: VolumeManifest;
+  /** The result of the last scan, until it is sent. `last` is true for the last pass. */
   scanned?: { manifest: VolumeManifest; difference: ManifestDiff; last: boolean } | undefined;
   cancelExpiry: Cancel;
 }
@@ -49,6 +47,10 @@ export class VolumeSender {
     this.#clock = clock;
   }
 
+  /**
+   * The handlers of the leader's calls. `mark` is the id that the volume must have to be the authoritative copy. In the
+   * response to the last pass, `seed` lists the files that a deploy has put into the volume.
+   */
   get calls(): NodeCallHandlers<'transfer-scan' | 'transfer-send' | 'transfer-close'> {
     return {
       'transfer-scan': async ({ last: isLastPass, mark, ...transfer }, { signal }) => {
@@ -86,8 +88,8 @@ export class VolumeSender {
      * second change.
      */
     const settledBefore = isLastPass ? Infinity : this.#clock.now() - limits.file_time_step_ms;
-    // Flush first: a write to a memory-mapped file changes the file's times only if the page was written to disk since
-    // the previous write.
+    // Flush to disk before the scan, so that it notices later writes to memory-mapped files. Such a write changes the
+    // file's times only if the page was flushed since the previous write.
     await (isLastPass ? this.#assertUnused(transfer.volume) : syncToDisk(this.#clock, path));
     const manifest = await buildVolumeManifest(walkTree(path, signal), settledBefore);
     const difference = await diffVolumeManifests(outgoing.sent, manifest, isLastPass);
@@ -96,8 +98,13 @@ export class VolumeSender {
     return { bytes, files, others };
   }
 
+  /**
+   * Starts a transfer. Finding the volume's folder on the host needs a container that mounts the volume: an existing
+   * one, or else a temporary placeholder that never starts.
+   */
   async #begin({ volume: name, staging }: TransferRef, isLastPass: boolean): Promise<OutgoingTransfer> {
-    // After a restart, this node no longer knows what the receiving node has.
+    // An unknown transfer in the last pass means that this node has lost its manifest, as after a restart. It no longer
+    // knows what the receiving node has.
     if (isLastPass) throw swarmError('MOVE_FORGOTTEN', {});
     const { engine } = this.#volumeGuard;
     const volume = await engine.findVolume(name);

@@ -3,7 +3,7 @@
  * a restore. No task sees it until it is complete and is "adopted": its data replaces the data of the real volume.
  *
  * This class owns the volumes with STAGING_LABEL, and all containers that mount such a volume.
- * It never removes a staging volume that a call is using.
+ * The managers drive it by remote calls, and it never removes a staging volume that such a call is using.
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { checkNewVolumeName } from '../../engine/archives/volume-name.js';
@@ -72,8 +72,8 @@ export class StagingVolumeManager {
   }
 
   /**
-   * Writes the list of the files that a deploy has put into the volume. A failure is only logged: the data is already
-   * in place, and without the record all of it counts as written by tasks, which loses nothing.
+   * Writes the volume's "seed": the list of the files that a deploy has put into it. A failure is only logged, since
+   * the data is already in place. Without the list, all files count as written by tasks, which loses no data.
    */
   async #importSeedRecord(name: string, seed: MovedSeed): Promise<void> {
     try {
@@ -164,8 +164,9 @@ export class StagingVolumeManager {
     const staging = await this.#engine.findVolume(name);
     const volume = staging?.Labels?.[STAGING_LABEL];
     if (!staging || volume === undefined) return;
-    // An adoption that is half done needs the staging volume. So does a volume that a failed copy has left "unfilled",
-    // if its data is here.
+    // First wait for the recovery of interrupted operations, since a half-done adoption needs the staging volume. Keep
+    // the staging volume if a failed copy has left the real volume without its data ("unfilled"), and that data is
+    // here.
     await this.#volumeGuard.recoveryDone;
     if ((await this.#volumeGuard.findUnfilled(volume))?.from === name) return;
     await this.#adopter.revert(staging, volume);

@@ -24,8 +24,9 @@ const BLOCK_BYTES = 512;
 const SEPARATOR = Buffer.from('/');
 
 /**
- * `isWritten` returns false for a volume that holds only files that a deploy has put there, which counts as empty. It
- * also marks such a volume once a task has written to it.
+ * Creates the handlers. `isWritten` tells whether a task has written to a volume that a deploy has filled with files.
+ * If not, the volume is "reproducible", and is reported as empty. As a side effect, `isWritten` gives a written volume
+ * a mark.
  *
  * `volume-survey` reports the volumes in `names`, or all. With `marked`, it adds all volumes that have a mark. It does
  * not scan the files of those in `unread`, and scans without a time limit if `whole` is set.

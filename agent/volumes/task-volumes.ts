@@ -21,6 +21,7 @@ export interface TaskAnonymousVolume {
   name: string;
   /** The volume's folder on this host. */
   folder: string;
+  /** The mount path in the container. */
   target: string;
 }
 
@@ -37,8 +38,8 @@ export interface TaskContainerVolumes extends ContainerLifetime {
 }
 
 /**
- * Returns undefined if there is no such container, or it belongs to no task. Leaves out the volumes that only the
- * engine can access.
+ * Returns undefined if there is no such container, or it belongs to no task. Leaves out the volumes whose folder this
+ * process cannot see on the host.
  */
 export async function inspectTaskVolumes(
   engine: Pick<EngineClient, 'find'>,

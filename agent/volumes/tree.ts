@@ -4,7 +4,10 @@ import type { BigIntStats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { swarmError } from '../../lib/errors.js';
 
-/** A relative path that begins with ".". It has one character for each byte, since a name may not be valid UTF-8. */
+/**
+ * A relative path that begins with ".". It is decoded as Latin-1 (one character per byte), since a file name may not be
+ * valid UTF-8.
+ */
 export type TreePath = string;
 
 export interface TreeEntry {
@@ -12,7 +15,10 @@ export interface TreeEntry {
   stats: BigIntStats;
 }
 
-/** The number of entries that are read at a time. It is small because the same threads also write the raft log. */
+/**
+ * The number of entries that are read at a time. It is small because Node.js runs file operations in one thread pool,
+ * which also writes the raft log.
+ */
 const STAT_BATCH_SIZE = 32;
 
 export const toAbsolutePath = (rootFolder: string, path: TreePath): Buffer =>

@@ -1,8 +1,8 @@
 /**
  * Tracks "unfilled" volumes: volumes that a failed copy has left without their data. Each has a marker in the engine:
- * an empty volume whose labels say where the data is. The marker survives restarts, and `docker system prune`, which
- * removes containers. But `docker volume prune --all` removes the marker, and the data too. Whoever removes the marker
- * decides that tasks may use the volume as it is.
+ * an empty volume whose labels say where the data is. The marker is a volume so that it survives restarts and `docker
+ * system prune`. (`docker volume prune --all` removes it, but also removes the data.) Once someone removes the marker,
+ * tasks may use the unfilled volume as it is.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { VolumeEngine } from './engine.js';

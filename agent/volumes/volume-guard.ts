@@ -119,7 +119,10 @@ export class VolumeGuard {
     const volume = await this.engine.findVolume(name);
     return volume && this.#markMutex.run(() => writeMark(volume, mark, replaces));
   }
-  /** Returns where the data is if a failed copy has left the volume without it. Throws VOLUME_AWAITED. */
+  /**
+   * If a failed copy has left the volume unfilled, returns which temporary volume has its data. Throws VOLUME_AWAITED
+   * while the volume is still being filled.
+   */
   async findUnfilled(volume: string): Promise<UnfilledVolumeDetails | undefined> {
     // If the engine became unreachable during the last attempt to fill the volume, start the next attempt.
     if (this.#partialVolumes.has(volume)) await Promise.allSettled([this.removeLeftovers()]);
@@ -280,8 +283,8 @@ export class VolumeGuard {
    */
   async #giveUp({ Id: id, Labels: labels }: PlaceholderContainer, { cause }: Error): Promise<void> {
     const { [DISPOSABLE_VOLUME_LABEL]: from = '', [TARGET_LABEL]: to = '' } = labels;
-    // Remove the target, which may have only a part of the old or the new data. The marker that records the failure may
-    // need the space.
+    // Remove the target, which may have only a part of the old or the new data. Recording the failure may need the disk
+    // space.
     await this.#clear(to).catch((reason: unknown) => {
       if (hasCode(reason, 'ENGINE_UNREACHABLE')) throw reason;
     });
@@ -359,7 +362,7 @@ export class VolumeGuard {
   /** Removes a complete temporary volume after its target was filled. */
   async #removeComplete(placeholder: PlaceholderContainer): Promise<void> {
     await this.#unfilled.remove(placeholder.Labels[TARGET_LABEL] ?? ''); // left by an interrupted attempt
-    // Drop the suffix first, or a later start of swarmd would fill the target again.
+    // Drop COMPLETE_SUFFIX from the placeholder's name first, or a later start of swarmd would fill the target again.
     await this.#renamePlaceholder(placeholder, '').catch(() => this.engine.removePlaceholder(placeholder.Id));
     this.#partialVolumes.delete(placeholder.Labels[TARGET_LABEL] ?? '');
     await this.#remove(placeholder);
@@ -372,8 +375,8 @@ export class VolumeGuard {
   }: PlaceholderContainer): Promise<void> {
     if (disposableVolume === '') return this.engine.removePlaceholder(id);
     // An engine removes no volume that a container uses, so the placeholder must go first. A second placeholder, which
-    // mounts nothing, makes the next start try again if this attempt is interrupted. A full disk may have no room for
-    // it.
+    // mounts nothing, makes the next start of swarmd try again if this attempt is interrupted. A full disk may have no
+    // room for it.
     const [reminder] = await Promise.allSettled([
       this.#createPlaceholder(undefined, image, { [DISPOSABLE_VOLUME_LABEL]: disposableVolume }),
     ]);
@@ -387,6 +390,7 @@ export class VolumeGuard {
 
 const parseTargetLabels = ({ [LABELS_LABEL]: labels = '{}' }: Record<string, string>): Record<string, string> =>
   JSON.parse(labels) as Record<string, string>;
+/** Whether the placeholder only serves to access an existing volume, and so names no volume to discard. */
 const isReader = ({ Labels: labels }: VolumeUserContainer): boolean => labels[DISPOSABLE_VOLUME_LABEL] === '';
 const isComplete = ({ Names: names }: VolumeUserContainer): boolean =>
   names.some((name) => name.endsWith(COMPLETE_SUFFIX));

@@ -48,7 +48,7 @@ interface VolumeUpload {
 export class VolumeArchiveService {
   /**
    * Keeps a volume's data safe during a copy, and knows which volumes a failed copy has left without their data
-   * ("unfilled").
+   * ("unfilled"). Its `check` throws for such a volume, and for one that is being filled.
    */
   readonly work: VolumeGuard;
   readonly #engine: VolumeEngine;
@@ -64,7 +64,10 @@ export class VolumeArchiveService {
     this.#random = random;
   }
 
-  /** Aborts all copies as if the power had failed, so that the next instance for this engine can finish them. */
+  /**
+   * Aborts all copies without cleaning up, as if the power had failed. The next instance of this class for the same
+   * engine finishes them.
+   */
   close(): void {
     this.#engine.close();
   }
@@ -136,10 +139,12 @@ export class VolumeArchiveService {
   }
 
   /**
-   * Unpacks the archive into a temporary volume, and then replaces the target volume's data with it. `next` says what
-   * becomes of the temporary volume: 'replace' has the engine copy it over the target, and 'remove' deletes it after
-   * the folders were swapped. 'keep' saves the old data in it, because a container has started on the target meanwhile
-   * (`late`).
+   * Unpacks the archive into a temporary volume, and then replaces the target volume's data with it. The inner `fill`
+   * returns in `next` what becomes of the temporary volume:
+   * - 'replace': swarmd cannot access the folders, so the engine copies the temporary volume over the target.
+   * - 'remove': the two folders were swapped, so the temporary volume is deleted.
+   * - 'keep': the folders were swapped, but a container has started on the target meanwhile (reported as `late`). The
+   *   temporary volume stays, with the old data.
    */
   async #fill(name: string, { labels, replace, archive, isAwaited }: VolumeUpload): Promise<VolumeCopyResult> {
     // The volume gets a name because it may hold the only copy of the data, and `docker volume prune` deletes unused
@@ -150,8 +155,8 @@ export class VolumeArchiveService {
       const content = await openArchive(archive, PLACEHOLDER_MOUNT_PATH);
       const { folder: archiveFolder } = content;
       const folder = await findVolumeFolder(this.#engine.client, volume, container);
-      // An archive contains the user ids that containers see. If the engine remaps users, only the engine knows their
-      // ids on this host.
+      // An archive contains the user ids that containers see. If the engine remaps users (`folder.root` is set), only
+      // the engine knows their ids on this host, so it must unpack.
       if (folder && !folder.root) await unpackInto(folder.path, content.plain, this.#clock);
       else await this.#engine.unpack(container, content);
       await syncToDisk(this.#clock, folder?.path);

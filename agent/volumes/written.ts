@@ -19,9 +19,10 @@ export interface WrittenData {
 const SEPARATOR = Buffer.from('/');
 
 /**
- * The engine copies the image's files between the container's creation and its start, and keeps their old modification
- * times. So the task's files are those that were modified since the creation, or were created since the start (as by
- * `cp -p`). A `chown` changes neither time. Empty files do not count, since the engine creates them as mount points.
+ * Sums the sizes of the files under `rootFolder` that the task has written. The engine copies the image's files into
+ * the volume between the container's creation and its start, and keeps their old modification times. So the task's
+ * files are those that were modified since the creation, or were created since the start (as by `cp -p`). A `chown`
+ * changes neither time. Empty files do not count, since the engine creates them as mount points.
  */
 export async function measureWrites(
   rootFolder: string,

@@ -1,6 +1,7 @@
 /**
- * Keeps the stored values of options that are newer than a client's API version. Old clients send a service back
- * without these options, and do not mean to change them. Docker clears them.
+ * Keeps the stored values of service options that are newer than a client's API version. When an old client updates a
+ * service, it sends the specification back without these options, because it does not know them. Docker would then
+ * clear the options. swarm-ts keeps them.
  */
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ResourceRequirementsInput } from '../../proto/gen/swarm/v1/ResourceRequirements.js';

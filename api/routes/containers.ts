@@ -30,9 +30,10 @@ export const locateContainers: RouteHandler = async ({ cluster, query, call }) =
 };
 
 /**
- * Forwards the creation of a container to the engine, with two changes. The names of overlay networks (`docker run
- * --network NAME`) are replaced with the engine's own names for them. And a mount of Docker's socket is replaced with a
- * symlink to swarmd's socket, which is written into the new container, so that it reaches the swarm's API.
+ * Forwards the creation of a container to the engine, with two changes. First, the names of overlay networks (`docker
+ * run --network NAME`) are replaced with the engine's own names for them. Second, a mount of Docker's socket is
+ * replaced with a symlink to swarmd's socket, so that the container reaches the swarm's API. The symlink is written
+ * into the container after its creation.
  */
 export const createContainer: RouteHandler = async (exchange) => {
   const { engine, request, response, url, apiVersion, socket, call } = exchange;

@@ -14,12 +14,18 @@ import { sendEngineReply } from '../../engine/proxy/translate.js';
 /** The last API version (1.51) whose events also name their subject in legacy fields, which old clients need. */
 const LAST_LEGACY_FORMAT_VERSION = 51;
 /**
- * Past and live events overlap by this time, since an engine starts to send shortly after it has accepted the request.
+ * The query for past events reaches this far into the future. An engine starts to send live events only shortly after
+ * it has accepted the request, so events would otherwise be lost in between.
  */
 const OVERLAP_MS: Millis = 100;
 /** How many of the last past events are remembered for deduplication. Only those can arrive again as live events. */
 const OVERLAP_EVENTS_MAX = 5_000;
 
+/**
+ * Subscribes to live events first, then sends the past events if the client has asked for them, and then the live ones.
+ * Where a call to the engine does not return a cancel function or a list, it returns the engine's error reply, which is
+ * passed on.
+ */
 export const streamEvents: RouteHandler = async (exchange) => {
   const { query, response, events, engineEvents, clock } = exchange;
   const eventFilters = parseFilters(query);

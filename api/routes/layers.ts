@@ -1,7 +1,7 @@
 /**
  * `/swarm/layers/…`, our extension of the Docker API that uploads an image to a manager layer by layer, and loads it on
- * nodes. A client asks which layers are missing, sends those, and then has the nodes load the image. The types of the
- * requests are in model/image/layers.ts.
+ * nodes. A client asks which layers are missing, sends those, and then has the nodes load the image. In each handler,
+ * `exchange` has the HTTP request and response, and `call` has the caller's identity and abort signal.
  */
 import { createOkResponse } from '../../engine/http/response.js';
 import type { Cancel } from '../../lib/clock.js';

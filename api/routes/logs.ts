@@ -1,4 +1,8 @@
-/** Logs of services and tasks, in the Docker API's multiplexed stream format. */
+/**
+ * The Docker API's endpoints for the logs of services and tasks, in Docker's multiplexed stream format. An `exchange`
+ * is one HTTP request with its response: `reads()` is the client for reading from the cluster, and `api` is the minor
+ * API version of the request.
+ */
 import { formatRfc3339 } from '../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';

@@ -31,7 +31,7 @@ import { sendEngineReply } from '../../engine/proxy/translate.js';
 /** Built-in networks of every engine, which services may use as if they were cluster networks. */
 const BUILT_IN_NETWORKS: ReadonlySet<string> = new Set(['host', 'bridge', 'none']);
 
-/** Users whose role is below `admin` only see the cluster's networks. */
+/** Users whose role is below `admin` (`findRestrictedHolder` returns such a user) only see the cluster's networks. */
 export const listNetworks: RouteHandler = async (exchange) => {
   const { query, call, engine, apiVersion, url } = exchange;
   const networkFilters = parseFilters(query);
@@ -96,9 +96,9 @@ function matchesFilters({ Id, Name, Labels }: InspectedNetwork, networkFilters: 
 
 /**
  * Where a network that a client names was found: among the engine's local networks (`own`), in the cluster's store
- * (`stored`), or only as an overlay's bridge in the engine (`overlay`), if this host cannot read the cluster's state
- * (`'nobody can say'`). The search has Docker's order: a full id or name on this host, an id or name in the cluster, an
- * id prefix on this host.
+ * (`stored`), or only as an overlay's bridge in the engine (`overlay`), if this host cannot read the cluster's state.
+ * In that case `findClusterNetwork` returns `'nobody can say'`. The search has Docker's order: a full id or name on
+ * this host, an id or name in the cluster, an id prefix on this host.
  */
 type NetworkLocation = { own: InspectedNetwork } | { stored: Network } | { overlay: Overlay } | undefined;
 

@@ -1,4 +1,7 @@
-/** Docker API handlers for `/nodes`. */
+/**
+ * Docker API handlers for `/nodes`. `exchange` is the request with its context. Its `cluster()` returns the managers'
+ * full API, and `reads()` the read-only part, which some workers serve too.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';

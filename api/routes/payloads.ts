@@ -1,6 +1,7 @@
 /**
- * Docker API handlers for `/secrets` and `/configs`. Removals set `when_unused`: an object that no service uses any
- * more is deleted when the last task that has it has ended.
+ * Docker API handlers for `/secrets` and `/configs`. `cluster()` returns the managers' API, `reads()` its read-only
+ * part, and `call` identifies the caller. Removals set `when_unused`: an object that no service uses any more is
+ * deleted when the last task that has it has ended.
  */
 import { hasCode } from '../../lib/errors.js';
 import type { LazyList } from '../../lib/listing.js';

@@ -42,9 +42,11 @@ export const createService: RouteHandler = async (exchange) => {
 };
 
 /**
- * Options that the client cannot know keep their stored values: our extensions of Docker's service spec, and options
- * that are newer than its API version. `withAllRoutes` adds the HTTP routes that a label defines, as the managers will.
- * `note_reapplied` has them record an update that changes nothing, since Docker's clients look for that.
+ * Updates or rolls back a service. Options that the client cannot know keep their stored values: our extensions of
+ * Docker's service spec, and options that are newer than the client's API version.
+ *
+ * `withAllRoutes` adds the HTTP routes that a label defines, as the managers will do. `note_reapplied` makes the
+ * managers record even an update that changes nothing, since Docker's clients look for that record.
  */
 export const updateService: RouteHandler = async (exchange) => {
   const { cluster, params, query, call } = exchange;

@@ -36,7 +36,7 @@ export const initSwarm: RouteHandler = async (exchange) => {
   });
   const settings = parseSwarmSpec(spec);
   if (autoLock === true) settings.encryption_config = { auto_lock_managers: true };
-  // Docker's clients set ForceNewCluster even if the host is in no swarm.
+  // Honour ForceNewCluster only on a member, because Docker's clients set it even if the host is in no swarm.
   const force_new_cluster = requested.force_new_cluster === true && isMember(exchange);
   const request = initRequestCodec.canonical({
     ...requested,
@@ -57,7 +57,7 @@ async function applySettings({ cluster, call }: ApiExchange, requested: ClusterS
   await cluster().updateCluster(updateRequestCodec.canonical({ version: version.index, spec }), call);
 }
 
-/** Clients send all fields, most of them empty. */
+/** Returns the settings that the client has really set. Docker's clients send all fields, most of them empty. */
 function pickNonEmptySettings(requested: ClusterSpecInput): ClusterSpecInput {
   const { heartbeat_period, node_cert_expiry, task_history_retention_limit, labels, external_cas } = requested;
   return {
@@ -101,7 +101,8 @@ export const updateSwarm: RouteHandler = async (exchange) => {
   const { spec: stored, root_ca: ca } = await cluster.getCluster({}, call);
   const body = await readBody(exchange);
   const requested = parseSwarmSpec(body, ca.certificate);
-  // Settings that a client leaves out stay as they are. Zero would be refused, or turn something off.
+  // Settings that a client leaves out keep their stored values. A heartbeat period or certificate expiry of zero counts
+  // as left out, since zero would be refused or turn something off.
   const spec = makeCluster({ spec: { ...stored, ...withoutZeros(requested) } }).spec;
   await cluster.updateCluster(
     {

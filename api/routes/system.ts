@@ -1,6 +1,7 @@
 /**
  * Docker API handlers for `/_ping`, `/version` and `/info`, from which every client first learns which daemon answers,
- * in which version, and whether there is a swarm. Also handles disk usage, and the clearing of task logs.
+ * in which version, and whether there is a swarm. This daemon (swarmd) sits in front of the container engine, and adds
+ * the swarm's state to the engine's answers. Also handles disk usage, and the clearing of task logs.
  */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -41,7 +42,8 @@ export const ping: RouteHandler = async ({ engine, nodeStatus, request, response
 };
 
 /**
- * Returns the newest API version that the engine supports, or the last known version if the engine does not respond.
+ * Returns the newest API version that the engine supports, or the last known version (`lastNewest`) if the engine does
+ * not respond.
  */
 const fetchNewestVersion = ({ versions }: EngineProxy): Promise<number> =>
   versions.fetchNewest().catch(() => versions.lastNewest ?? NEWEST_API_VERSION);
@@ -101,7 +103,8 @@ interface DiskUsage {
 }
 
 /**
- * Forwards the request to the engine, and gives the containers' overlay networks their cluster names in the response.
+ * Forwards the request to the engine. The engine knows an overlay network only as a local network with another name, so
+ * the response is rewritten to show the network's name in the cluster.
  */
 export const getDiskUsage: RouteHandler = (exchange) =>
   forwardTranslated(exchange, (body) => {

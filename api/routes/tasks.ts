@@ -1,6 +1,7 @@
 /**
  * Docker API handlers for `/tasks`. Docker's format of a task embeds the task's networks, so each handler also fetches
- * the networks.
+ * the networks. An `exchange` is one HTTP request with its response: `reads()` returns the cluster API to read from,
+ * and `call` identifies the caller.
  */
 import { collectItems } from '../../lib/listing.js';
 import type { Network } from '../../proto/types.js';

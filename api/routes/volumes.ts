@@ -1,4 +1,7 @@
-/** Rejects cluster volumes, which need a CSI plugin. All other volumes are handled by the engine. */
+/**
+ * The Docker API's endpoints that create and update volumes. They reject cluster volumes, which need a CSI plugin. All
+ * other volumes are handled by the engine.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { parseForEngine, readRequestBody } from '../../engine/http/body.js';
 import type { RouteHandler } from '../exchange.js';

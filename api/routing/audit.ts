@@ -41,8 +41,8 @@ export class Auditor {
   }
 
   /**
-   * Records an image load. `containers` is undefined on a host that is not a manager, which cannot write the load to
-   * the cluster's event history.
+   * Records that a user has loaded an image onto a node. `taskContainers` is undefined on a host that is not a manager.
+   * Such a host only logs the load, since it cannot write to the cluster's event history.
    */
   recordLoad(
     { request, call }: Pick<ApiRequest, 'request' | 'call'>,

@@ -1,6 +1,6 @@
 /**
- * Enforces a service's `exec=off`: nobody may run commands in its containers, access their files, or copy their
- * volumes. Such containers and volumes are called "closed".
+ * Enforces a service's option `exec=off` on requests to the Docker API: nobody may run commands in its containers,
+ * access their files, or copy their volumes. Such containers and volumes are called "closed".
  */
 import { formatFilters } from '../../engine/http/query.js';
 import type { EngineClient } from '../../engine/client.js';
@@ -31,11 +31,15 @@ export async function enforceExecPolicy(accessed: AccessedObject, context: Autho
   }
 }
 
+/** Throws if the container is closed. `refusalReason` is undefined for a container that may be accessed. */
 function checkContainer({ task, refusalReason: closed }: TaskContainer): void {
   if (closed !== undefined) throw swarmError('CONTAINER_CLOSED', { task, why: closed });
 }
 
-/** The exec instance may have been created before `exec=off` was set. */
+/**
+ * Checks the container of an exec instance when the instance is started, because it may have been created before
+ * `exec=off` was set.
+ */
 async function checkExec(id: string, { containers, engine, call }: AuthorizationContext): Promise<void> {
   const exec = await engine.find<{ ContainerID?: string }>(getExecPath(id), { signal: call.signal });
   const container = exec?.ContainerID === undefined ? undefined : containers.find(exec.ContainerID);

@@ -13,7 +13,10 @@ import type { RequestDestination } from './destination.js';
 import { getExecPath } from './exec-nodes.js';
 
 interface ConfinementContext {
-  /** The user: name, role and allowed stacks. The cluster's `holders` API checks what such a user may access. */
+  /**
+   * The user who holds the certificate or sign-in of this request: name, role and allowed stacks. The cluster's
+   * `holders` API checks what such a user may access.
+   */
   holder: GrantHolder;
   /**
    * The pattern that the request matches in the table of roles, such as `GET /containers/{task}/json`. `{task}` stands

@@ -1,6 +1,6 @@
 /**
- * Provides proxies to the cluster's engines: to this host's engine directly, and to another node's engine through a
- * tunnel, a connection that the node opens to this manager on request.
+ * Provides HTTP proxies to the Docker engines of the cluster's nodes. This host's engine is reached directly. Another
+ * node's engine is reached through a tunnel: a connection that the node opens to this manager on request.
  */
 import { createTunnelTransport } from '../../engine/dialing-agent.js';
 import { EngineProxy } from '../../engine/proxy/proxy.js';
@@ -52,7 +52,10 @@ export class EnginePool {
     return this.#options.host.status().node_id;
   }
 
-  /** The containers of all tasks. Undefined if this host is not a manager, and only knows its own engine. */
+  /**
+   * Access to the containers of all tasks in the cluster. Undefined if this host is not a manager, and only knows its
+   * own engine.
+   */
   get containers(): TaskContainerAccess | undefined {
     try {
       return this.#options.cluster().containers;

@@ -35,7 +35,10 @@ export class ExecNodeTracker {
       this.#nodesByExecId.delete(must(this.#nodesByExecId.keys().next().value, 'the oldest'));
   }
 
-  /** Returns undefined if no other node is known to have the instance. */
+  /**
+   * Returns the node of the exec instance. Undefined means that the instance is on this host or unknown, so the request
+   * goes to this host's engine.
+   */
   async find(id: string, call: ClusterCall): Promise<NamedNode | undefined> {
     return this.#nodesByExecId.get(id) ?? this.#search(id, call);
   }

@@ -1,8 +1,9 @@
 /**
- * Finds the node that handles a Docker API request, and the object that the request accesses (`subject`). A client may
- * name a node with the path prefix `/node/REF`; otherwise the container or exec instance in the path decides. In the
- * result, `tunnel` is the node to forward to, and is undefined if this host answers; `onBehalfOf` is a node that this
- * host describes in its answer. Authorization and auditing happen elsewhere.
+ * Finds the node that handles a Docker API request. A client may name a node with the URL prefix `/node/REF`. Otherwise
+ * the container or exec instance in the URL decides. Authorization and auditing happen elsewhere.
+ *
+ * In the result, `subject` is the object that the request accesses, and `tunnel` is the node to forward the request to
+ * (undefined if this host answers). `onBehalfOf` is set if this host answers in the name of that other node.
  */
 import { PORT_FORWARD_ACTION } from '../../engine/audited-calls.js';
 import type { RequestTarget } from '../../engine/http/target.js';
@@ -13,10 +14,10 @@ import { toNamedNode, getContainerNode, type RequestDestination, type NamedNode 
 import type { EnginePool } from './engines.js';
 import type { ExecNodeTracker } from './exec-nodes.js';
 
-/** Paths that the cluster answers, with the same result for every node. */
+/** URL paths that the cluster answers, with the same result for every node. */
 const CLUSTER_PATHS = /^\/(services|nodes|tasks|secrets|configs|swarm|networks)(\/|$)/;
 /**
- * Paths that describe a host. Its engine cannot answer them, since the engine does not know that it is in the swarm.
+ * URL paths that describe a host. The host's engine cannot answer them, since it does not know that it is in the swarm.
  */
 const HOST_PATHS = /^\/(_ping|version|info)$/;
 const EXEC_PATH = /^\/exec\/([^/]+)(?:\/([^/]+))?/;
@@ -68,7 +69,8 @@ export class DestinationFinder {
     const container = containerCall && (await this.#findTaskContainer(containerCall, node, call));
     if (!containerCall || !container) return { target, tunnel: node };
     const ownerNode = getContainerNode(container);
-    // The agent connects to a container's port, not the engine. So port forwarding uses a tunnel even on this host.
+    // Port forwarding is done by the node's agent, not by its engine. So it goes through a tunnel to the agent even on
+    // this host.
     const tunnel = containerCall.verb === PORT_FORWARD_ACTION || !this.#isLocalNode(ownerNode) ? ownerNode : undefined;
     const subject = { kind: 'container', container, call: containerCall } as const;
     return { target: withContainerId(target, containerCall, container.id), tunnel, subject };
@@ -93,7 +95,7 @@ export class DestinationFinder {
         ? undefined
         : matchedContainer;
     if (node && candidate?.nodeId !== node.id) return undefined;
-    if (!candidate && isAlwaysAllowed) return undefined; // needs no check, so no lookup
+    if (!candidate && isAlwaysAllowed) return undefined; // no permission check needs the task
     if (
       candidate &&
       (verb === PORT_FORWARD_ACTION || isContainerIdPrefix(ref, candidate) || (node && !this.#isLocalNode(node)))
@@ -123,7 +125,7 @@ export class DestinationFinder {
 
 /**
  * Verbs (`json` is inspect) that do not accept a task id or a service name. `docker inspect` searches for a container
- * first, and would never find the service or task that the user means. A user who removes a container by the name of
+ * first: if one matched, the user would never see the service or task. A user who removes a container by the name of
  * its service has made a mistake.
  */
 const VERBS_NEEDING_CONTAINER_REF: readonly string[] = ['json', REMOVE_VERB];

@@ -88,8 +88,8 @@ export async function forwardNonAdminLoad(
 
 /**
  * Returns the archive as a stream that fails if a check fails. Images that `stack deploy --build` makes are named after
- * a digest of their content, and must match that name. `variants` lists the per-platform names of a multi-platform
- * image. `isTrusted` is true for an administrator's archive, whose layers are not verified.
+ * a digest of their content, and must match that name. The query parameter `variants` lists the per-platform names of a
+ * multi-platform image. `isTrusted` is true for an administrator's archive, whose layers are not verified.
  */
 function withArchiveChecks(archive: Readable, { incoming, record }: ImageLoadRequest, isTrusted: boolean): Readable {
   const variants = incoming.target.query.get('variants');

@@ -9,7 +9,10 @@ interface HandlerContext {
   engine: EngineClient;
 }
 
-/** Keyed by path only, since the table of roles allows just one method for each of these paths. */
+/**
+ * The handlers by URL path. The key needs no HTTP method, since restricted users may use only one method on each of
+ * these paths.
+ */
 export const RESTRICTED_HANDLERS: ReadonlyMap<
   string,
   (request: ApiRequest, context: HandlerContext) => Promise<EngineReply>
@@ -19,8 +22,8 @@ type StringMap = Record<string, string> | null;
 
 /**
  * Lists volumes, but hides the values of labels and options. The options of a volume on a file server may contain the
- * server's password. Filters on hidden label values are applied after the hiding, and not by the engine, so that they
- * reveal nothing.
+ * server's password. Filters on hidden label values are applied here, after the hiding. If the engine applied them, a
+ * user could test guesses of a value.
  */
 async function listVolumes(
   { target: { query, apiVersion }, call }: ApiRequest,

@@ -30,6 +30,7 @@ import { readStore } from './store/read-store.js';
 
 /** The result of one build, for one platform. Services with equal builds share it. */
 export interface ImageVariant {
+  /** The platform (operating system and architecture) that the image was built for. */
   build: PlatformImage;
   /** The tag that is derived from the image's content. */
   tag: string;
@@ -45,8 +46,8 @@ export interface ImageVariant {
  */
 export interface BuiltImage extends NamedBuild {
   /**
-   * Keyed by the variant's name in the local engine. Each has its own name, since most engines keep only one platform
-   * under a name.
+   * Keyed by the variant's image name in the local engine. Each variant has its own name there, since most engines keep
+   * only one platform under a name.
    */
   variants: ReadonlyMap<string, ImageVariant>;
 }
@@ -110,6 +111,7 @@ async function buildVariant(
   try {
     const inspected = await engine.get<ImageInspectResponse>(`${getImagePath(temporaryName)}/json`);
     checkPlatform(inspected, build.service, platform);
+    /** Reads layers either from an export of the whole image, or directly from the engine's image store. */
     const exported = new ExportedImage(
       tools,
       () => engine.stream('GET', `${getImagePath(inspected.Id)}/get`),

@@ -22,7 +22,10 @@ interface Options {
   quiet?: boolean;
 }
 
-/** Returns the name of each service's current image, or a placeholder if the image was never built. */
+/**
+ * Returns each build with the name of the image that its service currently runs, or a placeholder if the image was
+ * never built.
+ */
 export async function listCurrentImages(
   app: App,
   stack: string,

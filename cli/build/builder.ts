@@ -1,4 +1,4 @@
-/** Runs builds with the user's docker command. */
+/** Builds the images of services with the user's docker command. */
 import { spawn, type StdioOptions } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
@@ -30,9 +30,9 @@ export class ImageBuilder {
   }
 
   /**
-   * Leaves the image in the local engine. All output goes to stderr. If the classic builder would add a random file
-   * name to the context, the context is packed beforehand without that randomness, so that equal sources give equal
-   * images. Throws BUILD_FAILED.
+   * Leaves the image in the local engine. All output goes to stderr. If the classic builder would add a file with a
+   * random name to the build context, this method packs the context itself without that randomness, so that equal
+   * sources give equal images. Throws BUILD_FAILED.
    */
   async build(build: ServiceBuild, target: BuildTarget): Promise<void> {
     if (this.#hasBuildx || !isContextRandomized(build)) return this.#run(build, target, toBuildCommand(build, target));

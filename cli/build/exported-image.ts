@@ -1,9 +1,8 @@
 /**
- * Reads the configuration and the layers of an image in the local engine: directly from the engine's image store
- * (store/), or else from an export of the whole image. Layers are buffered in a temporary file, the spool. The first
- * read takes all layers that are not in the layer cache, which are nearly always the layers that the cluster lacks.
- * That cache keeps results of earlier commands: under `'files'` the digest of a layer's files, and under `'id'` the
- * diff id of a layer's path in an export.
+ * Reads the configuration and the layers of an image in the local engine: directly from the engine's image store on
+ * disk, or else from an export of the whole image (`docker save`). Layers are buffered in a temporary file, the spool.
+ * To avoid a second export, the first read spools all layers that no earlier command has seen, since these are nearly
+ * always the layers that the cluster lacks.
  */
 import type { Readable } from 'node:stream';
 import { text as readText } from 'node:stream/consumers';
@@ -22,6 +21,10 @@ import { FileSpool, type SpooledFile } from './spool.js';
 import type { ImageConfig, ImageReadResult, LayerReadRequest } from './store/read-store.js';
 
 export interface ExportTools {
+  /**
+   * Results of earlier commands. The table `'files'` maps a layer's diff id to the digest of its files. The table
+   * `'id'` maps a layer's path in an export to its diff id.
+   */
   cache: LayerCache;
   spool: FileSpool;
 }
@@ -85,7 +88,7 @@ export class ExportedImage {
       cache.get('files', id) ??
       (await computeLayerFilesDigest(must(this.#layers.get(id), `layer ${id} of the image`).read()));
     if (filesDigest === undefined) return {};
-    // The digest of the empty layer depends on whether the engine compresses it.
+    // Do not cache the digest of the empty layer, since it depends on whether the engine compresses that layer.
     if (id !== EMPTY_LAYER) cache.set('files', id, filesDigest);
     return { files: filesDigest };
   }

@@ -1,7 +1,7 @@
 /**
- * An on-disk LRU cache of what earlier commands have computed about layers, so that the layers need not be read again.
- * Keys are content-addressed, so no entry ever goes stale. A cache file that is missing, damaged or unwritable only
- * costs time.
+ * An on-disk LRU cache of what earlier commands have computed about image layers, so that the layers need not be read
+ * again. Keys are content-addressed, so no entry ever goes stale. A cache file that is missing, damaged or unwritable
+ * only costs time.
  */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -66,6 +66,9 @@ export class LayerCache {
   }
 }
 
-/** Each line ends with a checksum, because a corrupted digest would give an image a wrong name. */
+/**
+ * Each line ends with a checksum, because a corrupted digest would give a built image a wrong name, which is derived
+ * from its content.
+ */
 const formatLine = ([key, value]: [string, string]): string =>
   `${key} ${value} ${createHash('sha256').update(`${key} ${value}`).digest('hex').slice(0, 16)}`;

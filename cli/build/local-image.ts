@@ -25,8 +25,9 @@ interface ImageSource {
 }
 
 /**
- * Looks in the engine of the docker command. On a node, falls back to the engine of swarmd, because the user may have
- * no docker command, or no permission to use it. Throws NOT_FOUND, USAGE, DOCKER_MISSING and DOCKER_UNREACHABLE.
+ * Looks in the engine that the user's `docker` command uses. If this machine is a node, falls back to the engine behind
+ * the node's daemon (swarmd), because the user may have no docker command, or no permission to use it. Throws
+ * NOT_FOUND, USAGE, DOCKER_MISSING and DOCKER_UNREACHABLE.
  */
 export async function findLocalImage(app: App, image: string): Promise<LocalImage> {
   const docker = createLocalEngineClient(app.io);

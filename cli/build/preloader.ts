@@ -33,7 +33,10 @@ export class LayerPreloader {
     this.#requestQueue = this.#requestQueue.then(() => this.#request());
   }
 
-  /** Waits for the running request, or the nodes would get its layers twice. */
+  /**
+   * Drops the requests that have not started, and waits for the running one. Otherwise the final load of the image
+   * would send the same layers to the nodes again.
+   */
   finish(): Promise<void> {
     this.#pendingCount = 0;
     return this.#requestQueue;

@@ -17,7 +17,10 @@ import { ExportedImage, type ExportTools } from './exported-image.js';
 import { findLocalImage, type LocalImage } from './local-image.js';
 import type { ImageSender, ImageTransfer } from './sender.js';
 
-/** Prints the result for each node, and returns whether all nodes have the image. */
+/**
+ * Prints the result for each node, and returns whether all nodes have the image. A `build` is the image's variant for
+ * one platform, such as linux/arm64.
+ */
 export async function pushImage(
   app: App,
   { sender, ...tools }: ExportTools & { sender: ImageSender },
@@ -56,7 +59,8 @@ export async function pushImage(
 
 /**
  * Describes how to send one platform of the image. `docker image inspect` only shows the default platform
- * (`isDefault`), so the layers of other platforms are unknown without an export.
+ * (`isDefault`), so the layers of other platforms are unknown without an export. `readStore` reads layers directly from
+ * the local engine's image store, also only for the default platform.
  */
 function buildTransfer(tools: ExportTools, localImage: LocalImage, build: PlatformImage): Omit<ImageTransfer, 'nodes'> {
   const { name, inspected } = localImage;

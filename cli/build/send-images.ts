@@ -1,6 +1,7 @@
 /**
  * Sends the images of `stack deploy --build` to the nodes that lack them, or have other content under their names. An
- * image's name is derived from its content, and the image has one variant for each platform.
+ * image's name is derived from its content, and the image has one variant for each platform (such as linux/arm64). Each
+ * variant has its own name in the local engine, which is its key in `variants`.
  */
 import { choosePlatformImage, getHostPlatform, describePlatformMismatch } from '../../engine/images/platforms.js';
 import { renameArchive } from '../../engine/images/confined-archive.js';
@@ -30,8 +31,8 @@ type NodeImageState = { image: BuiltImage; node: NodeTarget; isNeeded: boolean }
 type PendingCopy = Extract<NodeImageState, { variant: ImageVariant }>;
 
 /**
- * A failure on one node must not stop a deploy: that node gets no task with the image until the managers have copied
- * the image there. Throws IMAGE_NOT_SENT if an image ends up on no node.
+ * Copies the images to the nodes that need them. A failure on one node is only a warning: that node gets no task with
+ * the image until the managers have copied the image there. Throws IMAGE_NOT_SENT if an image ends up on no node.
  */
 export async function sendImages(
   sender: ImageSender,
@@ -110,6 +111,10 @@ async function checkImageOnNode(
     // A different id need not mean different content: a rebuild of the same sources has other timestamps. So compare
     // the content digests. A node that cannot compute them gets the image again.
     const digests = await nodeImages.fetchDigests(node, name);
+    /**
+     * Whether the node's content matches the image's name. Undefined if the node cannot compute digests; the image then
+     * counts as lacking, so that the user gets no warning about other content.
+     */
     const matchesName =
       digests && matchesImageName(name, { digests: () => digests, variants: [...variants.keys()].join() });
     if (!matchesName) return { ...target, state: matchesName === false ? 'other content' : 'lacking', variant };
@@ -119,7 +124,10 @@ async function checkImageOnNode(
     : { ...target, state: 'lacking', variant };
 }
 
-/** A variant may have several names. A node that lacks one of them gets them all. */
+/**
+ * Describes the copy of one variant to several nodes. Images with different names may share a variant; a node that
+ * lacks one of these names gets them all.
+ */
 function buildTransfer({ exported, inspected }: ImageVariant, pendingCopies: readonly PendingCopy[]): ImageTransfer {
   const [first, ...otherNames] = [...new Set(pendingCopies.map(({ image }) => image))].map(
     ({ name, variants }): ImageName => ({

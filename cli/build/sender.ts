@@ -1,6 +1,7 @@
 /**
- * Sends an image to nodes. The layers that the manager lacks are uploaded once, and the manager distributes them. If
- * that is not possible, each node gets the whole image from this machine.
+ * Sends an image that was built on this machine to the nodes that need it. The layers that the manager lacks are
+ * uploaded once, and the manager distributes them. If that is not possible, each node gets the whole image from this
+ * machine.
  */
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -44,7 +45,10 @@ export interface ImageTransferResult {
   error?: Error;
 }
 
-/** RFC 8878. Node.js 20 cannot decompress zstd. */
+/**
+ * The first bytes of a zstd file (RFC 8878). Node.js 20 cannot decompress zstd, so an image with such a layer is sent
+ * whole.
+ */
 const ZSTD_MAGIC = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
 
 export class ImageSender {
@@ -89,7 +93,10 @@ export class ImageSender {
       );
   }
 
-  /** Uploads the layers that the manager lacks. Returns false if the manager cannot accept layers. */
+  /**
+   * Uploads the layers that the manager lacks. Returns false if the image must be sent whole instead: the manager
+   * cannot accept layers, or a layer is compressed with zstd.
+   */
   async #sendLayers({ image, names: [{ name }], nodes, layers }: ImageTransfer): Promise<boolean> {
     const missing = await this.#cluster.listMissing({
       image: name,

@@ -42,7 +42,10 @@ export class FileSpool {
   }
 }
 
-/** A layer of small files arrives in small chunks, and each write would take a turn of the event loop. */
+/**
+ * Merges small chunks into large ones. An image layer with many small files arrives in small chunks, and writing each
+ * separately would take a turn of the event loop.
+ */
 async function* coalesceChunks(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;

@@ -29,7 +29,7 @@ export interface PeerNode {
   name: string;
   /** The address of the node's manager, as host:port. */
   manager?: string;
-  /** The node's endpoint for overlay networks: an address and a UDP port. */
+  /** The node's VXLAN endpoint (its data path for overlay networks): an address and a UDP port. */
   data?: { host: string; port: number };
   /** The node's WireGuard endpoint. Only set if WireGuard is in use, since the port is closed otherwise. */
   encrypted?: { host: string; port: number };
@@ -142,7 +142,7 @@ export const createNetworkProber = (clock: Clock): NetworkProber => ({
       const cancel = clock.after(UDP_REFUSAL_TIMEOUT_MS, finish);
       socket.once('error', (error) => finish(error.message));
       socket.once('connect', () => socket.send(Buffer.alloc(0)));
-      socket.connect(port, host); // a callback would get the error instead of the listener
+      socket.connect(port, host); // no callback, so that errors go to the listener
     }),
   measureClockSkew: (host, port) =>
     new Promise((resolve) => {

@@ -16,8 +16,8 @@ export interface WaitFlags {
   /** 0 means no limit. */
   timeout?: Nanos;
   /**
-   * On a terminal: the names of the services that change. Other services get a progress line only while they lack
-   * tasks.
+   * On a terminal: the names of the services that this command changes. Each of them gets a progress line; other
+   * services get one only while they have too few running tasks.
    */
   focus?: ReadonlySet<string>;
 }

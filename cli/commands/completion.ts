@@ -4,7 +4,10 @@ import { listCompletions, type CommandTree } from '../complete.js';
 import { quoteForBash, parseTypedWord } from '../typed-word.js';
 import type { AddCommand } from './shared.js';
 
-/** Each script calls `swarm completion` for suggestions, and falls back to file names if there are none. */
+/**
+ * `swarm completion`: prints the tab completion script for a shell. Each of these scripts calls `swarm completion`
+ * again with the typed words to get suggestions, and falls back to file names if there are none.
+ */
 const SCRIPTS = {
   bash: `_swarm() {
   local word

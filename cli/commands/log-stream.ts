@@ -10,10 +10,13 @@ import type { ServiceLogsResponse } from '../../proto/gen/swarm/v1/ServiceLogsRe
 import type { App } from '../app.js';
 import { describeTransientError } from '../progress/waiting.js';
 
-/** All attempts together take longer than a leader election. */
+/** Enough attempts to outlast a leader election. */
 const ATTEMPTS_MAX = 12;
 const RETRY_DELAY: Millis = 1_000;
-/** A task that has been quiet for longer than this has no lines in flight. */
+/**
+ * A task that has logged nothing for this long has no lines in flight, so a resumed stream need not go back to its last
+ * line. Also, a stream that has stayed open for this long resets the count of attempts.
+ */
 const ACTIVITY_WINDOW: Millis = 60_000;
 
 /** Ends when `signal` is aborted. */

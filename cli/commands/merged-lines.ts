@@ -1,5 +1,6 @@
 /**
- * Sorts the lines of several tasks by time. Lines of one task arrive in order, but the order between tasks is random.
+ * Sorts the log lines of several tasks by time. Lines of one task arrive in order, but the order between tasks is
+ * random.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
@@ -47,12 +48,15 @@ export class LogLineSorter {
 const estimateBytes = ({ data }: LogLine): number => data.length + LINE_OVERHEAD_BYTES;
 
 /**
- * How long after its first part a followed stream is assumed to deliver its backlog (the lines that already existed).
- * Nodes do not mark the end of the backlog.
+ * A followed log stream first delivers its backlog: the lines that already existed. Nodes do not mark the end of the
+ * backlog, so it is assumed to end this long after the stream's first message.
  */
 const BACKLOG_MS: Millis = 500;
 
-/** Passes on the parts of a followed stream, and yields 'end of past' once, when the backlog has probably arrived. */
+/**
+ * Passes on the messages of a followed log stream, and yields the marker 'end of past' once, when the backlog has
+ * probably arrived.
+ */
 export async function* markEndOfBacklog<Part>(
   parts: AsyncIterable<Part>,
   clock: Clock,

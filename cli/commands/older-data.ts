@@ -12,8 +12,8 @@ export const createOlderDataOption = (): Option =>
   new Option('--accept-older-data', 'Go on even if a service gets older data than it has last written');
 
 /**
- * Runs `change`. If it is refused with OLDER_DATA and the user is at a terminal, asks for consent and runs `change`
- * again.
+ * Runs `change`. If the managers refuse it with OLDER_DATA and the user is at a terminal, asks whether to accept the
+ * older data, and runs `change` again. `DataConsent` carries that answer, or the value of the flag.
  */
 export async function runWithConsent<Result>(
   app: App,

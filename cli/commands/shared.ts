@@ -53,7 +53,10 @@ export function buildListRequest({ filter }: ListOptions, extraFilters: Record<s
 /** Whether the output is for a person and may have notes. Scripts pass --format or --quiet. */
 export const isHumanOutput = ({ format, quiet }: ListOptions): boolean => format === undefined && !quiet;
 
-/** Prints notes on stderr about updates that are paused or wait for a promotion, and about missed automatic updates. */
+/**
+ * Prints notes on stderr about updates that are paused or whose canary tasks wait to be promoted, and about missed
+ * automatic updates.
+ */
 export function printUpdateProblems({ io }: App, services: readonly Service[], options: ListOptions): void {
   if (isHumanOutput(options))
     io.err(

@@ -7,7 +7,7 @@ import type { ExitCode } from '../exit-codes.js';
 import { joinLines } from '../render/escape.js';
 import { waitForConvergence, type WaitFlags } from './await-services.js';
 
-/** `hint` is the command that shows the state of the services. */
+/** `statusCommand` is the command that messages suggest to the user for seeing the state of the services. */
 export type StopStartAction = (
   app: App,
   services: readonly Service[],
@@ -26,6 +26,7 @@ export const startServices: StopStartAction = async (app, services, hint, flags)
   return waitForConvergence(app, { services: services.map(toIdAndName), hint, started: services }, flags);
 };
 
+/** `checkCommand` is suggested to the user if the outcome of the call is unknown. */
 async function setStopped(
   app: App,
   services: readonly Service[],

@@ -28,8 +28,8 @@ export class LayersClient {
   }
 
   /**
-   * Returns the layers to send, without duplicates. Returns undefined if the manager has an older version, which takes
-   * only whole images.
+   * Returns the layers that the manager lacks, without duplicates. Returns undefined if the manager has an older
+   * version, which takes only whole images.
    */
   async listMissing(body: MissingLayersRequest): Promise<string[] | undefined> {
     try {
@@ -70,8 +70,9 @@ export class LayersClient {
 }
 
 /**
- * An older manager forwards the request to its engine, which responds with 404. For a role below `admin`, it denies the
- * request, like every request that it does not know.
+ * Whether the error comes from an older manager that lacks the layers API. Such a manager forwards the request to its
+ * engine, which responds with 404. If the caller is not an `admin`, the manager instead denies the request, like every
+ * request that it does not know.
  */
 const isUnknownRequest = (error: unknown): boolean =>
   error instanceof EngineFailure &&

@@ -1,5 +1,6 @@
 /**
- * Copies from this host into a container, by the rules of `docker cp`: into an existing folder, or under the new name.
+ * Copies a file or folder from this host into a container, by the rules of `docker cp`: if the destination is an
+ * existing folder, the source goes into it. Otherwise the destination is the name of the copy.
  */
 import { closeSync, createReadStream, openSync, readlinkSync, type Stats } from 'node:fs';
 import { basename, posix, resolve } from 'node:path';
@@ -57,7 +58,8 @@ export async function copyToContainer(
     return uploadTo(folder, packEntry({ ...toTarEntry(target, source), linkname: readlinkSync(from) }));
   if (!source.isFile()) throw usageError(`${from} is neither a folder nor a file`);
   const entry = toTarEntry(target, source);
-  // With a known length, the request needs no chunked encoding, which each proxy on the way would have to decode.
+  // With a known length, the request needs no chunked encoding, which each daemon that relays it to the container's
+  // node would have to decode.
   return uploadTo(folder, packEntry(entry, openContent(from, source.size)), computeArchiveSize(entry));
 }
 
@@ -108,7 +110,7 @@ function toTarEntry(path: string, stats: Stats): LocalTarEntry {
   };
 }
 const PERMISSION_BITS = 0o7777;
-/** Chunks are large, because each chunk wakes every proxy on the way. */
+/** Chunks are large, because each chunk wakes every daemon that relays it to the container's node. */
 const READ_BYTES = 1024 * 1024;
 
 function withByteCount(source: Readable): { counted: Readable; count: () => number } {

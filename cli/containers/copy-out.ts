@@ -43,7 +43,8 @@ export async function copyFromContainer(
   if (!destinationStat && !statLocalPath(folder, true)) throw usageError(`there is no folder ${folder}`);
   const linkTarget = followLinks ? (await statContainerPath(source))?.linkTarget : '';
   const isFolderContent = isFolderContentPath(path);
-  // The target of a link gets the name of the link.
+  // If a followed symlink is copied into an existing folder, the copy is named after the link, not after the link's
+  // target.
   const isRenamed = Boolean(linkTarget) && !isFolderContent && destinationStat?.isDirectory() === true;
   const to = isRenamed ? join(destination, posix.basename(toAbsolutePath(path))) : destination;
   const existing = isRenamed ? statLocalPath(to, true) : destinationStat;
@@ -104,4 +105,5 @@ function resolveSymlinks(path: string): string {
     to = resolve(dirname(to), readlinkSync(to));
   return to;
 }
+/** Linux's limit on the symbolic links followed in one path. */
 const SYMLINKS_MAX = 40;

@@ -71,9 +71,9 @@ export class EngineImageClient {
 }
 
 /**
- * Whether the node can keep its image instead of getting the `offered` one: the image has a platform that the node can
- * run, and needs no emulator if the offered one runs natively. An image may exist and still be broken: an engine keeps
- * an image that it could not unpack.
+ * Whether the node can keep the `image` that it has, instead of getting the `offered` one. For that, the node must be
+ * able to run the image, and without an emulator if the offered one would run natively. The image must also be intact:
+ * an engine keeps even an image that it could not unpack.
  */
 export function isImageUsable(image: InspectedImage, { host }: NodeTarget, offered: PlatformChoice): boolean {
   const existing = choosePlatformImage(listPlatformImages(image), host);

@@ -119,7 +119,10 @@ export class RunFollower {
   }
 }
 
-/** Returns a terminal state for a task that will get no more status updates. */
+/**
+ * Returns a stand-in with a terminal state for a task that will get no more status updates, so that all waits for the
+ * task end. Its infinite version keeps a late poll response from replacing it.
+ */
 const toRemovedTask = (task: Task): Task => ({
   ...task,
   version: { index: Infinity },

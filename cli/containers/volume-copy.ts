@@ -167,13 +167,14 @@ function sameVolumeError({ node, name }: VolumeOnNode): SwarmError {
 }
 
 /**
- * `folder` is set if all files of the archive were in one top-level folder. `late` is set if containers (`users`)
- * started during the replacement; `old` is the volume that now has the old data.
+ * `folder` is set if all files of the archive were in one top-level folder. `late` is set if containers started to use
+ * the volume while its data was being replaced: `late.users` names them, and `late.old` is the volume that now has the
+ * old data.
  */
 function listCopyWarnings({ node }: VolumeOnNode, { folder, late }: VolumeCopyResult): string[] {
   const warnings: string[] = [];
-  // Users get such an archive when they pack a container's "/data". A database that does not find its files at the
-  // expected path creates new ones.
+  // An archive has a single top-level folder when the user packs a container's "/data" instead of its contents. A
+  // database that does not find its files at the expected path creates new ones.
   if (folder !== '')
     warnings.push(
       `the archive holds its files in the folder ${folder}, and the volume now has that folder too. If the service expects the files without it, unpack the archive, pack them with "tar -C FOLDER -czf FILE ." and copy that with --replace`,

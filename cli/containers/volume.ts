@@ -1,4 +1,7 @@
-/** Reads and writes the sides of a `swarm volume cp`: a volume on a node, or an archive file on this host. */
+/**
+ * Reads and writes the source and the destination of `swarm volume cp`. Each is a volume on a node, or an archive file
+ * on this host.
+ */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
@@ -53,7 +56,7 @@ export async function readVolume(
   }
 }
 
-/** Adds the node's name to its error, because a copy may have two nodes. */
+/** Adds the node's name to an error, because the source and the destination may be on different nodes. */
 async function toNodeError(engine: NodeEngineClient, { name }: NodeTarget, error: unknown): Promise<Error> {
   if (error instanceof SwarmError) return error;
   // Either a forwarding manager reports that the node is unreachable, or the connection broke.

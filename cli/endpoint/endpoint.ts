@@ -1,8 +1,8 @@
 /**
- * The daemon that a command talks to: on this host, through ssh, or over TLS. Each address becomes a route, which opens
- * connections to one daemon: to its gRPC API ('control') or to its Docker API. With several addresses, a selector picks
- * the route to one manager, and fails over to another. Failover only affects new connections: no request is retried
- * here.
+ * Opens the CLI's connections to a daemon: on this host, through ssh, or over TLS. For each configured address there is
+ * a `DaemonRoute`, an object that connects to that daemon's gRPC API ('control') or Docker API. With several addresses,
+ * a selector picks one manager's route, and fails over to another. Failover only affects new connections: no request is
+ * retried here.
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -92,10 +92,12 @@ export class Endpoint {
   }
 
   /**
-   * Creates the dialer for a gRPC client. Each client needs its own. After an error, the client asks `judge` what to do
-   * with its connection: keep it ('stay'), dial again for later calls ('leave'), or do that and also fail the call as
-   * if the connection had broken ('broken'). `wasClosedGracefully` means that the daemon ended the previous connection
-   * cleanly.
+   * Creates the dialer for a gRPC client. Each client needs its own. `wasClosedGracefully` means that the daemon ended
+   * the previous connection cleanly.
+   * After an error, the client asks `judge` what to do with its connection:
+   * - 'stay': keep it.
+   * - 'leave': dial again for later calls.
+   * - 'broken': dial again, and also fail the call as if the connection had broken.
    */
   createDialer(): DaemonDialer {
     let lastSelection: RouteSelection | undefined;

@@ -1,7 +1,7 @@
 /**
  * Selects which of several addresses the CLI connects to, preferring a manager with a quorum, and fails over to
- * another. A route is the way to connect to the daemon at one address. The routes are probed one at a time, since ssh
- * may prompt for passwords.
+ * another. A "route" here is no HTTP or IP route: it is a daemon's address together with the means to connect to it,
+ * such as ssh. The routes are probed one at a time, since ssh may prompt for passwords.
  */
 import type { Millis } from '../../lib/clock.js';
 import { hasCode, SwarmError } from '../../lib/errors.js';
@@ -36,12 +36,14 @@ export class ManagerSelector implements RouteSelector {
     return this.#current ?? (this.#choosing ??= this.#choose().finally(() => (this.#choosing = undefined)));
   }
 
+  /** Forgets the selection after a connection has failed, and moves its route to the end of the list. */
   markFailed(failedSelection: RouteSelection): void {
     if (failedSelection !== this.#current) return;
     this.#current = undefined;
     this.#routes = [...this.#routes.filter((route) => route !== failedSelection.route), failedSelection.route];
   }
 
+  /** Forgets the selection, so that the next connection probes again. The order of the routes stays. */
   markClosed(choice: RouteSelection): void {
     if (choice === this.#current) this.#current = undefined;
   }
@@ -63,7 +65,9 @@ export class ManagerSelector implements RouteSelector {
         if (probed.hasMajority) break;
         reasons.set(route, `${route.addr} has ${probed.lacksManager ? 'no manager' : 'no majority'}.`);
       } catch (error) {
-        // A manager rejects a certificate only if its state is up to date, so the other managers would reject it too.
+        // ACCESS_ENDED means that the manager has rejected the client's certificate. A manager does that only if its
+        // state is up to date, so the other managers would reject the certificate too. `explain` converts an error into
+        // one for the user.
         if (hasCode(route.explain(error), 'ACCESS_ENDED')) throw route.explain(error);
         const hasTimedOut = classifyUnansweredCall(error)?.timedOut === true;
         reasons.set(route, hasTimedOut ? `swarmd at ${route.addr} does not answer.` : route.explain(error).message);

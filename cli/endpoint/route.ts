@@ -1,6 +1,6 @@
 /**
- * The interfaces through which the CLI connects to a daemon (swarmd): a route reaches one address, and a selector
- * chooses among the routes.
+ * The interfaces through which the CLI connects to a daemon (swarmd). A "route" here is a way to reach the daemon at
+ * one address, not an HTTP route. If the user has given several addresses, a selector chooses among their routes.
  */
 import type { Duplex } from 'node:stream';
 import type { SwarmError } from '../../lib/errors.js';
@@ -31,7 +31,10 @@ export interface DaemonRoute {
 
 export interface RouteSelection {
   route: DaemonRoute;
-  /** True if no address has a manager. The daemon at the selected address then reports why it has none. */
+  /**
+   * True if none of the addresses leads to a manager. The daemon at the selected address then tells the user why it
+   * cannot act as one.
+   */
   lacksManager?: boolean;
 }
 

@@ -5,8 +5,8 @@ import type { SshHost } from '../remote/ssh.js';
 import type { DaemonRoute } from './route.js';
 
 /**
- * Creates the route (a way to open connections to one daemon) for a daemon on another host. It reaches the Unix sockets
- * of the daemon's gRPC API ('control') and Docker API through ssh.
+ * Creates a `DaemonRoute`, with which the CLI opens connections to a daemon, for a daemon on another host. It reaches
+ * the Unix sockets of the daemon's gRPC API ('control') and Docker API through ssh.
  */
 export function createSshRoute(ssh: SshHost): DaemonRoute {
   const { text: addr, socket: path = parseSocketPath(DEFAULT_HOST) } = ssh.address;

@@ -1,4 +1,7 @@
-/** Decides which swarm a command connects to, from flags, environment variables and contexts. */
+/**
+ * Decides which swarm a command connects to, from flags, environment variables and contexts (saved connections, as in
+ * `docker context`).
+ */
 import { swarmError } from '../../lib/errors.js';
 import type { ClientCredentials } from '../../model/access/credentials.js';
 import type { EnvVariables } from '../author.js';

@@ -4,8 +4,9 @@ import { ensureRolloutConfig, type ServiceDraft } from './draft.js';
 import { isJob } from '../../model/service/mode.js';
 
 /**
- * When a command turns automatic updates on, changes the failure action from "pause" to "rollback", because nobody
- * watches these updates. An explicit --update-failure-action wins. `previous` is the specification before this command.
+ * When a command turns on automatic image updates for a service (`auto_update`, a schedule, or "" for off), this
+ * changes the update failure action from "pause" to "rollback", because nobody watches these updates. An explicit
+ * --update-failure-action wins. `previous` is the specification before this command.
  */
 export function applyAutoUpdateFailureAction(draft: ServiceDraft, command: Command, previous?: ServiceSpec): void {
   const { auto_update: schedule } = draft.spec;

@@ -3,7 +3,10 @@ import type { Autoscale } from '../../proto/gen/swarm/v1/Autoscale.js';
 import { parseCsv } from './csv.js';
 import { parseCount } from './units.js';
 
-/** Parses limits such as "min=2,max=10,cpu=70%". The managers check the numbers. */
+/**
+ * Parses a service's autoscaling limits, such as "min=2,max=10,cpu=70%". `max` and `cpu` are required: 0 means that
+ * they were not given. The managers validate the numbers.
+ */
 export function parseAutoscale(flag: string, text: string): Autoscale {
   const numbers = { min: 1, max: 0, cpu: 0 };
   for (const field of parseCsv(flag, text)) {

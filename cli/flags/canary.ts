@@ -6,7 +6,8 @@ import { parseCount, parseDuration } from './units.js';
 /**
  * Parses --canary, such as "tasks=1,promote=5m". Canaries are tasks of a new version that run beside the old tasks
  * until they are promoted. In the result, `tasks: 0` means all tasks, and `promote_after: 0` means that a user promotes
- * them. The managers validate the combination of settings.
+ * them. `traffic` is the percentage of requests that the canaries get. The managers validate the combination of
+ * settings.
  */
 export function parseCanary(flag: string, text: string): Canary {
   const canary: Canary = { tasks: 1, promote_after: 0 };

@@ -1,4 +1,7 @@
-/** Flags for the container that `service create` and `service update` share. Descriptions and defaults are Docker's. */
+/**
+ * Flags for the container that `service create` and `service update` share. Descriptions and defaults are Docker's.
+ * Each flag writes its value into `draft`, the service specification that is being built.
+ */
 import { swarmError } from '../../lib/errors.js';
 import { makeHealthConfig } from '../../proto/blank.js';
 import { boolFlag, listFlag, textFlag, type FlagDefinition } from './define.js';

@@ -70,7 +70,7 @@ export function addBooleanAliases(command: Command): void {
   for (const option of command.options.filter(isSwitch)) {
     for (const [word, value] of BOOLEAN_WORDS) {
       const alias = new Option(`${option.long ?? ''}=${word}`).hideHelp();
-      alias.negate = false; // the listener below sets the value
+      alias.negate = false; // Commander would treat `--no-…` as a negation
       if (option.short) alias.short = `${option.short}=${word}`;
       command.addOption(alias);
       const name = option.attributeName();
@@ -111,8 +111,8 @@ export function isAnyFlagGiven<Target>(command: Command, flags: readonly FlagDef
 }
 
 /**
- * For commands that change only the settings that are named: a default in the help would suggest that the other
- * settings are reset to it.
+ * Removes "(default …)" from the flags' help texts. This is for commands that change only the settings whose flags are
+ * given: a default in the help would suggest that the other settings are reset to it.
  */
 export function hideDefaultsInHelp(command: Command): void {
   const describeOption = (option: Option): string =>

@@ -1,6 +1,6 @@
 /**
  * Flags that edit a list in a service's specification. One definition yields `--env` for `service create`, and
- * `--env-add` and `--env-rm` for `service update`.
+ * `--env-add` and `--env-rm` for `service update`. A `ServiceDraft` holds the specification while the flags change it.
  */
 import { listFlag, type FlagDefinition } from './define.js';
 import type { ServiceDraft } from './draft.js';

@@ -16,7 +16,10 @@ export function parseHost(flag: string, text: string): string {
   return `${ip} ${host}`;
 }
 
-/** Removes "host:ip" or "host" from lines of hosts(5), which may have aliases. Drops lines without a remaining name. */
+/**
+ * Removes "host:ip" or "host" from lines of hosts(5), which may have aliases. Drops lines without a remaining name.
+ * `missed` lists the removals that matched nothing.
+ */
 export function removeHosts(
   lines: readonly string[],
   removals: readonly string[],

@@ -1,3 +1,4 @@
+/** Parses the key=value arguments of command-line flags: labels, driver options, environment variables and filters. */
 import { swarmError } from '../../lib/errors.js';
 import { parseEnvFile } from '../../stackfiles/variables/env-file.js';
 

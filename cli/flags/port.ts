@@ -12,7 +12,8 @@ const PROTOCOLS = ['tcp', 'udp', 'sctp'] as const;
 /**
  * Parses Docker's --publish: "published=8080,target=80,protocol=tcp,mode=host", or the short forms "8080:80/tcp" and
  * "8000-8009:80-89" (mode ingress). A range of published ports may map to one container port. Unlike Docker, also
- * accepts a node address to which the port is restricted: "127.0.0.1:8080:80", "[::1]:8080:80", "host_ip=127.0.0.1".
+ * accepts a node address to which the port is restricted: "127.0.0.1:8080:80", "[::1]:8080:80", "host_ip=127.0.0.1". A
+ * published port of 0 means that the managers choose one.
  */
 export function parsePublishFlag(flag: string, text: string): PortConfig[] {
   return text.includes('=') ? [parseLongSyntax(flag, text)] : parseShortSyntax(flag, text);
@@ -128,6 +129,7 @@ const matchesSelector = (port: PortConfig, selector: PortConfig, byMode: boolean
 const formatPort = ({ published_port, target_port, protocol }: PortConfig): string =>
   `${published_port === 0 ? '' : `${published_port}:`}${target_port}${protocol === 'tcp' ? '' : `/${protocol}`}`;
 
+/** Returns the hint for a user who gave a published port where the container's port is expected. */
 const formatPairHint = (ports: readonly PortConfig[]): string =>
   ports.length === 0 ? '' : `give the port in the container, or the whole pair: ${ports.map(formatPort).join(', ')}`;
 

@@ -1,8 +1,9 @@
 /**
- * `--route` of `service create`, and `--route-add` and `--route-rm` of `service update`. A route has the cluster's
- * reverse proxy send the requests for a host name and path to the service. `formerRoutes` are routes that the
- * specification no longer has, but that are still served until the stack's latest deploy is running. They cannot be
- * removed, and neither can a route that a service label defines (`from_label`).
+ * `--route` of `service create`, and `--route-add` and `--route-rm` of `service update`. A route tells the cluster's
+ * reverse proxy to send the requests for a host name and URL path to the service.
+ *
+ * Two kinds of routes cannot be removed: those that a service label defines (`from_label`), and `formerRoutes`, which
+ * the specification no longer has, but which are still served until the stack's latest deploy is running.
  */
 import { swarmError } from '../../lib/errors.js';
 import { ROUTE_LABEL } from '../../model/labels.js';

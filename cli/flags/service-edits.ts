@@ -1,6 +1,7 @@
 /**
- * Flags that edit the lists of a service and its placement, and the complete set of list flags. Each entry defines
- * `--NAME` for `service create`, and `--NAME-add` and `--NAME-rm` for `service update`.
+ * Flags that edit the list-valued settings of a service, such as constraints, labels and ports. The exports add the
+ * list flags of containers and routes. Each entry defines `--NAME` for `service create`, and `--NAME-add` and
+ * `--NAME-rm` for `service update`.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { PlacementPreference } from '../../proto/gen/swarm/v1/PlacementPreference.js';
@@ -38,6 +39,10 @@ const dependencyEdit: ListEdit = {
   remove: (draft, names) => removeMatching(draft.spec.depends_on, names, (name, { service }) => name === service),
 };
 
+/**
+ * `add` and `remove` change `draft`, the service spec that the command is building. `remove` returns the values that
+ * matched nothing.
+ */
 const serviceEdits: readonly ListEdit[] = [
   {
     name: 'constraint',
@@ -158,6 +163,7 @@ function parsePreference(flag: string, value: string): PlacementPreference {
 }
 
 const dockerEdits = [...containerEdits, ...serviceEdits];
+/** Flags that Docker does not have. */
 const extendedEdits = [dependencyEdit, routeEdit];
 export const createListFlags = [
   ...buildCreateFlags(dockerEdits),

@@ -92,8 +92,8 @@ const ROLLOUT_HELP = {
 } as const;
 
 /**
- * Defines the --update-* or the --rollback-* flags. An explicit order clears `order_unset`, so that the cluster's
- * default order no longer replaces it.
+ * Defines the --update-* or the --rollback-* flags. Choosing start-first or stop-first clears `order_unset`, so that
+ * the cluster's default does not override the user's choice.
  */
 function defineRolloutFlags(kind: keyof typeof ROLLOUT_HELP): FlagDefinition<ServiceDraft>[] {
   const help = ROLLOUT_HELP[kind];

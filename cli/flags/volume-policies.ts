@@ -10,8 +10,10 @@ import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { parseChoice } from './units.js';
 
 /**
- * `value` is [VOLUME=]CHOICE. An empty choice restores the cluster's default ('inherit'). Without VOLUME, the choice
- * applies to all local volumes. The mount flags must already be applied.
+ * Applies `--on-loss [VOLUME=]CHOICE`. The choices are to wait for the node, to restore a backup on another node, or to
+ * start with an empty volume. An empty CHOICE means the cluster's default ('inherit'). Without VOLUME, the choice
+ * applies to all local volumes, and an entirely empty `value` resets all mounted volumes. The mount flags must already
+ * be applied to `spec`.
  */
 export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void {
   const separator = value.lastIndexOf('=');

@@ -89,9 +89,9 @@ export interface JoinHostOptions {
  */
 export async function installPackage(host: ManagedHost, archive: string): Promise<string> {
   const build = await host.unpack(archive);
-  // A daemon of another build may still be running, after `swarm leave` or a failed join. It is restarted with the new
-  // build, without a rollback (`mayGoBack`). The feature level and the unlock key are left empty, since the host is in
-  // no swarm.
+  // After `swarm leave` or a failed join, a daemon of another build may still be running. Restart it with the new
+  // build, and do not roll back if that fails (`mayGoBack`). The host is in no swarm, so it has neither a cluster
+  // version (`level`) nor an unlock key.
   const runningBuild = (await host.status())?.version ?? build;
   if (runningBuild !== build) {
     const failure = await host.switchTo({

@@ -41,6 +41,7 @@ async function readEntries(archive: Uint8Array): Promise<PackageFiles> {
   return files;
 }
 
+/** Entry points (`main.js`) and files in `bin/` are executable. */
 export const getFileMode = (path: string): number => (/(^|\/)(main\.js|bin\/\w+)$/.test(path) ? 0o755 : 0o644);
 
 export async function packPackage(files: PackageFiles, topFolder = 'package'): Promise<Buffer> {

@@ -13,11 +13,14 @@ export class HostPool {
   /** The id of the node that the command talks to. */
   readonly connectedNodeId: string;
   readonly #app: App;
-  /** The host of the connected node. Undefined if the command reaches the node over TLS. */
+  /**
+   * How the command reaches the host of the connected node: locally, or over SSH (`ssh` is set). Undefined if the
+   * command reaches the node over TLS.
+   */
   readonly #machine: Machine | undefined;
   /**
-   * The installer program that is uploaded to hosts, and the source of their Node.js. Loaded up front, because an
-   * upgrade of this host moves this command's own files.
+   * The installer program that is uploaded to hosts, and the place from which they get Node.js. It is loaded up front,
+   * because an upgrade of the local host moves the files of this running CLI.
    */
   readonly #installerKit: InstallerKit;
   readonly #connections: SshHost[] = [];

@@ -1,9 +1,7 @@
 /**
- * A host on which a command installs or upgrades swarm-ts. The command uploads the installer (a small Node.js program),
- * and runs it as root once for each request. The installer can report the daemon's `status` and the swarm's nodes
- * (`view`), describe the installation (`survey`), `pack` and `unpack` packages, restart the daemon with another version
- * (`switchTo`), undo that (`goBack`), make a version the host's `swarm` command (`adopt`), and end an upgrade
- * (`finish`). "Runtime" means the Node.js that runs swarm-ts on the host.
+ * A host on which the CLI installs or upgrades swarm-ts, usually over SSH. The CLI uploads an installer (a small
+ * Node.js program), and runs it as root once for each request. "Runtime" here means the Node.js that runs swarm-ts on
+ * the host.
  */
 import { RUNTIME_FILE } from '../../host/runtime-file.js';
 import { swarmError } from '../../lib/errors.js';
@@ -25,8 +23,9 @@ const UPLOAD_SCRIPT = `mkdir -p -m 700 ${INSTALLER_FOLDER} && cd ${INSTALLER_FOL
 /** Runs the installer. `$1` is the path of a Node.js. */
 const RUN_UNLOCKED_SCRIPT = `exec "$1" ${INSTALLER_FOLDER}/installer.cjs`;
 /**
- * Runs the installer under a lock, which waits for a restart that an interrupted command has left running. The request
- * is read before the lock is taken, so that a stalled connection holds no lock.
+ * Runs the installer under a lock. An interrupted command may have left a restart of the daemon running, and the lock
+ * makes this request wait for it. The request is read before the lock is taken, so that a stalled connection holds no
+ * lock.
  */
 const RUN_LOCKED_SCRIPT = `request=$(cat) && printf %s "$request" | flock ${INSTALLER_FOLDER}/lock "$1" ${INSTALLER_FOLDER}/installer.cjs`;
 
@@ -85,15 +84,24 @@ export class ManagedHost implements Installer {
     return this.shell.run(RUN_SWARM_SCRIPT, { args: [bin], input });
   }
 
+  /** Returns the status of the host's daemon. */
   readonly status = this.#bindInstallerMethod('status', RUN_UNLOCKED_SCRIPT);
+  /** Returns the swarm's nodes. */
   readonly view = this.#bindInstallerMethod('view', RUN_UNLOCKED_SCRIPT);
   readonly unlock = this.#bindInstallerMethod('unlock', RUN_UNLOCKED_SCRIPT);
+  /** Describes the installation on the host. */
   readonly survey = this.#bindInstallerMethod('survey', RUN_LOCKED_SCRIPT);
+  /** Packs an installed version into a package. */
   readonly pack = this.#bindInstallerMethod('pack', RUN_LOCKED_SCRIPT);
+  /** Unpacks the package of a new version on the host. */
   readonly unpack = this.#bindInstallerMethod('unpack', RUN_LOCKED_SCRIPT);
+  /** Restarts the daemon with another version. */
   readonly switchTo = this.#bindInstallerMethod('switchTo', RUN_LOCKED_SCRIPT);
+  /** Undoes `switchTo`. */
   readonly goBack = this.#bindInstallerMethod('goBack', RUN_LOCKED_SCRIPT);
+  /** Makes a version the host's `swarm` command. */
   readonly adopt = this.#bindInstallerMethod('adopt', RUN_LOCKED_SCRIPT);
+  /** Ends an upgrade. */
   readonly finish = this.#bindInstallerMethod('finish', RUN_LOCKED_SCRIPT);
 
   #bindInstallerMethod<M extends keyof Installer>(method: M, script: string): Installer[M] {

@@ -1,4 +1,7 @@
-/** Loads packages of swarm-ts on this machine: from a file, or the package that this command is part of. */
+/**
+ * Loads the npm package of swarm-ts itself, for the commands that install or upgrade it on hosts. The package comes
+ * from a file, or is the one that the running command is part of.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as v from 'valibot';
@@ -44,7 +47,7 @@ export async function readOwnPackage(io: Io): Promise<SwarmPackage> {
   return buildPackage(await packPackage(files), files);
 }
 
-/** What a command needs to work on hosts, whichever package they get. */
+/** What a command needs to install any version of swarm-ts on hosts, besides the package. */
 export interface InstallerKit {
   /** The source code of the installer, the program that is uploaded to a host and installs swarm-ts there. */
   installer: string;

@@ -1,4 +1,7 @@
-/** Versions of swarm-ts, and the files of its package that other code looks for. */
+/**
+ * Describes and compares versions of swarm-ts, and names the files in its npm package that installations and upgrades
+ * need.
+ */
 
 export interface Release {
   /** The exact version, as `swarmd --version` prints it: "0.7.0+1a2b3c4d". */
@@ -9,12 +12,12 @@ export interface Release {
 
 /** Contains the `Release` of a package as JSON, from 0.7.0 on. */
 export const RELEASE_FILE = 'dist/bundle/release.json';
-/** The program that a command sends to hosts: installer/main.ts. */
+/** The installer program, which the CLI uploads to a host in order to install or upgrade swarm-ts there. */
 export const INSTALLER_FILE = 'dist/bundle/installer.cjs';
 /** The main file of each program, as `bin` of package.json lists them. */
 export const PROGRAMS = { swarm: 'dist/bundle/cli/main.js', swarmd: 'dist/bundle/node/main.js' } as const;
 
-/** Whether the text is a valid build. The check is strict, since a build is also used as a folder name. */
+/** Whether the text is a valid `Release.build`. The check is strict, since that text is also used as a folder name. */
 export const isBuild = (text: string): boolean => /^\d+\.\d+\.\d+[\w.+-]*$/.test(text);
 
 /** Compares the numeric parts of two versions. Different commits of one version have no order. */

@@ -14,8 +14,8 @@ export interface ScriptShell {
 }
 
 /**
- * Runs scripts on this host, each in its own session, so that Ctrl-C does not interrupt a script halfway. The Node.js
- * that runs this command is added to PATH, unless it is the one bundled with swarm-ts.
+ * Runs scripts on this host, each in its own process session (setsid), so that Ctrl-C does not interrupt a script
+ * halfway. The Node.js that runs this command is added to PATH, unless it is the one bundled with swarm-ts.
  */
 export const createLocalShell = (env: EnvVariables): ScriptShell => ({
   run: async (script, { args = [], input = '' } = {}) => {

@@ -17,8 +17,8 @@ export async function testNetworkPaths(app: App, nodes: readonly Node[]): Promis
 }
 
 /**
- * Returns the lines to print for one node. A path has failed if the largest packet that got through (`carried`) is
- * smaller than its MTU. `untested` is the reason why no test ran, or "".
+ * Returns the lines to print for one node. Each network path leads to one other node. It has failed if the size of the
+ * largest packet that got through (`carried`) is below its MTU. `untested` is the reason why no test ran, or "".
  */
 async function testNodePaths({ cluster }: App, node: Node): Promise<string[]> {
   const notTested = (why: string): string[] => [`Warning: the paths of ${getNodeName(node)} were not tested: ${why}`];

@@ -1,4 +1,4 @@
-/** A snapshot of the swarm's nodes as the managers see them, for the commands that work on hosts. */
+/** A snapshot of the swarm's nodes as the managers see them, for the commands that install, upgrade or reboot hosts. */
 import type { Millis } from '../../lib/clock.js';
 import type { Node as NodeMessage } from '../../proto/gen/swarm/v1/Node.js';
 import { asStoredNode } from '../../proto/objects.js';

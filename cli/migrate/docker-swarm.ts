@@ -75,8 +75,9 @@ const secretOrConfigShape = objectWith({
 const subnetShape = objectWith({ Subnet: optionalString, IPRange: optionalString, Gateway: optionalString });
 
 /**
- * Covers only what the migration plan relies on. The plan checks the rest of each service itself, and skips only a
- * service that is invalid.
+ * Validates the file's JSON: returns a description of the first problem, or undefined. Covers only what the migration
+ * relies on. The rest of each service is checked later, so that an invalid service is skipped instead of failing the
+ * whole file.
  */
 const SAVED_SWARM_SHAPE = objectWith({
   nodes: list(

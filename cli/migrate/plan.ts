@@ -1,4 +1,7 @@
-/** Plans which objects of a saved Docker Swarm to create in this swarm, and which warnings to show. No I/O. */
+/**
+ * Plans a migration from Docker Swarm: given an export (`saved`) of the old cluster's objects, decides which of them to
+ * create in this swarm, and which warnings to show. No I/O.
+ */
 import { parseServiceSpec } from '../../model/json/service-spec.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -138,7 +141,7 @@ function toHostnameConstraint(text: string, { nodes }: DockerSwarm): string {
 /**
  * Adds a constraint for the host that has the service's data, and returns that host. Otherwise the task could start on
  * another host, with an empty volume. After the first start, the managers remember where volumes are, but not where
- * bind-mounted folders are.
+ * bind-mounted folders are, so for those the user is told to keep the constraint.
  */
 function pinToDataHost(spec: ServiceSpec, hosts: readonly string[], warnings: string[]): string | undefined {
   const { name, task_template: task } = spec;

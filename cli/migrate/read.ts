@@ -35,7 +35,7 @@ interface DockerTask {
 
 export interface DockerSwarmSnapshot {
   swarm: DockerSwarm;
-  /** Describes the future swarm for a dry run of the migration: the same settings, on the same hosts. */
+  /** Describes the future swarm for a dry run ("trial") of the migration: the same settings, on the same hosts. */
   setup: TrialSetup;
 }
 
@@ -56,7 +56,7 @@ export async function fetchDockerSwarm(engine: EngineClient): Promise<DockerSwar
     engine.get<DockerTask[]>('/tasks', { filters: { 'desired-state': { running: true } } }),
   ]);
   const networks = [...overlays, ...(await fetchPredefinedNetworks(engine, services, overlays))];
-  // Ready nodes are sorted last, since the last of two nodes with the same host name is used.
+  // Ready nodes are sorted last: if two nodes have the same host name, the migration uses the last one.
   const rankByReadiness = ({ Status }: ListedNode): number => Number(Status?.State === 'ready');
   const nodes = listedNodes.toSorted((a, b) => rankByReadiness(a) - rankByReadiness(b));
   const swarm: DockerSwarm = {
@@ -83,13 +83,14 @@ export async function fetchDockerSwarm(engine: EngineClient): Promise<DockerSwar
 function toDryRunHost({ Spec, Description, Status, ManagerStatus }: ListedNode): TrialHost {
   return {
     hostname: Description?.Hostname ?? '',
-    // The status of a manager may have the address 0.0.0.0.
+    // Prefer the raft address, since the `Status` of a manager may have the address 0.0.0.0.
     addr: ManagerStatus?.Addr ? parseAddr(ManagerStatus.Addr).host : (Status?.Addr ?? ''),
     isManager: Spec.Role === 'manager',
     availability: Spec.Availability === 'drain' || Spec.Availability === 'pause' ? Spec.Availability : 'active',
   };
 }
 
+/** Returns the `swarm init` command that reproduces the Docker Swarm's settings, or "" if all of them are defaults. */
 function buildInitCommand({ Spec, DefaultAddrPool, SubnetSize, DataPathPort }: DockerCluster): string {
   const options = (DefaultAddrPool ?? []).map((pool) => `--default-addr-pool ${pool}`);
   if (SubnetSize && SubnetSize !== 24) options.push(`--default-addr-pool-mask-length ${SubnetSize}`);
@@ -109,6 +110,7 @@ async function fetchPredefinedNetworks(
   return Promise.all([...unlisted].map((id) => engine.get<DockerSwarm['networks'][number]>(`/networks/${id}`)));
 }
 
+/** Returns the host names on which each service has running tasks, by service id. */
 function listHostsByService(tasks: readonly DockerTask[], nodes: readonly DockerNode[]): DockerSwarm['places'] {
   const hosts = new Map(nodes.map(({ ID, Description }) => [ID, Description?.Hostname ?? ID]));
   const hostsByService = new Map<string, Set<string>>();

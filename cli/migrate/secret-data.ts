@@ -1,7 +1,7 @@
 /**
- * Reads the data of secrets of a Docker Swarm. Docker's API does not return that data, but the tasks of a service can
- * read its secrets. So this creates a service with all secrets on the manager whose engine it queries, reads the files,
- * and removes the service.
+ * Reads the values of the secrets in a Docker Swarm cluster, for `swarm migrate save`. Docker's API does not return
+ * them, but a service's tasks can read the secrets that they mount. So this creates a temporary service that mounts all
+ * secrets, on the manager that it is connected to. It then reads the files in the task, and removes the service.
  */
 import type { IncomingMessage } from 'node:http';
 import { Writable } from 'node:stream';
@@ -33,6 +33,7 @@ interface DockerTask {
  * save`.
  */
 const READER_LABEL = 'swarm-ts.migrate';
+/** Whether this is the temporary service that reads the secrets. */
 export const isSecretReader = ({ Spec }: DockerService): boolean => Object.hasOwn(Spec.Labels ?? {}, READER_LABEL);
 
 const SECRETS_FOLDER = '/run/secrets';

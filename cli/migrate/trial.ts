@@ -1,6 +1,7 @@
 /**
- * A dry run of `swarm migrate load` while the Docker Swarm still exists. It runs the real command against an in-memory
- * manager (manager/trial.ts), so there is no second list of checks that could get out of date.
+ * A dry run ("trial") of `swarm migrate load`, which imports the saved objects of a Docker Swarm. It shows problems
+ * while the Docker Swarm still exists. It runs the real command against an in-memory manager (manager/trial.ts), so
+ * there is no second list of checks that could get out of date.
  */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';

@@ -4,9 +4,11 @@ import { formatDeployProgress, type DeployProgressLine } from '../../client/stac
 import type { App } from '../app.js';
 
 /**
- * Returns a function that prints the progress of a deploy: its changes on stdout, and everything else on stderr. With
- * `isBrief`, omits ids and unchanged objects. Also adds to the command's JSON result the 'orphans' (services that the
- * stack files no longer define), and the downtimes that the managers predict when they have 'checked' the plan.
+ * Returns a function that prints the progress of a stack deploy: its changes on stdout, and everything else on stderr.
+ * With `isBrief`, omits ids and unchanged objects.
+ *
+ * Two kinds of progress event also go into the command's JSON result. 'orphans' lists the services that the stack files
+ * no longer define. 'checked' means that the managers have checked the plan, and has the downtimes that they predict.
  */
 export function createProgressPrinter({ io, result }: App, { isBrief = false } = {}): DeployReporter {
   return (progress) => {
@@ -21,8 +23,8 @@ export function createProgressPrinter({ io, result }: App, { isBrief = false } =
 }
 
 /**
- * A step is the change of one object. An unchanged service is still shown if the step reports on its mounted project
- * files (`files`).
+ * A step is the change of one object. An unchanged service is still shown if its step reports on the local files that
+ * the deploy uploads for it to mount (`files`).
  */
 function formatBriefLines(progress: DeployProgress): DeployProgressLine[] {
   if (progress.type !== 'step') return formatDeployProgress(progress);

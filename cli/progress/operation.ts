@@ -4,8 +4,10 @@ import type { Io } from '../app.js';
 import type { ProgressLine } from './display.js';
 
 /**
- * `describe` returns what the operation is doing, and formats the amount done with the function that it is given. A
- * file or a pipe gets a line for every step, but only occasional updates of the amount.
+ * `describe` returns the text of the current step, and formats the bytes done with the function that it is given. It is
+ * called twice, to get the text with and without the amount. A terminal shows the text with the amount. If the output
+ * is a file or a pipe, each step gets one line, and the line with the amount is repeated only occasionally: its `key`
+ * identifies the step.
  */
 export function renderOperation(
   { terminalSize }: Pick<Io, 'terminalSize'>,

@@ -1,8 +1,7 @@
 /**
- * Formats verdicts as progress lines and final messages. A verdict is the convergence state of one service: its task
- * counts, the state of each slot (replica), its errors, and its phase. `wanted` is the desired number of tasks, and
- * `active` (how many tasks run at once) is set only for jobs. `awaited` and `pause` are texts that say why the service
- * is waiting, and `noNode` means that no node can run a task.
+ * Formats the progress lines and final messages of commands that wait for services to converge. The input is one
+ * "verdict" for each service: its phase, its errors, the state of each slot (replica), and its task counts, of which
+ * `wanted` is the desired number.
  */
 import { toKebabCase, truncateToWidth } from '../../lib/human.js';
 import { hasSucceeded } from '../../model/convergence/checker.js';
@@ -14,7 +13,10 @@ const SLOT_LINES_MAX = 20; // as in Docker: above this, only the total is shown
 const ERROR_WIDTH = 75; // fits a narrow terminal
 const STATE_WIDTH = 9; // the length of "preparing"
 
-/** Returns the lines for one service, as Docker shows it: the total, then a line for each slot. */
+/**
+ * Returns the lines for one service, as Docker shows it: the total, then a line for each slot. `noNode` means that no
+ * node can run a task, which is not labelled as an error.
+ */
 export function formatServiceLines(verdict: ConvergenceVerdict): string[] {
   const slots = verdict.slots.length <= SLOT_LINES_MAX ? verdict.slots : [];
   return [
@@ -27,6 +29,10 @@ export function formatServiceLines(verdict: ConvergenceVerdict): string[] {
   ];
 }
 
+/**
+ * `active` (how many tasks run at once) is set only for jobs. `scheduleNote` is set for a job that runs on a schedule,
+ * and `isSkipped` for a job that has run before and does not run again.
+ */
 function formatHeaderLines(verdict: ConvergenceVerdict): string[] {
   const { active, wanted, scheduleNote, isSkipped } = verdict;
   if (!active) return [`overall progress: ${formatProgressSummary(verdict)}`];
@@ -61,8 +67,8 @@ export function formatSummaries(
 }
 
 /**
- * `focus` are the names of the services that change. Omits services that neither change nor need attention. During an
- * update, the count is labelled "new tasks", since the old tasks may still be serving.
+ * Returns the lines for several services, but omits those that neither change nor need attention. During an update, the
+ * count is labelled "new tasks", since the old tasks may still be serving.
  */
 export function formatFocusedLines(
   names: readonly string[],
@@ -89,6 +95,7 @@ export function formatPlainLines(name: string, verdict: ConvergenceVerdict): Pro
   return [{ key: name, text, isFinal: phase !== 'waiting' }, ...notes.map((note) => `${name}: ${note}`)];
 }
 
+/** `pause` and `awaited` are texts that say why the service is waiting. */
 const formatWaitLines = ({ pause, awaited }: ConvergenceVerdict): string[] =>
   [pause, awaited].flatMap((line) => line ?? []);
 

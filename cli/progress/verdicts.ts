@@ -36,7 +36,10 @@ type ViewIo = Pick<Io, 'clock' | 'err' | 'terminalSize'>;
 interface Options {
   quiet?: boolean | undefined;
   hint: string;
-  /** On a terminal: the names of the services that change. Other services get a line only while they lack tasks. */
+  /**
+   * On a terminal: the names of the services that the command changes. Each of them gets a line; other services get one
+   * only while they have too few running tasks.
+   */
   focus?: ReadonlySet<string>;
 }
 
@@ -84,8 +87,8 @@ export class ConvergenceView {
   }
 
   /**
-   * With a focus, the last progress line already says that a service has converged. Only the next run of a scheduled
-   * job (`scheduleNote`) still needs a message.
+   * If `focus` is given, the last progress line already says that a service has converged. Only the next run of a
+   * scheduled job (`scheduleNote`) still needs a message.
    */
   #needsFinalMessage(name: string, { scheduleNote }: ConvergenceVerdict): boolean {
     return !this.#focus || (this.#focus.has(name) && scheduleNote !== undefined);

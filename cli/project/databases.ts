@@ -1,6 +1,6 @@
 /**
- * Recognizes database files in a project (the folder of a stack file), so that a deploy never copies them into a
- * volume. No I/O.
+ * Recognizes database files in the folder of a stack file. A deploy copies the bind-mounted files of that folder into
+ * volumes, but must never copy a database. No I/O.
  */
 
 /** Databases that are recognized by a file name in their data folder. */

@@ -17,6 +17,7 @@ export class IgnoreRules {
   readonly #swarmRules: Ignore;
   /** The rules of each folder's `.gitignore`. */
   readonly #gitRulesByFolder = new Map<string, Ignore>();
+  /** Caches `#findGitIgnoredAncestor` for each folder. */
   readonly #ignoredFolders = new Map<string, string | undefined>();
   #repositoryRoot: string;
 

@@ -1,7 +1,8 @@
 /**
  * Reads the files and folders of a project (the folder of a stack file) that services mount, so that a deploy can send
  * them to the cluster. Each mount becomes a fileset: a manifest that lists its files, and their contents. Database
- * files in writable mounts ("local data") are left out. Never: follows a symlink within a mounted folder.
+ * files in writable mounts ("local data") are left out. Symlinks within a mounted folder are sent as links, and never
+ * followed.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -104,6 +105,7 @@ class MountScan implements MountListing {
   readonly localData: MountListing['localData'] = [];
   /** The paths of sockets, pipes and devices, which cannot be sent. */
   readonly special: string[] = [];
+  /** Whether the mount has any file besides placeholders such as `.gitkeep`. */
   hasFiles = false;
   readonly #options: ScanOptions;
   readonly #entries = new Map<string, ScannedEntry>();
@@ -206,7 +208,8 @@ class MountScan implements MountListing {
     this.#entries.set(innerPath, { kind: 'folder', mode: mode & FOLDER_MODE_MASK });
     const childNames = this.#withFileError(innerPath, () => readdirSync(real).sort());
     for (const name of childNames) {
-      // The scan continues past the size limit to look for a database, but stops at five times the limit.
+      // The scan continues past the limit on the number of files, to look for a database, but stops at five times that
+      // limit.
       if (this.#entries.size > 5 * limits.fileset_entries_max) return;
       const child = joinPath(innerPath, name);
       if (name.includes('\uFFFD') && !existsSync(join(real, name)))
@@ -220,6 +223,10 @@ class MountScan implements MountListing {
     }
   }
 
+  /**
+   * Whether the path is in a writable mount and holds a database, which `recognize` describes. If so, adds the path to
+   * `localData`.
+   */
   #isLocalData(innerPath: string, recognize: () => string | undefined): boolean {
     if (!this.#options.isWritable) return false;
     const description = this.#withFileError(innerPath, () => {

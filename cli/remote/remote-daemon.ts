@@ -16,9 +16,10 @@ import { runRemoteSwarm } from './remote-swarm.js';
 
 /**
  * Starts swarmd on the remote host unless it runs already, and first installs swarm-ts if needed. `options.host` is the
- * address of the daemon's control socket, and `yes` skips confirmations. Paths in the options are paths on that host.
- * Tokens and keys go through the control socket afterwards, so they appear in no command line there. Throws
- * NOT_STARTED_THERE, and the errors of `prepareHosts` and `runRemoteSwarm`.
+ * address of the daemon's control socket, and `skipConfirmations` is the flag --yes. `offerProxyPorts` offers to open
+ * the reverse proxy's ports in the host's firewall. Paths in the options are paths on that host. Tokens and keys go
+ * through the control socket afterwards, so they appear in no command line there. Throws NOT_STARTED_THERE, and the
+ * errors of `prepareHosts` and `runRemoteSwarm`.
  */
 export async function ensureRemoteDaemon(
   app: App,
@@ -41,8 +42,9 @@ export async function ensureRemoteDaemon(
 }
 
 /**
- * Installs what a node needs. swarm-ts comes last, so that a run after an interrupted one repeats the setup. `adopt`
- * makes the unpacked version the host's `swarm` and `swarmd` commands.
+ * Installs what a node needs. swarm-ts comes last: a host that has the `swarm` command counts as set up, so an
+ * interrupted setup is repeated the next time. `adopt` makes the unpacked version the host's `swarm` and `swarmd`
+ * commands.
  */
 async function setUpHost(app: App, ssh: SshHost, hasOwnEngine: boolean, yes: boolean): Promise<void> {
   const host = createSshHost(ssh, loadInstallerKit(app.io));

@@ -1,3 +1,4 @@
+/** Types and constants for shell scripts that the CLI runs on a host, usually over ssh. */
 import type { Readable, Writable } from 'node:stream';
 
 /** The exit code of a shell for a program that does not exist. */
@@ -9,7 +10,8 @@ export const NO_SUCH_PROGRAM = 127;
 export const TRY_SUDO = `{ sudo -n true 2>/dev/null && sudo='sudo -n -H'; }`;
 
 /**
- * A script that is running on a host. The caller must read its output, which contains nothing that the login printed.
+ * A script that is running on a host. The caller must read its output, which contains nothing that the ssh login
+ * printed, such as a banner.
  */
 export interface RemoteScript {
   stdin: Writable;

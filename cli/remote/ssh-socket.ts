@@ -13,10 +13,11 @@ import { cleanSshOutput } from './ssh-login.js';
 const CONNECTED_MARKER = 'connected';
 
 /**
- * Prints CONNECTED_MARKER and then copies in both directions, or else prints the error's code. Its arguments are socket
- * paths, of which it takes the first whose folder exists. `$ours` is the Node.js that runs the relay: the one bundled
- * with swarm-ts, or else the host's. It uses sudo only for a socket that the user may not open. A new host, which has
- * no such folder, needs no working Node.js.
+ * Connects to the socket, prints CONNECTED_MARKER, and then copies data in both directions. If it cannot connect, it
+ * prints the error's code instead. Its arguments are socket paths, and it uses the first whose folder exists. If no
+ * folder exists, as on a new host, it prints ENOENT without starting Node.js. `$ours` is the Node.js that runs the
+ * relay: the one bundled with swarm-ts, or else the host's. The script uses sudo only for a socket that the user may
+ * not open.
  */
 export const RELAY_SCRIPT = `for socket; do [ -d "\${socket%/*}" ] && break; done
 ${FIND_RUNTIME_SCRIPT}

@@ -35,7 +35,7 @@ const START_MARKER = 'swarm-ts: the script begins';
 const BOOTSTRAP_COMMAND = `exec sh -c 'IFS= read -r script && eval "$(printf %b "$script")"'`;
 
 function encodeScript(script: string, args: readonly string[]): string {
-  // `shellQuote` writes control characters in a form that not every sh knows.
+  // Quotes the arguments here, because `shellQuote` writes control characters as $'…', which not every sh understands.
   const quotedArgs = args.map((arg) => `'${arg.replaceAll("'", `'\\''`)}'`);
   const fullScript = `set -- ${quotedArgs.join(' ')}; echo '${START_MARKER}'; echo '${START_MARKER}' >&2\n${script}`;
   return `${fullScript.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;

@@ -1,9 +1,13 @@
-/** Reports automatic image updates that fail. Nobody watches those updates, so lists of services show the failures. */
+/**
+ * Reports failures of automatic image updates, in which the cluster checks for a new image on a service's schedule
+ * (`auto_update`). No user is present during those updates, so the commands that list services show the failures.
+ */
 import type { Service } from '../../proto/types.js';
 
 /**
- * Returns a line for each service whose last check for a new image has failed, unless a retry is scheduled. A status of
- * an earlier schedule is ignored. `settled` is the last scheduled time that was handled.
+ * Returns a line for each service whose last check for a new image has failed, unless a retry is pending (`retry_at`).
+ * A status is ignored if the service's schedule has changed since. `status.settled` is the time for which that check
+ * was scheduled.
  */
 export function listAutoUpdateProblems(services: readonly Service[]): string[] {
   return services.flatMap(({ spec, auto_update_status: status }) =>

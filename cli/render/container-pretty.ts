@@ -76,7 +76,7 @@ function formatMount(mount: ContainerSpec['mounts'][number]): string[] {
   ];
 }
 
-/** Returns the settings that give the container access to its host, which a reader should notice. */
+/** Returns the settings that give the container access to its host, which the user should notice. */
 function formatHostAccess(container: ContainerSpec): string[] {
   const modes = {
     PID: container.pid_mode,

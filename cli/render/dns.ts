@@ -1,7 +1,7 @@
 /**
- * Renders the DNS zones that the swarm manages, and their names. A name is "kept" if the swarm keeps its records
- * pointing at the nodes that serve HTTP routes, and "unused" if nothing needs it any more and its records go soon. A
- * node's `obstacle` is the reason why its addresses should not be published, or "".
+ * Renders the DNS zones that the swarm manages, and the DNS names in them. A DNS name is "kept" if the swarm keeps its
+ * records pointing at the nodes that serve HTTP routes, and "unused" if nothing needs it any more and its records will
+ * soon be deleted. A node's `obstacle` is the reason why its addresses should not be published, or "".
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
@@ -66,8 +66,8 @@ export function listZoneNotes({ zones, nodes }: MethodResponse<'listDnsZones'>, 
 }
 
 /**
- * `keeps` says whether the host names of routes are managed in addition to `names`. `deploy_names` are the names that
- * users with the role `deploy` may claim.
+ * The swarm manages the DNS names in `names`, and also the host names of all routes if `keeps` is 'routes'.
+ * `deploy_names` are the names that users with the role `deploy` may claim.
  */
 function describeZoneSettings({ spec: { name, access, keeps, names, ttl, proxied, deploy_names } }: DnsZone): string {
   const managedNames = [...(keeps === 'routes' ? ['the hosts of routes'] : []), ...names];
@@ -87,6 +87,7 @@ function listZoneProblems({ spec, status }: DnsZone, now: Millis): string[] {
   ];
 }
 
+/** Returns why the node is missing from DNS, or why it should not be there. Returns "" if nothing is wrong. */
 function describeNodeProblem({ addresses, obstacle }: DnsNodeReport, zones: readonly DnsZone[], now: Millis): string {
   const entries = zones.flatMap(({ status }) => status.addresses.filter((entry) => addresses.includes(entry.address)));
   if (entries.some((entry) => entry.is_published)) return obstacle && `stays in DNS, although ${obstacle}`;

@@ -1,6 +1,7 @@
 /**
- * Renders `swarm network verify`, which compares each node's network configuration with the desired state. A "fact" is
- * one compared item of that configuration.
+ * Renders `swarm network verify`, which compares each node's network configuration with the desired state. For each
+ * node, `facts` is the number of compared items, `missing` lists the desired items that the node lacks, and `surplus`
+ * the items that it should not have. `err` says why the node could not be checked, or is "".
  */
 import { formatCount } from '../../lib/format.js';
 import type { NodeNetworks } from '../../proto/gen/swarm/v1/NodeNetworks.js';

@@ -8,7 +8,7 @@ import { formatDuration } from '../../lib/units.js';
 import type { ListColumn } from './list.js';
 import { joinLines } from './escape.js';
 
-/** The node with the id `localNodeId` is marked with a star. */
+/** The node with the id `localNodeId` is marked with a star. Columns with `extra` are not in the default table. */
 export function buildNodeColumns(localNodeId: string): readonly ListColumn<Node>[] {
   return [
     { key: 'ID', header: 'ID', value: ({ id }) => id, cell: ({ id }) => `${id} ${id === localNodeId ? '*' : ' '}` },

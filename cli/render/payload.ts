@@ -1,4 +1,4 @@
-/** Secrets and configs as Docker shows them. */
+/** Formats secrets and configs for `ls` and `inspect --pretty`, as Docker shows them. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Config, Secret } from '../../proto/types.js';
 import { formatHumanDuration } from '../../lib/human.js';

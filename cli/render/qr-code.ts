@@ -1,8 +1,8 @@
 import { renderUnicodeCompact } from 'uqr';
 
 /**
- * Forces white on black, whatever the terminal's colours are, since the block characters draw the light parts of the
- * code.
+ * Renders a QR code for a terminal. Forces white on black, whatever the terminal's colours are, since the block
+ * characters draw the light parts of the code.
  */
 export const renderQrCode = (text: string): string =>
   renderUnicodeCompact(text, { border: 2 })

@@ -16,6 +16,7 @@ import { formatRuleOptions } from '../../model/route/rules.js';
 import type { ProxyReport } from '../../proto/gen/swarm/v1/ProxyReport.js';
 import type { ListColumn } from './list.js';
 
+/** Returns where a route sends requests: a service's port, or a redirect. */
 const formatTarget = ({ route, service_name }: RouteState): string =>
   leadsToTasks(route) ? `${service_name}:${route.port}` : `redirect to ${route.redirect}`;
 
@@ -79,6 +80,7 @@ export const buildRouteColumns = (list: RouteList, now: Millis): ListColumn<Rout
   { key: 'NextTry', header: 'NEXT TRY', value: ({ certificate }) => certificate?.next_attempt ?? '', extra: true },
 ];
 
+/** Returns a line for each host name that is in maintenance, for which the proxies serve a maintenance page. */
 export const listMaintenanceNotes = (maintenance: RouteList['maintenance'], now: Millis): string[] =>
   maintenance.map(({ host, since }) => {
     const time = formatHumanDuration(now - parseTime(since)).toLowerCase();

@@ -82,8 +82,8 @@ const CAUSES: Record<ServiceRevision['cause'], string> = {
 };
 
 /**
- * `restores` is the number of the revision that a rollback has returned to, and `deploy` is the stack's revision that
- * has made the change. Both are 0 if there is none.
+ * `restores` is the number of the revision that a rollback has returned to, and `stack_revision` is the number of the
+ * stack deploy that has made the change. Both are 0 if there is none.
  */
 function formatCause({ cause, restores, stack_revision: deploy }: ServiceRevision): string {
   return `${CAUSES[cause]}${restores > 0 ? ` to ${restores}` : ''}${deploy > 0 ? ` (stack revision ${deploy})` : ''}`;
@@ -101,8 +101,9 @@ interface ServiceRollback {
 }
 
 /**
- * Describes what a rollback undoes. Some changes, such as a scaling, do not count as a new version of the service. If
- * the undone change is one of those, also says how to return to the previous version.
+ * Describes what a rollback undoes. Every change of a service makes a revision, but some changes, such as scaling,
+ * leave its tasks on the same version. If the undone change is one of those, the user may have expected more, so the
+ * text also says how to return to the previous version.
  */
 export function describeRollback({ from, to, history, networks }: ServiceRollback): string[] {
   const { name } = from;

@@ -29,7 +29,8 @@ import { formatRoute } from '../../model/route/syntax.js';
 /**
  * Returns the output of `service inspect --pretty`: Docker's sections, and those of our own features, such as
  * schedules, autoscaling, canaries and HTTP routes. `networks` maps network ids to names. `zone_warning` is about the
- * time zone of a schedule, and `quorum` is set for members of a clustered store, which stop one at a time.
+ * time zone of a schedule, and `quorum` is set for members of a clustered database such as etcd, which must stop one at
+ * a time.
  */
 export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
   const { spec } = service;
@@ -85,7 +86,8 @@ function formatMode({ mode }: ServiceSpec): string[] {
 }
 
 /**
- * A status only counts if it belongs to the current schedule. `settled` is the last scheduled time that was handled.
+ * Formats a job's cron schedule. The stored status is ignored if it was recorded for an earlier schedule. `settled` is
+ * the last scheduled time that was handled.
  */
 function formatJobSchedule({ spec: { schedule }, schedule_status: status, job_status: last }: Service): string[] {
   if (schedule === '') return [];

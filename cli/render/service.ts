@@ -11,7 +11,7 @@ export interface ServiceRow {
   service: Service;
   running: number;
   desired: number;
-  /** Completed tasks of a job's current run. */
+  /** Completed tasks of a job's current execution. */
   completed?: number;
   /**
    * The image that the tasks actually run. Only set if no task runs the specification's image, because its update is
@@ -61,8 +61,8 @@ function formatMode({ mode }: ServiceSpec): string {
 }
 
 /**
- * For a job, returns the active tasks and then its progress as a whole. The total of a global job is the sum of the
- * desired and the completed tasks (docker/cli, cli/command/service/formatter.go).
+ * Returns "running/desired". For a job, it adds how many of all its tasks have completed. The total of a global job is
+ * the sum of the desired and the completed tasks (docker/cli, cli/command/service/formatter.go).
  */
 function formatReplicas({ service, running, desired, completed = 0 }: ServiceRow): string {
   const { mode } = service.spec;

@@ -1,7 +1,8 @@
 /**
- * Renders the output of `swarm status`: the cluster's problems with advice (`troubles`, each a group of related
- * problems), operations in progress (`under_way`), request statistics of canaries and of the stable tasks beside them
- * (`trials`), and silenced alerts.
+ * Renders the output of `swarm status`: the cluster's problems with advice, the operations in progress, the request
+ * statistics of canaries and of the stable tasks beside them, and the silenced alerts. In the health report, a
+ * `Trouble` is a group of related problems, a `Trial` compares a service's canaries with its stable tasks, and
+ * `Answers` are the statistics of HTTP responses.
  */
 import { splitAdvice } from '../../lib/advice-list.js';
 import { parseTime } from '../../lib/clock.js';
@@ -84,8 +85,8 @@ export function renderStatus(health: Health, trunc: boolean): string {
 }
 
 /**
- * Advice that lists commands is split into sentences. Each has steps to take in order, and a step may have
- * alternatives.
+ * Renders advice as a list if it contains commands, and otherwise as one line. In the list, each sentence has steps to
+ * take in order, and a step may have alternatives.
  */
 function renderAdvice(advice: string): string[] {
   const sentences = splitAdvice(advice);

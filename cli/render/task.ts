@@ -17,7 +17,7 @@ const ERROR_WIDTH = 30;
 
 export interface TaskRow {
   task: Task;
-  /** "web.2" or "web.2 (canary)", with " \_ " before it when a newer task has the same slot. */
+  /** "web.2" or "web.2 (canary)". As in Docker, " \_ " precedes the name if a newer task has the same slot. */
   name: string;
   node: string;
 }

@@ -1,7 +1,7 @@
 /**
- * The templates of --format: Go's text/template, as proto/template implements it, with Docker's functions ("Format
- * command and log output"). A field that the object cannot have is an error, with a list of the existing fields. A
- * field without a value is empty, and printed as `<no value>`.
+ * The templates of --format: our implementation of Go's text/template, with the functions that Docker documents in
+ * "Format command and log output". An unknown top-level field is an error, which lists the existing fields. A known
+ * field without a value is printed as `<no value>`.
  */
 import { swarmError } from '../../lib/errors.js';
 import { evaluateTemplate } from '../../model/template/evaluate.js';
@@ -45,8 +45,8 @@ const FUNCTIONS: Readonly<Record<string, TemplateFunction>> = {
 };
 
 /**
- * Throws INVALID_FIELD, and so does the template when it is executed. `methods` are called as `.Name`, with the object
- * as their first argument.
+ * Compiles a template. Throws INVALID_FIELD for a syntax error, and the returned function throws it for an error during
+ * execution. `methods` are called as `.Name`, with the object as their first argument.
  */
 export function parseTemplate(
   source: string,

@@ -27,7 +27,10 @@ const DIFFERENCES_MAX = 6;
 const LOG_LINES_MAX = 5;
 const LINE_WIDTH = 160;
 
-/** The signs carry the same information as the colours, for files and for users who cannot see colours. */
+/**
+ * Marks an entry as good or bad news (its "tone"). The signs carry the same information as the colours, for files and
+ * for users who cannot see colours.
+ */
 const TONE_SIGNS: Record<EntryTone, string> = { bad: '!', good: '+', plain: ' ' };
 /** SGR codes (Select Graphic Rendition, ECMA-48). */
 const COLOURS = { bad: 31, good: 32, heading: 1, faint: 2, plain: undefined };
@@ -73,8 +76,8 @@ export class TimelineRenderer {
   }
 
   /**
-   * `deploy` is the entry under which this one is indented, if any. `entry.deploy` is the number of the deploy that it
-   * belongs to, or 0.
+   * `parentDeploy` is the entry under which this one is indented, if any. `entry.deploy` is the number of the deploy
+   * that the entry belongs to, or 0.
    */
   #renderEntry(entry: TimelineEntry, deploy: TimelineEntry | undefined): string[] {
     const { type, time, last_time, subject, facts } = entry;

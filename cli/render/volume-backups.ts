@@ -154,7 +154,7 @@ export const formatRestorableSpans = (repositories: readonly BackupRepository[],
 
 type SnapshotRow = BackupSnapshot & { of: BackupRepository };
 
-/** If `withOrigin`, the table shows the swarm and the volume that each backup came from. */
+/** Renders the table of backups. Optional columns show the swarm and the volume that each backup came from. */
 export function renderSnapshots(
   repositories: readonly BackupRepository[],
   { format, withOrigin }: { format: string; withOrigin: boolean },

@@ -1,8 +1,12 @@
 /**
  * The rows and columns of `swarm volume ls`, which merges the volumes that the nodes' engines list with the managers'
- * records of volumes. A volume can have copies on several nodes; the "true copy" is the authoritative one, which tasks
- * use. It has the state 'true'; other copies may be 'stale' (replaced), 'split' (may have data that the true copy
- * lacks) or 'copied' (put there by a user). A "standby" is a PostgreSQL replica, whose data is a clone of the volume.
+ * records of volumes.
+ *
+ * A volume can have copies on several nodes, each with a state:
+ * - 'true': the authoritative "true copy", which tasks use
+ * - 'stale': replaced by another copy
+ * - 'split': may have data that the true copy lacks
+ * - 'copied': put there by a user
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
@@ -46,15 +50,17 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
   bytes: number | undefined;
   copy: KnownCopy | undefined;
   anonymous: AnonymousVolume | undefined;
+  /** Whether the volume holds the data of a PostgreSQL standby, which is a clone of the primary's volume. */
   isStandby: boolean;
   /** Why no engine has listed the volume, or "" if an engine has. */
   absence: string;
 }
 
 /**
- * Returns the volumes that the nodes have, and those that only the records show. Records with `has_driver` are ignored,
- * since every node may reach their data. A true copy without `has_data` is not reported as missing, since no task has
- * used it yet. An anonymous volume's `kept_until` is "" until its task has ended.
+ * Returns the volumes that the nodes have, and those that only the records show.
+ * - A record with `has_driver` belongs to a volume driver. It is ignored, since every node may reach its data.
+ * - A true copy without `has_data` is not reported as missing, since no task has used it yet.
+ * - An anonymous volume's `kept_until` is "" while its task has not ended.
  */
 export function toVolumeRows({
   nodes,

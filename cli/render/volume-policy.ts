@@ -22,8 +22,8 @@ export function formatVolumePolicies({ volumes, stack_backup: stackBackup }: Ser
 }
 
 /**
- * Formats the backup of a whole stack like the policy that its volumes inherit. That policy's service is left empty,
- * since no single volume is meant.
+ * Formats the backup settings of a whole stack, by converting them to the backup policy that its volumes inherit. That
+ * policy normally names the volume's service. Here the name is "", since no single volume is meant.
  */
 function formatStackBackup(policy: StackBackupPolicy): string[] {
   const { schedule, test_schedule, excluded } = policy;

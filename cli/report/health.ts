@@ -1,7 +1,7 @@
 /**
  * Redacts `swarm status` for a public bug report: its groups of problems (`troubles`), its operations in progress
- * (`under_way`), and the comments of silenced alerts. Titles and advice are kept: alerts use the same texts, so they
- * are already safe to leave the cluster.
+ * (`under_way`), and the comments of silenced alerts. The groups' titles and their advice to the user are kept: alerts
+ * send the same texts out of the cluster, so these contain nothing private.
  */
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Problem } from '../../proto/gen/swarm/v1/Problem.js';

@@ -1,6 +1,6 @@
 /**
- * The sections of `swarm report`. A failure in one section does not stop the others, since a report is needed when
- * things are broken.
+ * The sections of `swarm report`, which prints diagnostics for a bug report. A failure in one section does not stop the
+ * others, since a report is needed when things are broken.
  */
 import { readFileSync } from 'node:fs';
 import os from 'node:os';

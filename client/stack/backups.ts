@@ -43,9 +43,10 @@ export async function withFeasibleBackups(
 }
 
 /**
- * The planner cannot read the value of a sealed (secret) variable, so it may fail to recognize a database, which then
- * gets the method `stop`. Throws VARIABLE_SEALED if that would end the database's WAL archiving, or rule out its
- * standby server.
+ * Throws VARIABLE_SEALED if a deploy would end a database's WAL archiving, or rule out its standby server, only because
+ * the planner cannot recognize the database. That happens if the service uses a sealed variable (a secret value stored
+ * in the cluster, which the planner cannot read) where the planner needs to look. The database would then get the
+ * method `stop`.
  */
 export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, existing: readonly Service[]): void {
   const archivedVolumes = existing.flatMap(({ spec }) => listArchivedVolumes(spec));

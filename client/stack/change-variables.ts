@@ -68,8 +68,8 @@ export async function previewVariables(
     if (!names.includes(ref))
       throw swarmError('NOT_FOUND', { kind: 'variable', ref }, { suggestion: suggestName(ref, names) });
   const preview = await planVariableChange(context, request, before, await storeVariables(context, request, true));
-  // Switching between plain and sealed also creates a new version, but replaces no value. So the check for replaced
-  // values keeps the visibility.
+  // Dry-run an import once more, with each variable staying plain or sealed as it was. Switching between the two also
+  // creates a new version, which the following check would mistake for a replaced value.
   const set = request.set.map((setting) => ({ ...setting, visibility: 'as_before' as const }));
   const stored =
     request.imported_file === '' ? preview.stored : await storeVariables(context, { ...request, set }, true);
@@ -129,12 +129,13 @@ async function planVariableChange(
     isMigration(specs, spec.name) &&
     isSameVersion(current.spec, spec) &&
     !spec.task_template.container_spec.variables.some(({ name }) => names.includes(name));
-  // These migrations must not run again. After a rollback, the schema may be newer than the migration. After a failure,
-  // the schema may be half changed.
+  // The migrations that must not run again. One that a rollback has skipped (`run_skipped`) may be older than the
+  // schema. One that has failed may have left the schema half changed.
   const skipped = serviceChanges
     .filter(({ current, spec }) => current.run_skipped || isUnrelatedFailure(current, spec))
     .map(({ spec }) => spec.name);
-  // The revision covers all services, so that it cannot make a failed deploy count as successful.
+  // If any service changes, or this change repeats one that has failed, the revision covers all services. Otherwise the
+  // new revision could succeed while services of a failed deploy are still broken.
   const operations =
     failedRevision?.name === message || allOperations.some(({ action }) => action === 'update')
       ? allOperations.map((item) => (skipped.includes(item.name) ? item : resumeStoppedUpdate(item)))

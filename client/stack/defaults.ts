@@ -1,7 +1,8 @@
 /**
- * Writes the cluster's defaults into the services of a stack, so that plans, histories and Docker's clients show them:
- * the order of updates (`start-first` or `stop-first`), and the restart policy of database migration jobs. `filesets`:
- * the local files and folders that the services mount.
+ * Applies the cluster's defaults to the services of a stack (`wanted`) before they are deployed. The defaults are
+ * written into the specifications, so that `stack plan`, the revision history and Docker's clients show them. There are
+ * two: the order of updates (`start-first` or `stop-first`), and the restart policy of database migration jobs.
+ * `filesets` are the local files and folders that the services mount.
  */
 import { hasDefault } from '../../model/defaults.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -23,8 +24,8 @@ export async function withSwarmDefaults(
 }
 
 /**
- * Turns off the restarts of failed migrations, as in Compose. A second attempt could find a schema that the first has
- * half changed.
+ * Turns off the restarts of failed migrations, as in Compose. `retriedMigrations` names the migration jobs that would
+ * otherwise be restarted. A second attempt could find a schema that the first has half changed.
  */
 const withoutMigrationRetries = ({ services, retriedMigrations = [] }: StackSpecs): ServiceSpecInput[] =>
   services.map((spec) =>

@@ -42,9 +42,9 @@ export type DeployResult = {
 );
 
 /**
- * The managers validate the whole plan first, so that an invalid plan is refused before the first change. Then uploads
- * the mounted project files (filesets), creates networks, secrets and configs, applies the services, and removes unused
- * secrets and configs (payloads).
+ * Executes the plan in this order. The managers validate the whole plan, so that an invalid plan is refused before the
+ * first change. The client then uploads the local files that services mount ("filesets"), creates networks, secrets and
+ * configs, and applies the services. Last, it removes unused secrets and configs ("payloads").
  */
 export async function deploy(
   context: DeployContext,
@@ -84,7 +84,10 @@ export async function checkPlan(
   return { warnings, downtimes };
 }
 
-/** Throws if the deploy uses a feature that works only with a revision. `why`: the reason that there can be none. */
+/**
+ * Throws if the deploy uses a feature that works only with a revision. `why` says why this deploy cannot have a
+ * revision.
+ */
 function checkNeedsNoRevision(
   { plan }: PlannedDeploy,
   { rollbackOnFailure, rollbackWithin }: DeployOptions,
@@ -94,7 +97,8 @@ function checkNeedsNoRevision(
   if (rollbackOnFailure) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-on-failure', why });
   if (plan.setVariables) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--set-env', why });
   if (plan.converted) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--convert-folders', why });
-  // Without a revision, the client could not keep a rollback from running an old database migration again.
+  // `restores` is set for a rollback. Without a revision, nothing would stop the rollback from running an old database
+  // migration again.
   if (plan.restores !== undefined) throw swarmError('DEPLOY_NEEDS_REVISION', { what: 'stack rollback', why });
 }
 
@@ -113,7 +117,8 @@ async function deployFromClient(
 
 /**
  * Submits the revision, and waits until its services are stored. Returns undefined if the stack is too large for a
- * revision.
+ * revision. `submitRevision` returns no revision if there is nothing to do, and `isOwn: false` if an equal revision was
+ * already in progress.
  */
 async function deployThroughLeader(
   context: DeployContext,
@@ -147,8 +152,9 @@ async function deployThroughLeader(
 }
 
 /**
- * Returns a listener that reports each operation once the leader has applied it, and the services whose port the next
- * operation waits to take over. `standing` events carry the revision's current state.
+ * Returns a listener that reports each operation once the leader has applied it. If the next operation waits for other
+ * services to release a published port (`port_givers`), it reports those services. `standing` events carry the
+ * revision's current state. A `conversion` copies host folders into volumes.
  */
 function createStepReporter(
   operations: readonly ServiceOperation[],

@@ -1,9 +1,9 @@
 /**
- * Previews and uploads the project files of a deploy plan. A fileset is one bind-mounted file or folder of the project
- * (the directory of the stack files), identified by its digest. The managers store it, and nodes copy it for tasks or
- * merge it into a volume. A data folder (`is_data`) is one whose content tasks write, so deploys do not update it. A
- * fileset with `parts` is uploaded incrementally: the managers assemble it from the `packed` (uploaded) files and a
- * `deployed` fileset.
+ * Previews and uploads the local files that a stack's services bind-mount. A fileset is one such file or folder from
+ * the project (the directory of the stack files), identified by its digest. The managers store it, and nodes copy it
+ * for tasks or merge it into a volume. A data folder (`is_data`) is one whose content tasks write, so deploys do not
+ * update it. An empty `digest` means that a mount has no files, and an empty `volume` that its files are not merged
+ * into a volume.
  */
 import { swarmError } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';
@@ -94,7 +94,9 @@ export async function withFileChanges(
 
 /**
  * Uploads the missing filesets, and resolves when a majority of the managers has all that the plan needs. Throws
- * FILESET_MISSING if neither the managers nor this machine have a fileset.
+ * FILESET_MISSING if neither the managers nor this machine have a fileset. A fileset with `parts` is uploaded
+ * incrementally: the managers assemble it from the `packed` (uploaded) files and a `deployed` fileset that they already
+ * have.
  */
 export async function sendFilesets(
   context: DeployContext<'commitFilesets' | 'uploadFileset'>,
@@ -108,7 +110,7 @@ export async function sendFilesets(
   if (digests.length === 0) return;
   const { missing } = await cluster.commitFilesets({ stack, digests, assembled_manifest: Buffer.alloc(0) }, call);
   const toUpload = missing.flatMap((digest) => filesets.find((item) => item.digest === digest) ?? []);
-  // A data folder needs its fileset only before its first task, so it does not count as lost.
+  // A data folder needs its fileset only before its first task, so a missing one is no error.
   const isLost = ({ digest, is_data }: ProjectMount): boolean =>
     !is_data && missing.includes(digest) && !toUpload.some((item) => item.digest === digest);
   if (mounts.some(isLost)) throw swarmError('FILESET_MISSING', { stack });

@@ -17,9 +17,10 @@ import type { PlannedDeploy } from './make-plan.js';
 import { describeSlowChecks } from './slow-checks.js';
 
 /**
- * Asks the managers for a dry run of the plan. Returns the predicted impact on tasks, and warnings. Changes nothing.
- * Throws the error with which the managers would refuse the plan. `withNotes` is false for a deploy, which shows no
- * notes and so need not wait for them.
+ * Asks the managers for a dry run of a stack deploy's plan (the objects to create, update and remove). Returns the
+ * predicted impact on tasks, and warnings. Changes nothing. Throws the error with which the managers would refuse the
+ * plan. `withNotes` is false for a deploy, which shows no notes (informational remarks, as on backups) and so need not
+ * wait for them.
  */
 export async function predictPlanImpact(
   access: WarningRuleAccess,
@@ -34,6 +35,7 @@ export async function predictPlanImpact(
   const networks = plan.operations.flatMap((operation) =>
     operation.kind === 'network' && operation.action === 'create' ? [operation.spec] : [],
   );
+  /** `restores` is the number of the earlier revision that a rollback returns to. */
   const is_rollback = plan.restores !== undefined;
   const request = { specs, remove_services: removed, networks, skips_jobs: is_rollback, is_rollback };
   const forecast = await fetchForecast(request, access);
@@ -45,7 +47,7 @@ export async function predictPlanImpact(
   /** A second database server would run on a volume that already has one. */
   const secondServerProblem = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
   if (secondServerProblem) throw swarmError('VOLUME_HAS_SERVER', { conflict: secondServerProblem.text });
-  /** The changes that would give a service older data than it last wrote. */
+  /** The changes that would give a service older volume data than it last wrote. */
   const olderData = forecast.dataProblems.flatMap(({ kind, text }) => (kind === 'older_data' ? text : []));
   /** The volumes into which this deploy copies host folders (`--convert-folders`). */
   const filledVolumes = (plan.converted ?? []).map(({ volume }) => volume);
@@ -53,7 +55,7 @@ export async function predictPlanImpact(
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
   const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
   const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? []);
-  // A rollback does not wait for slow health checks: the agent checks its tasks sooner (quick checks).
+  // Skip the note about slow health checks for a rollback: agents check its tasks ahead of their interval.
   const slowChecks = withNotes && !is_rollback ? await describeSlowChecks(access, specs, forecast) : [];
   return {
     services: computeServiceImpacts(forecast),

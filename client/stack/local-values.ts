@@ -24,7 +24,8 @@ type StoredByName = ReadonlyMap<string, StoredVariable>;
 
 /**
  * Returns warnings. Throws VARIABLE_CONFLICT if the shell contradicts a stored value, unless the cluster still has the
- * defaults of an older swarmd. `settings`: the variables that this deploy sets with `--set-env`.
+ * defaults of an older swarmd, under which that is only a warning. `setEnvVariables`: the variables that this deploy
+ * sets with `--set-env`.
  */
 export async function checkLocalValues(
   context: DeployContext,
@@ -51,7 +52,8 @@ export async function checkLocalValues(
   const setNames = settings.map(({ name }) => name);
   const conflicts: ShellValue[] = [];
   for (const local of differing) {
-    // The variable itself is not stored, so it is unknown whether the import saw the same value.
+    // An imported env file has used this shell variable to compute others (its `dependents`). The shell variable itself
+    // was not stored, so we cannot tell whether its value has changed since the import.
     if (local.origin === 'shell' && !stored.has(local.name) && !setNames.includes(local.name))
       warnings.push(
         `${local.name} of the shell does not change ${formatShortList(local.dependents)}, which the import has built from it. "--set-env NAME=VALUE" changes a stored value`,
@@ -80,9 +82,9 @@ function isKnownToMatch(local: LocalValue, variable: StoredVariable | undefined)
 }
 
 /**
- * Returns the names of the sealed variables whose local value equals the stored value. A dry run of `env set` keeps a
- * variable's version if its value is unchanged. So this reveals nothing that a caller who may set the variable could
- * not find out anyway.
+ * Returns the names of the sealed variables whose local value equals the stored value. To compare them, it asks for a
+ * dry run of `swarm stack env set` with the local values: a variable keeps its `secret_id` if its value is unchanged.
+ * So this reveals nothing that a caller who may set the variable could not find out anyway.
  */
 async function matchSealedValues(
   context: DeployContext,

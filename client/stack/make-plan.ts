@@ -47,13 +47,13 @@ export interface DeployRequest {
   /** The plan is only shown. A new image on Docker Hub is then assumed to have the platforms of the current image. */
   isDryRun?: boolean;
   credentials: RegistryAuthLookup;
-  /** The project files that the services of `wanted` mount. */
+  /** The local files and folders that the services of `wanted` mount, and that the deploy uploads. */
   files?: Omit<ProjectFiles, 'convert'>;
   /** Variables to store together with the revision (`--set-env`). `wanted` already reflects their values. */
   settings?: VariableSetting[];
   /** The values that this machine's shell and env files have for stored variables. */
   localValues?: readonly LocalValue[] | undefined;
-  /** What the deploy was made from. It is stored in the revision. */
+  /** Describes the input, such as the stack files, from which the deploy was made. It is stored in the revision. */
   sources?: DeploySources;
   /** The caller's own warnings, which the plan shows first. */
   warnings?: readonly string[];
@@ -68,9 +68,9 @@ export interface PlannedDeploy {
   history: StackHistory;
   /** Plans are printed, so credentials are not part of them. They are added when a service is sent. */
   credentials: RegistryAuthLookup;
-  /** The project files and folders that this machine can upload. */
+  /** The local files and folders that this machine can upload; one "fileset" for each mounted file or folder. */
   filesets?: readonly LocalFileset[];
-  /** Undefined: the plan was not made from files. */
+  /** Undefined if the plan was not made from stack files. */
   sources?: DeploySources | undefined;
   /** The variables to store, with their values. Plans are printed, so `plan` has only their names. */
   settings?: VariableSetting[];
@@ -91,8 +91,8 @@ export async function planDeploy(
   checkDatabasesRecognized(stack, wanted, services);
   const configs = await withConfigData(context, listedConfigs, request);
   /**
-   * Secrets and configs must stay while live tasks or stored revisions use them (`ofRevisions`: the ids that revisions
-   * use).
+   * The plan must not remove secrets and configs that live tasks or stored revisions still use, so both are fetched
+   * below. `ofRevisions` has the ids that revisions use. `history.unavailable` is set if the revisions cannot be read.
    */
   const hasPayloads = secrets.length + configs.length > 0;
   const [sameSecrets, tasks, ofRevisions, images, failedJobs, backupWarnings] = await Promise.all([
@@ -187,8 +187,8 @@ async function matchSecrets(
 }
 
 /**
- * Returns the running and ready tasks of the stack's services, whose secrets and configs must stay. Other tasks use the
- * stack's secrets and configs only if their specifications are much older.
+ * Returns the running and ready tasks of the stack's services, whose secrets and configs must not be removed. Tasks of
+ * other services are not fetched: they use the stack's secrets and configs only if their specifications are much older.
  */
 async function fetchLiveTasks(
   { cluster, call }: DeployContext,
@@ -213,6 +213,10 @@ async function findFailedMigrations(
     ({ spec }) => getPreDeployTarget(spec) !== undefined || isMigrationService(specs, spec),
   );
   if (jobs.length === 0) return new Set();
+  /**
+   * The input for `evaluateConvergence`, which tells from a job's tasks whether it has failed. A job that a user has
+   * stopped is judged as if it were not stopped.
+   */
   const observed = {
     ...createObservedState(),
     synced: true,

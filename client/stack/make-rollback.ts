@@ -36,12 +36,15 @@ export async function makeRollbackPlan(
   const revisions = requireRevisions(history, stack);
   const objects = await fetchClusterObjects(context);
   const stackExists = objects.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
-  /** The number of the revision that was running when the stack was last removed. */
+  /**
+   * The number of the revision that was running when the stack was last removed. A revision that records a removal has
+   * that number in `removal.target`.
+   */
   const numberBeforeRemoval = revisions.findLast(stackExists ? isRemoval : ({ removal }) => removal)?.removal?.target;
   const latest = revisions.at(-1);
   /**
-   * Whether the latest revision has begun to bring the removed stack back, but has not applied all its steps. It is
-   * then repeated.
+   * Whether the latest revision is a rollback that has begun to bring the removed stack back, but has not applied all
+   * its steps. That rollback is then repeated. `restores` is the number of the revision to which it returns.
    */
   const isRestoreUnfinished =
     latest && latest.steps_done < latest.steps.length && findRemovalAfter(revisions, latest.restores);

@@ -75,8 +75,8 @@ async function recoverRemovedObjects(
 
 /**
  * Removes the secrets and configs that the plan has found unused, except those that a stored revision (an earlier
- * deploy, kept for rollbacks) needs. This is checked again here, because the managers may have stored the state before
- * this deploy as a revision after the plan was made.
+ * deploy, kept for rollbacks) needs. The revisions are fetched again here, because there may be a new one: after the
+ * plan was made, the managers may have saved the stack's previous state as a revision.
  */
 export async function removeUnusedPayloads(
   context: DeployContext,

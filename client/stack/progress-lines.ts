@@ -1,11 +1,15 @@
-/** Formats the progress events of a deploy as lines of text. */
+/**
+ * Formats the progress events of a stack deploy as lines of text. A revision is the record of a deploy in the cluster,
+ * with which the managers finish the deploy even if the CLI exits. Orphans are services that the stack file no longer
+ * has. `converting` means that bind-mounted folders are being copied into volumes.
+ */
 import { describeDowntime } from '../../model/disruption/format.js';
 import { describeOrphans, formatStepProgress } from '../../stackfiles/plan/format.js';
 import type { DeployProgress } from '../context.js';
 import { listImageWarnings } from '../image-warnings.js';
 
 export interface DeployProgressLine {
-  /** `step`: an operation of the plan. */
+  /** `step`: one change that the deploy makes, such as creating a service. */
   kind: 'step' | 'warning' | 'note';
   text: string;
 }

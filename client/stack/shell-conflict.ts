@@ -1,8 +1,7 @@
 /**
  * Builds the error for a deploy whose shell environment contradicts the variables that the cluster stores for the
- * stack. A stored variable is plain, or sealed (secret). "The import" is an earlier `swarm stack env import` of an env
- * file, in which some variables (`dependents`) may be computed from others (`sources`). Each suggested command works
- * exactly as it is printed. Pure.
+ * stack. A stored variable is either plain or "sealed" (secret). Each suggested command works exactly as it is printed.
+ * Pure.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -11,7 +10,11 @@ import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js'
 import type { ServiceSpec } from '../../proto/types.js';
 import type { LocalValue } from '../../stackfiles/variables/local-values.js';
 
-/** A variable that the shell sets, or that an imported env file computes from variables of the shell (`derived`). */
+/**
+ * A variable's value on the user's machine. With the origin `shell`, the shell sets it, and `dependents` are the stored
+ * variables that an earlier `swarm stack env import` has computed from it. With the origin `derived`, an imported env
+ * file computes it from the shell's variables `sources`.
+ */
 export type ShellValue = Extract<LocalValue, { origin: 'shell' | 'derived' }>;
 
 interface ShellConflict {
@@ -51,7 +54,8 @@ function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConfli
       `Data may depend on the stored ${formatShortList(sealedNames)}, as a database does on its password`,
       `Only to replace the stored values, add "${flags}"`,
     ];
-  // A service has no reference to a variable whose value is empty, but may still need that variable.
+  // Whether a service may use the stored variable. A variable with an empty value always counts, since specifications
+  // have no reference to such a variable even if they need it.
   const isNeeded = (name: string): boolean =>
     stored.get(name)?.shape === 'empty' ||
     specs.some(({ task_template }) =>

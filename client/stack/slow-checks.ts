@@ -12,12 +12,15 @@ import type { ChangeForecast } from '../../model/service/forecast.js';
 import { isJob } from '../../model/service/mode.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
 
-/** A shorter interval costs no more than the other waits of an update. */
+/** Shorter intervals are not reported: they delay an update no more than its other waits do. */
 const SLOW_INTERVAL_THRESHOLD: Nanos = 10e9;
 
 type ImageAccess = ClusterAccess<'findImageVolumes'>;
 
-/** `specs` are the specs that the deploy changes. Returns one line for each service with a slow health check. */
+/**
+ * Returns one line for each service with a slow health check. `specs` are the specs that the deploy changes, and
+ * `forecast` is the managers' prediction of the tasks that it restarts and the downtimes that it causes.
+ */
 export async function describeSlowChecks(
   access: ImageAccess,
   specs: readonly ServiceSpec[],
@@ -39,8 +42,9 @@ export async function describeSlowChecks(
 }
 
 /**
- * Once a file has a `healthcheck`, updates watch new tasks for several of its intervals. For a check that only the image
- * has, a start period alone would therefore cost more time than it saves.
+ * Returns the advice for one service. If only the image defines the check, the advice is a short interval, not a start
+ * period. The reason: once the stack file has a `healthcheck`, updates monitor new tasks for several of its intervals,
+ * which would cost more time than a start period saves. `x-ready` is the stack file's key for a readiness check.
  */
 function describeRemedy({ task_template }: ServiceSpec, interval: string): string {
   if (!task_template.container_spec.healthcheck?.test.length) return 'give it a healthcheck with "interval: 5s"';
@@ -48,8 +52,8 @@ function describeRemedy({ task_template }: ServiceSpec, interval: string): strin
 }
 
 /**
- * Whether new tasks wait for the engine's first check. If no old task serves meanwhile, they serve after an earlier
- * check by the agent (a "quick check").
+ * Whether new tasks serve only after the engine's first health check. The exception is an update that stops all old
+ * tasks first: the agent may then run the check itself, ahead of its interval (a "quick check").
  */
 function waitsForEngineCheck(spec: ServiceSpec, { downtimes }: ChangeForecast): boolean {
   if (isJob(spec)) return false;
@@ -57,7 +61,10 @@ function waitsForEngineCheck(spec: ServiceSpec, { downtimes }: ChangeForecast): 
   return !stopsAllFirst || !allowsQuickChecks(spec.task_template, spec.update_config);
 }
 
-/** Usually no node has the new image yet. The running tag of the same repository is then inspected instead. */
+/**
+ * Returns the images in which to look for a health check. Usually no node has the new image yet, so the running image
+ * follows as a fallback, if it is from the same repository.
+ */
 function listCandidateImages({ task_template }: ServiceSpec, oldTask: Task): string[] {
   const [newImage, oldImage] = [task_template.container_spec.image, oldTask.spec.container_spec.image];
   return stripVersion(newImage) === stripVersion(oldImage) ? [newImage, oldImage] : [newImage];
@@ -65,6 +72,7 @@ function listCandidateImages({ task_template }: ServiceSpec, oldTask: Task): str
 
 const stripVersion = (image: string): string => formatFamiliarImage(image).replace(/@.*|:[^/]*$/, '');
 
+/** Returns the health checks that the images define. The call `findImageVolumes` reports these too. */
 async function findImageChecks({ cluster, call }: ImageAccess, images: string[]): Promise<Map<string, ImageCheck>> {
   try {
     const found = images.length > 0 ? (await cluster.findImageVolumes({ images }, call)).images : [];

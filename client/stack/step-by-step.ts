@@ -1,7 +1,7 @@
 /**
- * Applies the service changes of a plan from the client, one after the other. This is the fallback for a deploy that
- * cannot be stored as a revision in the stack's history. Normally the leader does the same work
- * (manager/services/deploys/steps.ts).
+ * Applies the service changes of a stack's deploy plan one after the other, with the client making each call. This is
+ * the fallback for a deploy that cannot be stored as a revision in the stack's history. Normally the leader does the
+ * same work (manager/services/deploys/steps.ts).
  */
 import { hasCode } from '../../lib/errors.js';
 import { isJob } from '../../model/service/mode.js';
@@ -15,8 +15,9 @@ import { waitForDependents } from '../dependents.js';
 import { waitForServices } from '../wait.js';
 
 /**
- * Returns the services that the stack has afterwards, or undefined if a wait was interrupted. Throws the first error of
- * the managers. Earlier changes stay in effect, and another deploy applies the rest.
+ * Returns the services that the stack has afterwards, or undefined if a wait was interrupted. `consent` says whether
+ * the user accepts that a service starts on older data than it has last written. Throws the first error of the
+ * managers. Earlier changes stay in effect, and another deploy applies the rest.
  */
 export async function applyStepByStep(
   context: DeployContext,
@@ -69,8 +70,9 @@ async function applyServiceOperation(
     return id;
   }
   const { spec } = operation;
-  // Stored credentials are never returned, so only the managers can tell whether these differ. New credentials restart
-  // no task, but would make a job run again.
+  // Whether the spec has registry credentials that must be sent even if the service is otherwise unchanged. The
+  // managers never return stored credentials, so only they can tell whether these differ. New credentials restart no
+  // task. Jobs are left out, because an update would make a job run again.
   const hasCredentials = spec.task_template.container_spec.pull_options !== null && !isJob(spec);
   if (operation.action === 'update' || hasCredentials)
     await updateServiceWithRetry(context, operation.current, spec, consent);

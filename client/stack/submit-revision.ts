@@ -1,6 +1,7 @@
 /**
- * Submits the service changes of a plan to the managers in one request. They store it as a revision (an entry of the
- * stack's history), which the leader applies.
+ * Submits the service changes of a stack deploy's plan to the managers in one request. They store it as a revision (an
+ * entry of the stack's history), which the leader applies. `DataConsent` is the user's consent that a service gets
+ * older data than it has last written.
  */
 import { Backoff } from '../../lib/backoff.js';
 import { sleep, type Nanos } from '../../lib/clock.js';
@@ -19,7 +20,10 @@ import { classifyTransientError } from '../transient-errors.js';
 
 export interface DeployOptions extends DataConsent {
   rollbackOnFailure?: boolean;
-  /** How long after the deploy a detected fault still triggers a rollback. Implies `rollbackOnFailure`. */
+  /**
+   * How long after the deploy a problem of the new version, such as crashes, still triggers a rollback. Implies
+   * `rollbackOnFailure`.
+   */
   rollbackWithin?: Nanos;
   /** A name for the revision. */
   message?: string;
@@ -43,14 +47,19 @@ export async function submitRevision(
 ): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
   const wanted = operations.filter((operation) => operation.action !== 'remove');
   validateStackSize({ stack: plan.stack, services: wanted.map(({ spec }) => spec) });
-  // During an earlier deploy, the leader may have changed services since they were read. That must not cause a
-  // conflict, so versions are only checked if no deploy was in progress.
+  // If an earlier deploy was in progress, the leader may have changed services since this client read them. That must
+  // not cause a conflict, so the request then has version 0, which turns the version check off.
   const wasIdle = !revisions.some(isRevisionInProgress);
   /**
-   * `follows`: the managers refuse the request if another deploy has come in since the plan was made. `restores`: the
-   * revision that a rollback returns to, or 0. `run_skipped`: the job must not run again. `lost_folders`: the volumes
-   * whose deployed project files the managers no longer have. `convert_folders`: host folders to copy into volumes.
-   * `sources`: what the deploy was made from.
+   * The fields that need explaining:
+   * - `follows`: the id of the last deploy that the plan has seen. The managers refuse the request if another has come
+   *   in since.
+   * - `keeps_replicas`: the autoscaler sets the number of replicas. `forces`: the tasks restart even without a change.
+   *   `run_skipped`: the job must not run again.
+   * - `restores`: the revision that a rollback returns to, or 0.
+   * - `lost_folders`: the volumes whose uploaded files the managers no longer have.
+   * - `convert_folders`: host folders to copy into volumes.
+   * - `sources`: what the deploy was made from.
    */
   const request: DeployStackRequest = {
     stack: plan.stack,

@@ -1,4 +1,7 @@
-/** The planning steps of a deploy that concern stored variables: the values that the cluster keeps for a stack. */
+/**
+ * The planning steps of a deploy that concern stored variables: the values that the cluster keeps for a stack, and that
+ * its stack files refer to as `${NAME}`. `wanted` are the specifications that the stack files describe.
+ */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { hasDefault } from '../../model/defaults.js';
 import { findDeploySources } from '../../model/revision/sources.js';
@@ -58,9 +61,9 @@ export async function withLatestVariables(
 }
 
 /**
- * Throws VARIABLE_UNSET if the plan would lose a running value because a variable or an env file is missing. In a
- * cluster with the defaults of an older swarmd, or if each loss is only suspected (`isDoubtful`), returns warnings
- * instead. `absent`: what was already missing at the last deploy.
+ * Checks whether the deploy would drop a value that running services have, because a variable or an env file is
+ * missing. Throws VARIABLE_UNSET if so. Returns warnings instead if each loss is only suspected (`isDoubtful`), or if
+ * the cluster still uses the defaults of an older swarmd. `absent` lists what was already missing at the last deploy.
  */
 export async function checkNoValuesLost(
   { cluster, call }: DeployContext,

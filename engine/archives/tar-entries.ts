@@ -72,7 +72,7 @@ async function readNextEntry(input: ArchiveReader): Promise<Omit<TarEntry, 'cont
       throw createUnreadableError('a header is too long');
     const text = (await input.read(roundUpToBlock(size))).toString('latin1', 0, size);
     const added = parseExtension(text);
-    // Tar readers disagree on which of two conflicting headers wins.
+    // Reject conflicting extension headers, because other tar readers disagree on which of them wins.
     if (seenTypes.has(type) || added.some(([key]) => records.has(key)))
       throw createUnreadableError('the headers of a file disagree');
     seenTypes.add(type);

@@ -25,7 +25,7 @@ const EXIT_FILES_CHANGED = 1;
 const FATAL_ERROR = /: (No space left on device|Disk quota exceeded|Read-only file system|Input\/output error)$/m;
 /** How much of tar's stderr is kept. There may be a message for every file. */
 const STDERR_CHARS_MAX = 10_000;
-/** Message about a file that was written only in part. */
+/** GNU tar's message about a file that was written only in part. It is treated as a full disk. */
 const PARTIAL_WRITE = /: Wrote only \d+ of \d+ bytes$/gm;
 
 /** Starts tar. With `mayChange`, files that change while they are read do not count as a failure. */

@@ -74,8 +74,8 @@ export interface VolumeFolder {
 
 /**
  * Returns the volume's folder, or undefined if only the engine can access it. `container` is the id of any container of
- * the engine: if its folder exists here, swarmd sees the engine's file system. It may be omitted if no other engine can
- * have a volume of this name.
+ * the engine: if its folder exists here, swarmd sees the engine's file system. `container` may be undefined if the
+ * volume's name is so unique that a folder at its mount point cannot belong to another engine.
  */
 export async function findVolumeFolder(
   engine: Pick<EngineClient, 'find'>,
@@ -115,9 +115,10 @@ export const isEngineOnThisHost = async (engine: Pick<EngineClient, 'find'>, con
 const REMAPPED_ID_COUNT = 65_536;
 
 /**
- * Returns arguments that make tar write the uids and gids that containers see, instead of this host's remapped ids,
- * which no other node knows. (An engine's archives contain the host's ids.) With `targetRoot`, tar writes the ids of
- * the host with that remapping. `remove` deletes the temporary map files.
+ * Returns arguments that make tar translate uids and gids. With userns-remap, files have remapped ids on this host,
+ * which no other node knows, and which the engine's own archives contain. By default, tar writes the ids that
+ * containers see instead. With `targetRoot`, it writes the remapped ids of the receiving host. `remove` deletes the
+ * temporary map files.
  */
 function createOwnerMaps(
   { root = HOST_ROOT }: VolumeFolder,
@@ -251,7 +252,7 @@ export async function exchangeFolders(newFolder: string, target: string, clock: 
   try {
     await syncToDisk(clock, target);
   } catch (error) {
-    swapFolders(newFolder, target); // the new data may be lost, and the old would be removed next
+    swapFolders(newFolder, target); // the new data may not be on disk, and the caller would delete the old data next
     throw error;
   }
 }

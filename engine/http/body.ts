@@ -9,7 +9,7 @@ export const createBodyTooLargeError = (): Error =>
 
 /** Reads the body of a request. Rejects with BODY_TOO_LARGE, and with CANCELLED if the client disconnects. */
 export function readRequestBody(request: IncomingMessage): Promise<Buffer> {
-  // Listening to events takes half as long as an async iterator, which matters for short bodies.
+  // Stream events are used because they are twice as fast as an async iterator for short bodies.
   return new Promise((resolve, reject) => {
     const cancel = (): void => reject(swarmError('CANCELLED', { why: 'the client has gone' }));
     if (request.destroyed) return cancel();

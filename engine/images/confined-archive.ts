@@ -9,9 +9,9 @@ import { createTextFile, writeTar } from '../archives/write-tar.js';
 import { MANIFEST, readImageArchive } from './archive.js';
 
 /**
- * Returns the new archive. It fails before its manifest is written, with the error of `checkName` or of `archive`, or
- * with ARCHIVE_UNREADABLE. `archive` is then no longer read, but stays open, so that its sender can still get a
- * response.
+ * Returns the new archive as a stream. If `checkName` throws, or `archive` fails or is invalid (ARCHIVE_UNREADABLE),
+ * the stream fails before its manifest is written. `archive` is then no longer read, but stays open, so that its sender
+ * can still get a response.
  */
 export function restrictArchiveImageNames(archive: Readable, checkName: (name: string) => void): Readable {
   return rewriteArchive(archive, (names) => {

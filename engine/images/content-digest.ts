@@ -77,8 +77,8 @@ export function listPossibleContentDigests(image: SavedImage<ImageArchivePart>):
     id.startsWith('sha256:') && id === (image.layers[index]?.bytes ?? id);
   if (!ids.every(matchesContent)) return [];
   const fileDigests = ids.map((id, index) => (id === EMPTY_LAYER ? EMPTY_FILES_DIGEST : image.layers[index]?.files));
-  // The building host could read a layer without files only if it was compressed. So try with and without such layers'
-  // digests.
+  // The host that built the image could read an empty layer only if it was compressed, and otherwise hashed its id. So
+  // try both variants.
   const layerLists = [
     fileDigests,
     fileDigests.map((files) => (files === EMPTY_FILES_DIGEST ? undefined : files)),

@@ -1,4 +1,7 @@
-/** Finds the folder in which an engine stores its images, and thereby their disk. */
+/**
+ * Finds the folder in which a container engine stores its images, so that callers can check the free space on that
+ * disk.
+ */
 
 /** Fields of the engine's GET /info. */
 export interface EngineStorage {
@@ -9,8 +12,8 @@ export interface EngineStorage {
 }
 
 /**
- * Engine 29 stores images in containerd, unless it was upgraded from an older version. If the engine uses the system's
- * containerd rather than its own, the images are in that containerd's folder.
+ * Docker Engine 29 stores images in containerd, unless it was upgraded from an older version. If the engine uses the
+ * system's containerd rather than its own, the images are in that containerd's folder.
  */
 const CONTAINERD_DRIVER_TYPE = 'io.containerd.snapshotter.v1';
 const SYSTEM_CONTAINERD = { address: '/run/containerd/containerd.sock', folder: '/var/lib/containerd' };

@@ -1,7 +1,7 @@
 /**
- * Writes the archive of an image for POST /images/load, without the layers that the engine already has. It has two
- * tables of contents, since engines with containerd accept missing files only in index.json, and others read only
- * manifest.json.
+ * Writes the archive of an image for POST /images/load, without the layers that the engine already has. The archive has
+ * two tables of contents. Engines that use containerd's image store accept omitted layers only if index.json lists
+ * them, and other engines read only manifest.json.
  */
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
@@ -43,7 +43,10 @@ const buildManifest = ({ config, layers }: LayeredImage): string =>
     layers: layers.map((layer) => toDescriptor(MEDIA_TYPES.layer, layer)),
   });
 
-/** Returns the ids that engines give the image, without and with containerd. */
+/**
+ * Returns the two ids that the image can get: from an engine with the classic image store, and from one with
+ * containerd's.
+ */
 export const computeImageIds = (image: LayeredImage): string[] =>
   [image.config, buildManifest(image)].map((text) => computeBlob(text).digest);
 

@@ -15,7 +15,10 @@ export interface NamedImage {
 const dropPlaceholders = (names: NamedImage['RepoTags']): string[] =>
   (names ?? []).filter((name) => !name.includes('<none>'));
 
-/** Engines that store images in containerd list a name with a digest as a tag. */
+/**
+ * Returns the image's tags. They may include names with a digest, which engines that store images in containerd list as
+ * tags.
+ */
 export const getImageTags = ({ RepoTags }: NamedImage): string[] => dropPlaceholders(RepoTags);
 export const getImageNames = (image: NamedImage): string[] => [
   ...new Set([...getImageTags(image), ...dropPlaceholders(image.RepoDigests)]),
@@ -45,8 +48,8 @@ export async function removeImageName(engine: ImageRemover, name: string): Promi
 }
 
 /**
- * Removes an image with all its names. The caller must check that no container uses the image, since the engine would
- * only refuse to remove the last name.
+ * Removes an image with all its names. The caller must first check that no container uses the image: the engine would
+ * remove all other names, and only then refuse to remove the last one.
  */
 export async function removeImage(engine: ImageRemover, image: NamedImage): Promise<boolean> {
   for (const name of [...getImageNames(image), image.Id]) if (!(await removeImageName(engine, name))) return false;

@@ -12,15 +12,15 @@ export interface ArchiveInspector<Part> {
   /** Throws to refuse the archive. */
   accept: (images: SavedImage<Part>[]) => void;
   /**
-   * Forwards an unreadable archive, such as a compressed one, as if it had no images. Only for archives that the root
-   * user sends.
+   * If true, an archive that cannot be inspected, such as a compressed one, is forwarded as if it had no images. Set it
+   * only for archives that the root user sends.
    */
   isLenient: boolean;
 }
 
 /**
- * How many bytes are held back until `accept`. This exceeds the padding at the end of a tar file, so the last file of a
- * rejected archive is incomplete, and an engine loads none of it.
+ * The last bytes of the archive, this many, are held back until `accept` has returned. That is more than the padding at
+ * the end of a tar file. So the last file of a rejected archive is incomplete, and the engine loads none of its images.
  */
 const PENDING_BYTES = 64 * 1024;
 

@@ -13,7 +13,9 @@ import { formatHttpHead } from '../http/headers.js';
 const ARCHIVE_PATH = /^(\/v[\d.]+)?\/(containers\/[^/]+\/(archive|export)|images\/(.+\/)?get)(\?|$)/;
 
 /**
- * HTTP/1.0 clients do not understand chunked encoding. A response has no socket while earlier responses still use it.
+ * Whether the request is an archive download that can be forwarded unparsed. That needs HTTP/1.1, since HTTP/1.0
+ * clients do not understand chunked encoding. It also needs the client's socket, which is null while earlier responses
+ * still use it.
  */
 export const isArchiveDownload = ({ req: { method, httpVersion }, socket }: ServerResponse, path: string): boolean =>
   method === 'GET' && httpVersion === '1.1' && socket !== null && ARCHIVE_PATH.test(path);

@@ -27,7 +27,10 @@ export interface EngineConnector extends Omit<EngineTransport, 'addr'> {
   guard?: EngineGuard | undefined;
 }
 
-/** Connects without a tunnel. `addr`: unix:///path or tcp://host:port. */
+/**
+ * Connects straight to an engine's socket, rather than through the cluster to another node's engine. `addr`:
+ * unix:///path or tcp://host:port.
+ */
 export function createDirectConnector(addr: string, guard?: EngineGuard): EngineConnector {
   const target = parseEngineAddress(addr);
   const agent = new EngineAgent(target, { keepAlive: true, maxSockets: Infinity });

@@ -8,8 +8,9 @@ import { Socket } from 'node:net';
 type Callback = (error?: Error | null) => void;
 
 /**
- * Treats a broken connection as the end of writing only. An engine hangs up as soon as a program has ended, while its
- * client may still be writing. An ordinary socket fails then, and drops the data that was not read yet.
+ * Treats a broken connection as the end of writing only. An engine hangs up as soon as the program of an `exec` or
+ * `attach` has ended, while its client may still be writing. An ordinary socket fails then, and drops the data that was
+ * not read yet.
  */
 export class EngineSocket extends Socket {
   #hasHungUp = false;

@@ -68,8 +68,9 @@ export class ChunkLoader {
   }
 
   /**
-   * One cache miss rewrites all entries: a command that runs for the first time also calls new functions of common
-   * chunks.
+   * Saves the compiled code. After one cache miss, it rewrites the entries of all loaded chunks: a miss usually means
+   * that a command runs for the first time, and such a command also compiles more functions of the chunks that were
+   * cached.
    */
   #save(): void {
     const compiled = this.#unsaved.splice(0);

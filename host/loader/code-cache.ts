@@ -24,7 +24,10 @@ import { crc32 } from 'node:zlib';
 
 /** An entry is a checksum, followed by V8's data. */
 const CHECKSUM_BYTES = 4;
-/** How many caches are kept for one program. A user may alternate between a few versions of Node.js. */
+/**
+ * How many caches are kept for one program, one for each `variant` (see the constructor). A user may alternate between
+ * a few versions of Node.js.
+ */
 const VARIANTS_MAX = 3;
 /** Over ten times the largest entry. */
 const ENTRY_BYTES_MAX = 32 * 1024 * 1024;
@@ -69,7 +72,8 @@ export class CodeCache {
 
   /** Creates the folders. Returns whether this process may `write`. */
   prepare(): boolean {
-    // Only the owner of the installation writes, since the owner could not remove what root has written there.
+    // Only the owner of the installation writes the cache. If root wrote there, the owner could not remove root's
+    // files.
     if (ignoreErrors(() => statSync(dirname(this.#cacheRoot)).uid === this.#user) !== true) return false;
     if (![this.#cacheRoot, this.#folder].every((folder) => this.#ensureFolder(folder))) return false;
     ignoreErrors(() => this.#removeOldVariants());

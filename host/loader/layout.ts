@@ -3,7 +3,7 @@
  */
 export const CHUNK_FOLDER = 'shared';
 /**
- * The cache is outside the bundle, so that no package contains it, whichever version of swarm-ts packs the installed
- * files.
+ * The cache is outside the bundle's folder, because swarm-ts packs that folder to install itself on other hosts. So no
+ * version of swarm-ts includes the cache in such a package.
  */
 export const CACHE_FOLDER = '../code-cache';

@@ -21,8 +21,8 @@ export interface BundledProgram {
 declare const PROGRAM: BundledProgram;
 
 /**
- * The size of the binary distinguishes builds of one version of Node.js, which V8 does not do. An upgrade may have
- * removed the file.
+ * The size of the binary distinguishes builds of one version of Node.js, which V8's own check of the cache does not.
+ * The size is 0 if an upgrade has removed the binary.
  */
 const nodeBinaryBytes = trySystemCall(
   () => statSync(process.execPath).size,

@@ -29,7 +29,7 @@ export function buildVxlanLines({ vni, port, name, local, link, mtu }: VxlanDevi
   const addLine = `${safeLine`link add ${name} type vxlan id ${vni} dstport ${port} local ${local}`}${viaDevice} nolearning proxy`;
   return [
     ...(exists ? [] : [addLine]),
-    // With a smaller MTU, the device has no IPv6, and the kernel accepts no settings for its addresses.
+    // Below IPV6_MIN_MTU, the device has no IPv6, and the kernel would reject the setting `addrgenmode`.
     mtu < IPV6_MIN_MTU
       ? safeLine`link set dev ${name} mtu ${mtu} master ${bridge}`
       : safeLine`link set dev ${name} mtu ${mtu} addrgenmode none master ${bridge}`,
@@ -55,8 +55,8 @@ export function buildErrorPairLines(vni: number, { exists = false } = {}): strin
     ...[port, inlet].map((name) => safeLine`link set dev ${name} addrgenmode none`),
     safeLine`link set dev ${port} master ${bridge}`,
     safeLine`link set dev ${port} type bridge_slave learning off flood off`,
-    // The network's broadcasts leave by the inlet. The host must not answer them there: our nftables rules also drop
-    // what arrives there.
+    // The overlay network's broadcasts come out of the inlet, on the host's side. The host must not answer them, so ARP
+    // is off there. Our nftables rules also drop packets that arrive at the inlet.
     safeLine`link set dev ${inlet} arp off up`,
     safeLine`link set dev ${port} up`,
   ];

@@ -13,8 +13,8 @@ export const getVxlanName = (vni: number): string => `vx-${formatVni(vni)}`;
  */
 export const getTunnelVxlanName = (vni: number): string => `vw-${formatVni(vni)}`;
 /**
- * The ends of the veth pair through which ICMP "too big" errors re-enter a network's bridge: the port of the bridge,
- * and the "inlet" into which the errors are sent.
+ * Each network has a veth pair that feeds ICMP "packet too big" errors back into its bridge. One end is a port of the
+ * bridge (the "error port"). The errors are sent into the other end (the "error inlet").
  */
 export const getErrorPortName = (vni: number): string => `icmp-${formatVni(vni)}`;
 export const getErrorInletName = (vni: number): string => `${ERROR_INLET_PREFIX}${formatVni(vni)}`;
@@ -27,8 +27,8 @@ const formatVni = (vni: number): string => vni.toString(16).padStart(4, '0');
 export const WIREGUARD_DEVICE = 'wg-swarm';
 
 /**
- * Returns the VNI in the name of one of our devices. Undefined for other devices, such as vx-100, and for an inlet,
- * which exists only with its port.
+ * Returns the VNI in the name of one of our devices. Undefined for other devices, such as vx-100, and for an error
+ * inlet, which needs no tracking because it exists only together with its error port.
  */
 export function parseDeviceVni(device: string): number | undefined {
   const digits = /^(?:sw|vx|vw|icmp)-([0-9a-f]{4,6})$/.exec(device)?.[1] ?? '';
@@ -45,8 +45,8 @@ export const isOwnDevice = (device: string): boolean =>
 export const BRIDGE_OPTION = 'com.docker.network.bridge.name';
 
 /**
- * Returns the name under which the engine knows an overlay network. An `extension` is a network that adds addresses to
- * the ingress network.
+ * Returns the name under which the engine knows an overlay network. `extension` is set for an additional ingress
+ * network, which provides more addresses than the first one has.
  */
 export function getEngineNetworkName({
   name,

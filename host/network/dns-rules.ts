@@ -1,6 +1,8 @@
 /**
- * The nftables rules and matches for DNS queries, which table.ts and agent/network/firewall.ts use. The set `gateways`
- * has each bridge with its gateway, `bridges` our bridges, and `ranges` the addresses of standalone containers. Pure.
+ * The nftables rules and matches that send the DNS queries of containers to this node's DNS server, which resolves the
+ * names of services. table.ts and agent/network/firewall.ts use them. They refer to three nftables sets: `bridges` has
+ * the Linux bridges of the cluster's networks, `gateways` has each bridge with its gateway address, and `ranges` has
+ * the addresses of standalone containers. Pure.
  */
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 
@@ -30,8 +32,9 @@ export const STANDALONE_DNS_RULE = `iifname @bridges ip saddr @ranges ${DNS_MATC
 export const REDIRECTED_QUERY_MATCH = `meta l4proto { tcp, udp } th dport ${NAME_SERVER_PORT}`;
 
 /**
- * Matches queries for a resolver of the host at a loopback address of its own, such as systemd-resolved at 127.0.0.53.
- * A service that publishes port 53 does not get them: the host needs names to pull that service's image.
+ * Matches queries for a resolver that the host runs at a separate loopback address, such as systemd-resolved at
+ * 127.0.0.53. These queries must not go to a service that publishes port 53, because the host needs DNS to pull that
+ * service's image.
  */
 export const LOCAL_QUERY_MATCH = `ip daddr 127.0.0.2-127.255.255.255 ${DNS_MATCH}`;
 

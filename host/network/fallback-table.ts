@@ -1,6 +1,7 @@
 /**
- * The nftables rules that handle DNS queries while our name server does not listen: they drop queries for a while, so
- * that clients retry, and then answer with SERVFAIL. agent/network/dns/fallback.ts loads them. Pure.
+ * The nftables rules that handle DNS queries while swarmd's DNS server for containers does not listen: they drop
+ * queries for a while, so that clients retry, and then answer with SERVFAIL. agent/network/dns/fallback.ts loads them.
+ * Pure.
  */
 import { limits } from '../../lib/limits.js';
 import { NAME_SERVER_PORT } from './dns-rules.js';
@@ -15,11 +16,13 @@ const SERVFAIL = '0x8182';
 export const FALLBACK_REMOVAL_SCRIPT = `table ${FALLBACK_TABLE}\ndelete table ${FALLBACK_TABLE}\n`;
 
 /**
- * Runs after our main table, which decides who may send queries. "sw-*" are our bridges. The set `missed` has the
- * gateways at which a query has found no socket, and `awaited` those whose wait is not over yet. `socket` matches only
- * if a socket would receive the packet. The first query that finds no socket at a gateway starts that gateway's wait,
- * so a crash is covered too. After the wait, the query itself becomes the reply, and `dup` sends it. UDP over IPv4
- * needs no checksum.
+ * The table runs after swarmd's main table, which decides who may send queries. "sw-*" are swarmd's bridges, and
+ * containers send their queries to a bridge's gateway address. The chain `query` works as follows:
+ * 1. `socket` matches if a socket would receive the packet. Then the DNS server is up, and nothing happens.
+ * 2. The first query that finds no socket adds its gateway to the set `missed`, and to `awaited`, whose entries expire.
+ *    Since a query starts the wait, this also works after a crash.
+ * 3. While the gateway is in `awaited`, queries are dropped.
+ * 4. After that, a UDP query is rewritten into a SERVFAIL reply, and `dup` sends it. UDP over IPv4 needs no checksum.
  */
 export const FALLBACK_TABLE_SCRIPT = `${FALLBACK_REMOVAL_SCRIPT}table ${FALLBACK_TABLE} {
   set missed { type ipv4_addr; flags dynamic; }

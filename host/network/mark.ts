@@ -1,6 +1,7 @@
 /**
- * The connection marks (connmark) that record through which other node's published port a connection came in, so that
- * its replies return through that node.
+ * Connection marks (connmark) for the routing mesh. A connection may enter the cluster at a published port of one node,
+ * and go to a task on another node. The task's node marks the connection with the node where it entered, so that the
+ * replies return through that node.
  */
 import { parseIpAddress } from '../../lib/ip.js';
 

@@ -1,6 +1,7 @@
 /**
- * The optional features of overlay networks, which a host's kernel may lack. Networks work without them. Only a test in
- * a scratch namespace (trial.ts) or a real failure shows that a feature is missing. Pure.
+ * Lists the optional features ("parts") of overlay networks, which a host's kernel may lack, and gives advice on how to
+ * get them. Networks work without them. Only a test in a scratch network namespace, or a real failure, shows that one
+ * is missing. Pure.
  */
 import { adviseModules, adviseTool, type DistributionPackaging, type Tool } from '../distributions.js';
 
@@ -43,7 +44,10 @@ const PARTS = {
 export type OptionalPartName = keyof typeof PARTS;
 export const OPTIONAL_PARTS: Record<OptionalPartName, OptionalPart> = PARTS;
 
-/** Returns advice on how to get what a part needs from the kernel. */
+/**
+ * Returns advice on how to get what a part needs from the kernel. `packaging` has the package names of the host's Linux
+ * distribution, if that is known.
+ */
 export function adviseKernel(name: OptionalPartName, packaging: DistributionPackaging | undefined): string {
   const { kernel, isBuiltIn } = OPTIONAL_PARTS[name];
   return isBuiltIn || packaging?.modules === undefined

@@ -1,10 +1,10 @@
 /**
- * The rules that reset TCP connections whose other end is gone, even idle connections. Pure.
+ * Builds the nftables rules that reset TCP connections whose other end is gone, even idle connections. Pure.
  *
- * A socket accepts a reset only with the sequence number that it expects, which no program here knows. So it first gets
- * a _tickle ACK_: a segment in the name of its peer, with a wrong sequence number. TCP answers that with the right
- * numbers, and a rule rejects the answer. Unlike `ss --kill`, this needs no option of the kernel and no access to the
- * socket, so it also reaches the clients of published ports.
+ * A socket accepts a reset only with the sequence number that it expects, which no program here knows. So the socket
+ * first gets a _tickle ACK_: a segment that seems to come from its peer, with a wrong sequence number. The socket
+ * answers with the right numbers, and a rule rejects that answer with a matching reset. Unlike `ss --kill`, this needs
+ * no option of the kernel and no access to the socket, so it also reaches the clients of published ports.
  *
  * Node.js has no raw sockets. So each tickle begins as a SYN to the loopback address, which a rule rewrites.
  */
@@ -17,10 +17,10 @@ export const RESETS_REMOVAL_SCRIPT = `table ${RESETS_TABLE}\ndelete table ${RESE
 export const TICKLE_PORT = 0;
 
 /**
- * The TCP flags of the tickles, which are sent in one round each. The SYN-ACK looks like a late duplicate of the
- * handshake, so Linux's stateful firewalls pass it on to a client. Its answer is a challenge ACK (RFC 5961), whose rate
- * a kernel may limit. The plain ACK covers the remaining sockets. It would not be enough alone: a kernel may ignore it
- * if its random sequence numbers look old.
+ * The TCP flags of the two kinds of tickle. Each kind is sent to all sockets in its own round. The SYN-ACK looks like a
+ * late duplicate of the handshake, so Linux's stateful firewalls pass it on to a client. The client answers with a
+ * challenge ACK (RFC 5961), but a kernel may limit the rate of those. The plain ACK covers the sockets that have not
+ * answered. It would not be enough alone: a kernel may ignore it if its random sequence numbers look old.
  */
 export const TICKLE_FLAGS = { synAck: 0x12, ack: 0x10 };
 

@@ -22,7 +22,7 @@ export function toSafeWord(value: string | number): string {
 export const safeLine = (texts: TemplateStringsArray, ...words: (string | number)[]): string =>
   texts.reduce((result, text, i) => result + toSafeWord(words[i - 1] ?? '') + text);
 
-/** Returns the reason if `write` threw WORD_REFUSED, otherwise undefined. */
+/** Calls `buildLines`. Returns the error's message if it threw WORD_REFUSED, otherwise undefined. */
 export function catchUnsafeWord(write: () => void): string | undefined {
   try {
     write();

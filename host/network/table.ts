@@ -47,8 +47,8 @@ const defineMap = (type: string, names: readonly number[] = []): SetSpec => ({
 /**
  * A map whose keys end with the index of the chosen backend. nftables up to 1.0.2 accepts no calculated number in a key
  * of several parts, but accepts the priority of a packet. So the rule first stores the index as the packet's priority.
- * This concerns only the first packet of a connection, and to other programs such a low priority only selects a band of
- * a queue.
+ * That is harmless: it affects only the first packet of a connection, and traffic control uses such a low priority only
+ * to select a band of a queue.
  */
 const defineBackendMap = (key: string, value = 'ipv4_addr'): SetSpec => defineMap(`${key} . classid : ${value}`);
 const BACKEND_INDEX = 'meta priority';
@@ -113,8 +113,8 @@ export const SETS = {
   port_at_backends: defineBackendMap('ipv4_addr . inet_proto . inet_service'),
   idle_at: defineSet('ipv4_addr . inet_proto . inet_service'),
   /**
-   * The `led` sets have the virtual IPs and published ports that lead to backends. If a packet to one of them reaches
-   * this node itself, no rule has translated it.
+   * The `led` sets (as in "led to a backend") have the virtual IPs and published ports that lead to backends. If a
+   * packet to one of them reaches this node itself, no rule has translated it.
    */
   led_vips: defineSet('ifname . ipv4_addr', [0]),
   led: defineSet('inet_proto . inet_service'),
@@ -269,8 +269,8 @@ const CHAINS: Record<string, string[]> = {
     `iifname @ingress ct direction reply ct mark and ${formatHex(MARK_MASK)} != 0 ether daddr set ct mark and ${formatHex(MARK_MASK)} map @back`,
     'meta l4proto tcp ct direction original ct reply ip saddr @gone jump ended',
     'meta l4proto tcp ct direction original ct reply ip6 saddr @gone6 jump ended',
-    // For each packet: a client may use the same port again through another node, and answers must return through the
-    // last of those nodes.
+    // The mark is set again for each packet, because a client may use the same port again through another node, and
+    // answers must return through the last of those nodes.
     'iifname @ingress ct direction original ether saddr vmap @marks',
   ],
   // For packets to a container that has exited. New connections through a virtual IP or a published port get no answer,

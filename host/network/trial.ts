@@ -1,7 +1,8 @@
 /**
- * Builds a script (the "trial") that tests whether this host supports overlay networks, and parses its output. The
- * script creates the same rules and devices as a node does, in a new network namespace. The namespace is isolated and
- * ends with the script, so nothing stays behind except modules that the kernel has loaded. Pure.
+ * Builds a script (the "trial") that tests whether this host supports overlay networks, and parses its output. Each
+ * "part" of the script tests one capability. The script creates the same nftables rules and devices as a node does, in
+ * a new network namespace. The namespace is isolated and ends with the script, so nothing stays behind except modules
+ * that the kernel has loaded. Pure.
  */
 import { adviseModules, type DistributionPackaging } from '../distributions.js';
 import { buildBridgeFilterLine, buildErrorFilterLines, buildErrorPairLines, buildVxlanLines } from './device-lines.js';
@@ -19,7 +20,7 @@ import {
   TIMEOUTS_PROBE,
 } from './table.js';
 
-/** No network works without these. */
+/** The parts without which no overlay network works. */
 export const ESSENTIAL_PARTS = ['rules', 'devices'] as const;
 export type EssentialPartName = (typeof ESSENTIAL_PARTS)[number];
 type TrialPart = EssentialPartName | OptionalPartName;
@@ -57,9 +58,11 @@ const buildAddChainLines = (name: string): string[] => [
 ];
 
 /**
- * The commands that test each part. Networks work without the last four: short conntrack `timeouts`, the handling of
- * DNS queries while swarmd is down (`names`), `resets` of the connections to lost tasks, and the `tc` filters for path
- * MTU discovery.
+ * The commands that test each part. Networks also work without the last four parts:
+ * - `timeouts`: short conntrack timeouts.
+ * - `names`: the handling of DNS queries while swarmd is down.
+ * - `resets`: resetting the TCP connections to lost tasks.
+ * - `tc`: the traffic control filters for path MTU discovery.
  */
 const STEPS: Record<TrialPart, () => string[]> = {
   rules: () => [buildNftLoad(buildTableScript({ hasTimeouts: false }), ...SAMPLE_CHAINS.flatMap(buildAddChainLines))],
@@ -96,8 +99,8 @@ export function buildTrialScript(parts: readonly TrialPart[]): string {
 }
 
 /**
- * `untried` means that the trial could not run, which says nothing about the host's networks. `no program` means that a
- * program which the part needs is missing.
+ * `refused` means that the kernel or a tool has rejected the part. `untried` means that the trial could not run, which
+ * says nothing about the host's networks. `no program` means that a program which the part needs is missing.
  */
 export interface TrialResult {
   verdict: 'works' | 'refused' | 'no program' | 'untried';

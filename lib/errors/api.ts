@@ -10,7 +10,7 @@ export const apiErrors = {
     httpStatus: 413,
   }),
   REQUEST_UNFIT: defineError('invalid {field} "{value}" in the request: {expected}', 'INVALID_ARGUMENT'),
-  // The message contains no data, since it may be secret.
+  // The message does not quote the invalid value, since it may be secret.
   BASE64_UNFIT: defineError(
     'illegal base64 data at input byte {at}: {field} in the request must be base64',
     'INVALID_ARGUMENT',
@@ -56,11 +56,13 @@ export const apiErrors = {
     { httpStatus: 500 },
   ),
   NODE_AWAY: defineError('cannot reach node {node}: {why}', 'UNAVAILABLE', { retryable: true }),
+  /** The task's service forbids running commands in its containers and accessing their files (`exec=off`). */
   CONTAINER_CLOSED: defineError('access to the container of {task} is not allowed: {why}', 'PERMISSION_DENIED'),
   CLUSTER_VOLUME: defineError(
     'swarm-ts does not support cluster volumes. Use a volume whose driver reaches the same data from every node',
     'UNIMPLEMENTED',
   ),
+  /** The volume belongs to a service with `exec=off`. */
   VOLUME_CLOSED: defineError('access to the volume {name} is not allowed: {why}', 'PERMISSION_DENIED'),
   VOLUME_ELSEWHERE: defineError(
     'the driver {driver} stores the volume {name} outside the folders of the engine: copy the files there yourself, or remove the volume first',
@@ -71,6 +73,7 @@ export const apiErrors = {
     'FAILED_PRECONDITION',
     { retryable: true },
   ),
+  /** An earlier copy into the volume was interrupted. `{mark}` is a helper volume whose existence records that. */
   VOLUME_UNFILLED: defineError(
     'a copy into the volume {name} did not finish: {why}. The complete data is in the volume {from}. Run "swarm volume cp --replace NODE:{from} NODE:{name}" with the name of this node. To use {name} as it is, run "docker volume rm {mark}" on the node',
     'FAILED_PRECONDITION',

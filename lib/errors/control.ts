@@ -1,11 +1,15 @@
 import { defineError } from './row.js';
 
-/** Errors that reject requests about services, nodes, networks, secrets and configs. */
+/**
+ * Errors that reject requests about services, nodes, networks, secrets and configs. Each has a message with
+ * {parameters}, and a gRPC status.
+ */
 export const controlErrors = {
   NOT_FOUND: defineError('{kind} {ref} not found', 'NOT_FOUND'),
-  // Clients of the Docker API would interpret a 404 as a missing service.
+  // Has HTTP status 500, because clients of the Docker API would interpret a 404 as a missing service.
   NETWORK_UNKNOWN: defineError('network {ref} not found', 'NOT_FOUND', { httpStatus: 500 }),
-  // Scripts match the beginning of these messages, which is the same as Docker's.
+  // This and the next error: a removed network still occupies its name. Their messages begin like Docker's, because
+  // scripts match that text.
   NETWORK_GOING: defineError(
     'network with name {name} already exists: it was removed, and disappears when its last tasks have ended ({tasks})',
     'ALREADY_EXISTS',

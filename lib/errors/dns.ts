@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Errors of `swarm dns`. No message contains a credential. */
+/**
+ * Errors of `swarm dns`, which manages the records of DNS zones at a DNS provider. No message contains a credential.
+ * `{work}` is the verb for the operation that failed.
+ */
 export const dnsErrors = {
   DNS_ZONE_EXISTS: defineError(
     'the swarm already has the zone {zone}. Change its credential or settings with "swarm dns update {zone}"',

@@ -1,8 +1,8 @@
 import { defineError } from './row.js';
 
 /**
- * Errors about the managers, their versions and their unlock key. A feature level is a number that says which options a
- * version of swarm-ts knows.
+ * Errors about managers: joining them, their versions, and the key that unlocks their encrypted state. A feature level
+ * is a number that rises with the versions of swarm-ts, and says which options a version knows.
  */
 export const memberErrors = {
   MANAGER_UNREACHABLE: defineError(

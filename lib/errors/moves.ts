@@ -2,7 +2,8 @@ import { defineError } from './row.js';
 
 /**
  * Errors of moves of volumes between nodes. A move copies the files in several incremental passes while the tasks run,
- * and stops the tasks only for the last pass (the "pause").
+ * and stops the tasks only for the last pass (the "pause"). Until the end, the new data is in a separate staging
+ * volume.
  */
 export const moveErrors = {
   MOVE_REFUSED: defineError('cannot move the volume {name}: {why}', 'FAILED_PRECONDITION'),

@@ -1,6 +1,6 @@
 import { defineError } from './row.js';
 
-/** Errors of raft and the store. */
+/** Errors of raft, and of the cluster store (the managers' replicated state). */
 export const raftErrors = {
   RAFT_STOPPED: defineError('this manager is stopping', 'UNAVAILABLE', { retryable: true }),
   RAFT_NOT_LEADER: defineError('this manager is not the leader{hint}', 'UNAVAILABLE', { retryable: true }),

@@ -1,6 +1,9 @@
 import { defineError } from './row.js';
 
-/** Errors of the `swarm` command about other hosts. */
+/**
+ * Errors of the `swarm` command when it reaches another host over ssh or TLS, and errors about its saved contexts.
+ * `{said}` is the reason, usually what ssh has printed.
+ */
 export const remoteErrors = {
   SSH_MISSING: defineError(
     'cannot reach {host}: this machine has no ssh command. Install OpenSSH',

@@ -1,8 +1,8 @@
 import { defineError } from './row.js';
 
 /**
- * Failures of the backup program restic on a node, and of the commands that run with it. A target is the place that
- * stores the backups: S3, SFTP or a folder.
+ * Failures of the backup program restic on a node, and of the commands that run with it. A backup target (`TARGET_*`)
+ * is the place that stores the backups: S3, SFTP or a folder.
  */
 export const resticErrors = {
   RESTIC_IMAGE: defineError(

@@ -45,7 +45,10 @@ export class HistoryCatchUp<Calls> {
     this.#backoff = new Backoff({ ...fetcher.backoff, random: options.random });
   }
 
-  /** Reports that something may be missing, or that there is another peer. Resolves after the next attempt. */
+  /**
+   * Starts an attempt at once. Call it when data may be missing, or when there is a new peer. Resolves after the next
+   * attempt.
+   */
   wake(): Promise<void> {
     this.#backoff.reset();
     return this.#attempts.request();

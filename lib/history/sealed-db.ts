@@ -1,11 +1,11 @@
 /**
- * An encrypted LevelDB for a history (the log of cluster events, or the recorded resource usage), whose loss is
- * acceptable. Values are sealed (encrypted) with the cipher of the database's owner (the component that uses it). Keys
- * are not, and must sort before "~".
+ * An encrypted LevelDB for a history whose loss is acceptable: the log of cluster events, or the recorded resource
+ * usage. Values are encrypted ("sealed") with the cipher of the owner, the component that uses the database. Record
+ * keys are not encrypted, and must sort before "~".
  *
  * The database owns its folder, and at most one damaged predecessor beside it, which is also encrypted. It opens on
- * first use, and again after a failure. It never stops the process, and never makes a key rotation fail. It discards
- * its content instead, and calls `onLost`.
+ * first use, and again after a failure. Damage never stops the process, and never makes a rotation of the encryption
+ * key fail. The database discards its content instead, and calls `onLost`.
  */
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ import { trySystemCall } from '../system-errors.js';
 
 type HistoryCipher = Pick<Cipher, 'keyId' | 'readKeyId' | 'seal' | 'open' | 'registerResealer'>;
 
-/** The cipher for an owner without keys. */
+/** The cipher for an owner without encryption keys. */
 export const NO_ENCRYPTION: HistoryCipher = {
   keyId: '',
   readKeyId: () => '',
@@ -41,7 +41,7 @@ export interface SealedDbOptions {
   log: Log;
   /** Called when the content is lost. All calls made before then fail, and later calls find an empty database. */
   onLost: () => void;
-  /** By default, asks the operating system. */
+  /** Returns the free space of the folder's disk. By default, asks the operating system. */
   freeBytes?: ((folder: string) => number) | undefined;
 }
 
@@ -97,6 +97,7 @@ export class SealedDb {
   readonly #mutex = new Mutex();
   readonly #unregister: Cancel;
   #db: Db | undefined;
+  /** How often the content was discarded. A call that was queued before a loss must fail. */
   #lossCount = 0;
   #failure: { until: Millis; detail: string } | undefined;
 
@@ -141,7 +142,7 @@ export class SealedDb {
     const { dir, freeBytes: getFreeBytes = readFreeBytes } = this.#options;
     const bytes = trySystemCall(
       () => getFreeBytes(dir),
-      () => undefined, // the daemon's disk check reports this
+      () => undefined, // the daemon reports disk errors
     );
     return (bytes ?? Infinity) - limits.history_leaves_free_bytes;
   }

@@ -40,7 +40,7 @@ export class SegmentSeries<Head> {
     return new SegmentSeries(db, layout, heads);
   }
 
-  /** Oldest first. A change replaces the list, so a reader may keep it. */
+  /** Oldest first. A change replaces the list instead of modifying it, so callers may keep the list. */
   get heads(): readonly Head[] {
     return this.#heads;
   }
@@ -87,8 +87,8 @@ export class SegmentSeries<Head> {
     return this.delete(this.#heads.slice(0, count), writes);
   }
   /**
-   * Like `deleteOldest`, for any segments, which must be sorted by id. To free their space, LevelDB rewrites all
-   * content between the first and the last of them.
+   * Like `deleteOldest`, for any segments, which must be sorted by id. A write with only a key deletes that key. To
+   * free their space, LevelDB rewrites all content between the first and the last of them.
    */
   async delete(heads: readonly Head[], writes: readonly HistoryWrite[] = []): Promise<void> {
     const layout = this.#layout;

@@ -3,9 +3,9 @@ import { Mutex } from '../mutex.js';
 import type { HistoryDb, OpenHistoryDb } from './sealed-db.js';
 
 /**
- * The database of a history (such as the log of cluster events), with an in-memory index of its records. The index is
- * loaded on first use, and again after a failure or a loss of the content (a damaged database starts again empty, and
- * calls `onLost`), so it never describes records that do not exist.
+ * Wraps the database of a history (such as the log of cluster events), and keeps an in-memory index of its records. A
+ * damaged database starts again empty, and `onLost` is then called. The index is loaded on first use, and again after
+ * such a loss or any failure, so it never describes records that do not exist.
  */
 export class HistoryStore<Index> {
   /** Write to the database only inside `use`. */
@@ -23,7 +23,8 @@ export class HistoryStore<Index> {
     this.db = {
       get: (key) => db.get(key),
       read: (range) => db.read(range),
-      // Work that began before the content was lost must not write into the new, empty database.
+      // The write is skipped if `#index` has been cleared, which means that the content was lost. Work that began
+      // before the loss must not write into the new, empty database.
       write: async (writes) => this.#index && db.write(writes),
       compress: db.compress,
       decompress: db.decompress,
@@ -39,7 +40,7 @@ export class HistoryStore<Index> {
       try {
         return await work(await (this.#index ??= this.#load(this.db)));
       } catch (error) {
-        this.#index = undefined; // a failed write may still be on the disk
+        this.#index = undefined; // reload: a failed write may have reached the disk
         throw error;
       }
     });

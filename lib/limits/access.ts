@@ -10,6 +10,9 @@ export const accessLimits = {
   certificate_ms_max: 3_650 * DAY,
   /** The total number of certificates, sign-ins and unused sign-in links. */
   grants_max: 2_000,
-  /** The number of `--stack` values of one grant, and also of its `--share` values. */
+  /**
+   * The maximum number of stacks that one grant names (`--stack`). The same limit applies to the further resources that
+   * it may use (`--share`).
+   */
   grant_names_max: 100,
 } as const;

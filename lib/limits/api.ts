@@ -11,12 +11,15 @@ export const apiLimits = {
   admin_connections_max: 30_000,
   /** Connections to the port of `--metrics`. Each Prometheus server needs one. */
   metrics_connections_max: 100,
-  /** Idle and active connections to the read-only socket. A monitoring tool may follow every container. */
+  /**
+   * Idle and active connections to the read-only socket, which serves the Docker API's reads without credentials. A
+   * monitoring tool may follow every container.
+   */
   read_only_idle_max: 256,
   read_only_requests_max: 512,
   /**
-   * The path and headers of a request to the read-only socket, which needs no credentials. A filter with a thousand ids
-   * fits.
+   * The size of the URL and headers of a request to the read-only socket, which needs no credentials. A filter with a
+   * thousand ids fits.
    */
   read_only_header_bytes_max: 64 * 1024,
   /**
@@ -45,7 +48,10 @@ export const apiLimits = {
   api_header_bytes_max: 1024 * 1024,
   /** Nesting depth of the JSON in a request. Recursive code could overflow the stack. Real requests need ten levels. */
   json_depth_max: 64,
-  /** Values of the JSON in a request. Three bytes, `{},`, can expand to a whole message with all its defaults. */
+  /**
+   * The number of values in a request's JSON. The size alone is not limit enough: three bytes, `{},`, can expand to a
+   * whole message with all its defaults.
+   */
   json_values_max: 100_000,
   /**
    * Mounts of the API's sockets in one container. Each is compared with all other mounts. Real containers have one or

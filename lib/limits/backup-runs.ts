@@ -1,8 +1,8 @@
 /**
  * Limits and timing of the backups and restores of volumes, which use restic and a backup target (S3, SFTP or a
- * folder). For PostgreSQL, they also cover standby servers and the WAL archive: a receiver service streams the WAL to
- * another node, from where it is shipped to the target. A restore test restores a backup only to check it. Names such
- * as `max_pause` are backup settings in a stack file.
+ * folder). For PostgreSQL, they also cover standby servers and the WAL archive: a service (the "WAL receiver") streams
+ * the WAL to another node, from where it is uploaded to the target. A restore test restores a backup only to check it.
+ * Names such as `max_pause` are backup settings in a stack file.
  */
 export const backupRunLimits = {
   /**
@@ -65,8 +65,8 @@ export const backupRunLimits = {
   /** The size of `test_query`, which is passed as an argument of a command. */
   restore_test_query_bytes_max: 16 * 1024,
   /**
-   * Default of `max_log_size`, the most WAL that may wait to be archived. Days of a small shop's writes, and four times
-   * what PostgreSQL keeps anyway.
+   * Default of `max_log_size`, the most WAL that may wait to be archived. That is several days of writes for a small
+   * online shop, and four times what PostgreSQL keeps anyway.
    */
   archive_log_default_bytes: 4 * 2 ** 30,
   /** The minimum of `max_log_size`: four WAL segments of the usual size. */
@@ -108,13 +108,16 @@ export const backupRunLimits = {
    */
   standby_fingerprint_bytes: 256 * 1024,
   /**
-   * The size of the names of a primary's logical slots. The primary's whole answer must fit into
+   * The total size of the names of logical replication slots that a primary reports. Its whole report must fit into
    * `backup_detail_bytes_max`.
    */
   standby_slot_names_bytes_max: 80,
   /** The timeout of a checkpoint or a promotion, after which it is retried. */
   standby_call_ms: 10 * 60_000,
-  /** A switchover that cannot begin within this time fails, so that it does not stop the primary when nobody expects that. */
+  /**
+   * A switchover (a planned promotion of the standby) fails if it cannot begin within this time. Otherwise it could
+   * stop the primary much later, when nobody expects that.
+   */
   switchover_wait_ms: 20_000,
   /** The same timeout for a forced failover, whose standby may have to start first. */
   forced_failover_wait_ms: 3 * 60_000,

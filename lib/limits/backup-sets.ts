@@ -1,22 +1,28 @@
 /**
- * Limits of backup sets, which are backups of whole stacks, and of their restores. Sets are stored at a backup target
- * (S3, SFTP or a folder), whose recovery key is a second password that encrypts the secrets in them.
+ * Limits of backup sets and of their restores. A backup set (`set_` in the names) is the backup of a whole stack: its
+ * volumes, specifications, secrets and configs. It is stored at a backup target: S3, SFTP or a folder. The target's
+ * recovery key is a second password, which encrypts the secrets in backup sets.
  */
 export const backupSetLimits = {
-  /** Volumes in one set. Their records change in one transaction. */
+  /** The most volumes in one backup set. Their records must fit into one raft transaction. */
   set_volumes_max: 100,
   /** Volumes of a set that are copied concurrently, while the tasks still run. */
   set_copies_max: 3,
-  /** The specifications, secrets and configs of a set, which a manager holds in memory. */
+  /** The total size of the specifications, secrets and configs in a backup set. A manager holds them in memory. */
   set_manifest_bytes_max: 64 * 2 ** 20,
   /**
-   * A set does not count as good if one of its volumes has shrunk a lot, unless the volume is smaller than this. Queues
-   * and session folders shrink all the time.
+   * A backup set counts as suspect if one of its volumes has shrunk a lot. Volumes smaller than this are exempt, since
+   * queues and session folders shrink all the time.
    */
   set_suspect_bytes_min: 64 * 1024,
-  /** A backup waits this long for a deploy to finish. Canaries may wait for days. */
+  /**
+   * How long a backup waits for a running deploy to finish. The wait needs a limit, since a canary deploy may wait for
+   * its promotion for days.
+   */
   set_deploy_wait_ms: 10 * 60_000,
-  /** A first deploy waits this long to learn whether the target has sets of another cluster. */
+  /**
+   * A first deploy waits this long to learn whether the target has backup sets that another cluster made of the stack.
+   */
   set_first_deploy_wait_ms: 10_000,
   /** The restored services have this long to pull their images and become healthy. */
   set_start_ms: 15 * 60_000,
@@ -33,8 +39,8 @@ export const backupSetLimits = {
   /** Recovery keys that a target remembers. Trying one key takes a tenth of a second. */
   recovery_keys_max: 8,
   /**
-   * A backup set starts over if a deploy, or the first write to a folder, happens during it. Each attempt pauses the
-   * writers.
+   * How often a backup set is attempted. It starts over if the stack is deployed meanwhile, or if a task writes to one
+   * of its mounted folders for the first time. Each attempt pauses the tasks that write to the volumes.
    */
   set_attempts_max: 3,
 } as const;

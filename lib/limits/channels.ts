@@ -11,6 +11,6 @@ export const channelLimits = {
   channel_retry_after_ms_max: 3_600_000,
   /** Messages that are queued for one channel. Beyond that, the oldest are dropped. */
   channel_queue_max: 100,
-  /** A message that has waited this long is dropped. */
+  /** A message that is still undelivered after this long is dropped. */
   notice_age_ms_max: 24 * 3_600_000,
 } as const;

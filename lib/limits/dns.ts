@@ -4,13 +4,15 @@
  */
 export const dnsLimits = {
   dns_zones_max: 100,
-  /** Names in each list of a zone's settings. */
+  /** DNS names in each list of a zone's settings. */
   dns_listed_names_max: 100,
-  /** Managed names. Together with the status of each, they must fit into one raft entry. */
+  /**
+   * DNS names whose records the leader maintains. Together with the status of each, they must fit into one raft entry.
+   */
   dns_names_max: 1_000,
   dns_detail_bytes_max: 300,
   dns_secret_bytes_max: 4_096,
-  /** A zone is read as a whole. */
+  /** Records in one zone. They are limited since a zone is read as a whole. */
   dns_zone_records_max: 50_000,
   dns_answer_bytes_max: 16 * 1024 * 1024,
   /** The timeout of one request to a provider. A failover must not wait long for a request that hangs. */
@@ -19,15 +21,18 @@ export const dnsLimits = {
   dns_retry_after_ms_max: 300_000,
   /** Records in one request. Cloudflare's free plan accepts 200, and a DNS message has at most 64 KiB. */
   dns_batch_records_max: 100,
-  /** After this many rejected requests, the other names wait for the next round. */
+  /** After this many rejected requests, the other DNS names wait for the zone's next synchronization. */
   dns_refusals_max: 20,
   /**
-   * Addresses of one name, for each IP family. The A and the AAAA response then each fit into a datagram of 512 bytes.
+   * Addresses of one DNS name, for each IP family. The A and the AAAA response then each fit into a datagram of 512
+   * bytes.
    */
   dns_addresses_max: 8,
   /** A proxy that recovers within this time keeps its address in DNS. */
   dns_grace_ms: 2_000,
-  /** How long an address stays out of DNS after a failure. The time doubles with each further failure. */
+  /**
+   * How long a node's address stays out of DNS after its proxy has failed. The time doubles with each further failure.
+   */
   dns_hold_ms: 30_000,
   dns_hold_ms_max: 600_000,
   /** After this time without a failure, earlier failures are forgotten. */

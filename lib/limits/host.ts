@@ -1,8 +1,8 @@
 /** Limits of the engine, the tasks and the disk of a node. */
 export const hostLimits = {
   /**
-   * Hosts that one command inspects or prepares concurrently. They share its network connection, and each needs a few
-   * processes.
+   * Hosts that one CLI command inspects or prepares concurrently. They share the network connection of the machine that
+   * runs the command, and each needs a few processes there.
    */
   hosts_at_once_max: 16,
   /** Milliseconds to wait while another program uses a host's package manager. A first boot may install many updates. */
@@ -34,8 +34,9 @@ export const hostLimits = {
    */
   task_files_bytes_max: 256 * 1024 * 1024,
   /**
-   * Milliseconds that an engine may take to answer a query, and to carry out an operation. Under load, an answer takes
-   * seconds. Creating a hundred containers on a slow disk takes minutes. After that, the agent checks the state again.
+   * Milliseconds that an engine may take to answer a query (`look`), and to carry out an operation (`act`). Under load,
+   * an answer takes seconds, and creating a hundred containers on a slow disk takes minutes. After a timeout, the agent
+   * checks the state again.
    */
   engine_look_ms: 60_000,
   engine_act_ms: 600_000,
@@ -50,16 +51,17 @@ export const hostLimits = {
    */
   log_file_bytes_max: 32 * 1024 * 1024,
   /**
-   * The files of a container's log, unless its service or the engine sets a size. Docker's `local` driver has the same
-   * defaults. They hold 40 seconds of a flood of 2 MB/s, so the node's store of logs misses nothing over a restart of
-   * swarmd.
+   * The size and number of a container's log files, unless its service or the engine sets a size. Docker's `local`
+   * driver has the same defaults. The files hold 40 seconds of output at 2 MB/s, so swarmd, which copies the logs for
+   * searches, misses no lines while it restarts.
    */
   container_log_file_mb: 20,
   container_log_files: 5,
   /**
-   * The soft and hard limit of open files, unless a service or the engine sets one. Engines otherwise pass on
-   * containerd's limit: 1,024, this number, or a billion. With less, a service that currently gets this number might
-   * break. With a billion, programs that close or allocate for every possible descriptor hang, or run out of memory.
+   * A container's soft and hard limit of open files, unless its service or the engine sets one. Without it, a container
+   * would inherit containerd's limit, which is 1,024, this number, or a billion, depending on the host. A lower value
+   * might break a service that inherits this number today. With a billion, programs that close or allocate for every
+   * possible descriptor hang, or run out of memory.
    */
   container_open_files: 1_048_576,
   /**
@@ -83,7 +85,10 @@ export const hostLimits = {
   nodejs_bytes_max: 256 * 1024 * 1024,
   /** Lines of the daemon's log in `swarm report`. By default, a report fits into the body of a bug report. */
   report_log_lines: 100,
-  /** With stack traces, a line has up to a kilobyte, and a helper such as journalctl may print a megabyte. */
+  /**
+   * The most lines and bytes of the daemon's log that `swarm report` reads. With stack traces, a line has up to a
+   * kilobyte, and a helper such as journalctl may print a megabyte.
+   */
   report_log_lines_max: 1_000,
   report_log_bytes_max: 1024 * 1024,
   /** Milliseconds that `swarm report` waits for a daemon's first answer, which needs neither disk nor quorum. */

@@ -1,8 +1,8 @@
 /**
- * Limits of images on the nodes. Images are either pulled, or "built": `swarm stack deploy --build` (the command)
- * builds them on the user's machine, and uploads them through a manager to the nodes, without a registry. Managers keep
- * the uploaded layers in a cache, and reach the nodes' engines through tunnels (connections that a node opens on
- * request).
+ * Limits for images on the nodes. Images are either pulled from a registry, or built: the CLI (`swarm stack deploy
+ * --build`) builds them on the user's machine, and uploads them through a manager to the nodes, without a registry.
+ * Managers keep the uploaded layers in a cache, and reach the nodes' engines through tunnels (connections that a node
+ * opens on request).
  */
 export const imageLimits = {
   /**
@@ -11,20 +11,22 @@ export const imageLimits = {
    */
   engine_pull_silence_ms: 600_000,
   /**
-   * The free space that a node tries to keep on the disk with the engine's images; the smaller value counts. Below
-   * that, the node removes images of earlier versions. An update pulls an image of some gigabytes beside the old one,
-   * and a large disk with a tenth free is not full.
+   * The free space that a node tries to keep on the disk with the engine's images: this share of the disk, or this many
+   * bytes, whichever is less. Below that, the node removes images of earlier versions. An update needs room for an
+   * image of some gigabytes beside the old one. The byte limit keeps a large disk with a tenth free from counting as
+   * full.
    */
   images_free_share: 0.15,
   images_free_bytes: 20e9,
   /**
-   * Milliseconds for which an unused built image is kept after it has arrived or was queried. Its deploy is stored only
-   * when all images have reached all nodes, which may take as long as `image_copy_ms`.
+   * Milliseconds for which an unused built image is kept after it has arrived or was queried. An image is unused at
+   * first because its deploy is stored only when all images have reached all nodes, which may take as long as
+   * `image_copy_ms`.
    */
   built_image_grace_ms: 7_200_000,
   /**
-   * The same grace period for the last image of a service that was removed or was never stored. Its next upload reuses
-   * the layers.
+   * Milliseconds for which the last built image of a service is kept, if the service was removed or never created. The
+   * service's next upload can then reuse the layers.
    */
   built_image_last_ms: 86_400_000,
   /**
@@ -32,11 +34,17 @@ export const imageLimits = {
    * interrupted deploys.
    */
   built_image_look_ms: 21_600_000,
-  /** Milliseconds that Docker Hub gets to answer swarmd. A firewall may let only the engine's proxy through. */
+  /**
+   * Milliseconds that Docker Hub gets to answer a direct request from swarmd. The answer may never come, since a
+   * firewall may allow only traffic through the engine's HTTP proxy.
+   */
   hub_answer_ms: 10_000,
-  /** The same timeout while a command waits, which must also leave time for the engine's request. */
+  /**
+   * The same timeout while a CLI command is waiting. It is shorter, to leave time for asking through the engine
+   * afterwards.
+   */
   hub_lookup_ms: 5_000,
-  /** Nodes that are asked for a pulled image, the most likely first. Each needs a tunnel. */
+  /** How many nodes are asked for their copy of a pulled image, the most likely first. Each needs a tunnel. */
   image_sources_max: 24,
   /**
    * Milliseconds without checks for newer images after a registry has reported too many requests. The delay doubles
@@ -54,9 +62,9 @@ export const imageLimits = {
   image_archive_files_max: 4096,
   /** Images whose content a node remembers, so that a deploy does not make it read them again. */
   image_contents_max: 200,
-  /** Nodes that the command asks for their images at a time. Each needs a connection, and sshd allows ten. */
+  /** Nodes that the CLI asks for their images at a time. Each needs a connection, and sshd allows ten. */
   nodes_asked_max: 6,
-  /** Entries in the command's layer cache on the user's disk. Each layer has two entries of 170 bytes. */
+  /** Entries in the CLI's layer cache on the user's disk. Each layer has two entries of 170 bytes. */
   layer_cache_entries_max: 4000,
   /** Bytes of the manifest in an image archive. A real manifest has about a hundred bytes for each layer. */
   image_manifest_bytes_max: 1024 * 1024,
@@ -64,7 +72,10 @@ export const imageLimits = {
   tar_header_bytes_max: 1024 * 1024,
   /** Bytes of one image configuration that a manager keeps in memory. Real configurations have up to 30,000. */
   image_config_kept_bytes_max: 256 * 1024,
-  /** Above this size, a manager's image catalog accepts only images that are needed. That is a few thousand images. */
+  /**
+   * Above this size, a manager's catalog of image configurations accepts only images that are needed. The size is
+   * enough for a few thousand images.
+   */
   image_catalog_bytes_max: 32 * 1024 * 1024,
   /** Milliseconds that a task waits for a new copy of an image that was removed from its node. */
   image_regain_ms: 600_000,
@@ -94,8 +105,8 @@ export const imageLimits = {
   /** Milliseconds between two checks of the free space while the layer cache is not empty. */
   layers_clean_ms: 60_000,
   /**
-   * Nodes preload the finished layers if at least this many bytes remain to be uploaded. A smaller rest arrives before
-   * an extra load would finish.
+   * During an upload, nodes load the layers that have already arrived if at least this many bytes are still to come. A
+   * smaller remainder would arrive before that extra load had finished.
    */
   preload_bytes_min: 4e6,
   /** Nodes that get an image from a manager at once. They share its network with raft and the agents' sessions. */

@@ -13,8 +13,8 @@ export const logLimits = {
   log_batch_bytes_max: 256 * 1024,
   log_published_line_bytes_max: 64 * 1024,
   /**
-   * The size of one batch of log lines that a manager accepts. Agents of earlier versions count only the text, and send
-   * it in the chunks that their engine returns.
+   * The size of one batch of log lines that a manager accepts. It is generous, since agents of earlier versions count
+   * only the text of a batch, and send it in the chunks that their engine returns.
    */
   log_publication_bytes_max: 4 * 1024 * 1024,
   /**
@@ -26,11 +26,14 @@ export const logLimits = {
   /** Services and tasks that a search names, and the time buckets in which it counts matches. */
   log_search_names_max: 5000,
   log_search_spans_max: 1000,
-  /** Tasks in one node's answer. A task that fails every five seconds produces half as many tasks in two weeks. */
+  /**
+   * Tasks in one node's answer to a search. For scale: a slot whose task fails every five seconds produces half this
+   * many tasks in two weeks.
+   */
   log_search_tasks_max: 500_000,
   /**
-   * How long a search waits for the next match from a node that is still searching. The results of all other nodes are
-   * delayed too.
+   * How long a search waits for the next match from a node that is still searching. This wait also delays the results
+   * of all other nodes.
    */
   log_search_wait_ms: 10 * 60_000,
   /**
@@ -65,22 +68,25 @@ export const logLimits = {
   log_check_ms: 5_000,
   /** What a node reads of one task's log in a second, about 25,000 lines. A flood must not take a whole core. */
   log_read_bytes_per_second: 4 * 1024 * 1024,
-  /** A search reports it if a node lags further behind a task's log than this. */
+  /** If a node's copy of a task's log lags further behind than this, searches say so. */
   log_behind_ms: 10_000,
   /** The removal of a container waits this long for its last lines, and as long again until they are written. */
   log_last_lines_ms: 10_000,
   /** Removed tasks whose lines are buffered in memory while the disk is full. Each has about a block at most. */
   log_waiting_tasks_max: 20,
-  /** Gaps in the logs that a node records separately for one service and cause, and in total. */
+  /** Gaps (periods of lost lines) that a node records separately: for one service and cause, and in total. */
   log_gaps_of_service_max: 20,
   log_gaps_max: 2_000,
-  /** The compressed matches of one search among lines that only the engine has. They are buffered in memory. */
+  /**
+   * The memory in which one search buffers its compressed matches among lines that the node has not stored, and so
+   * reads from the engine.
+   */
   log_unkept_bytes_max: 64 * 1024 * 1024,
   /** Log requests through one manager at the same time. Each holds the unread part of every task's lines in memory. */
   log_readers_max: 100,
   /**
-   * Concurrent log requests of the read-only socket and all workers together, counted separately from those of
-   * administrators.
+   * Concurrent log requests of callers with read-only access: the read-only socket and all workers together. They are
+   * counted separately from those of administrators.
    */
   reader_log_requests_max: 200,
   /** Tasks whose logs these requests read at the same time. Each has a connection. */

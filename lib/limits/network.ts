@@ -1,7 +1,7 @@
 /**
  * Limits of the networks of a node. Overlay traffic between two nodes is VXLAN, inside a WireGuard tunnel where
- * possible. A path is the connectivity to one other node. A node's description is what it reports about itself to the
- * managers.
+ * possible. A "path" is the network path to one other node, which a node tests with UDP probes. A node's description is
+ * what it reports about itself to the managers.
  */
 export const networkLimits = {
   /**
@@ -34,7 +34,10 @@ export const networkLimits = {
   tunnel_switch_ms: 10_000,
   /** Additional addresses of a node that its peers try. Each attempt takes 6 s, and every node gets all of them. */
   tunnel_addresses_max: 4,
-  /** With more peers, only nodes behind NAT send keepalives. Each peer costs a handshake every two minutes. */
+  /**
+   * The number of peers up to which all nodes send WireGuard keepalives. With more peers, only nodes behind NAT send
+   * keepalives. Each peer costs a handshake every two minutes.
+   */
   tunnel_keepalive_peers_max: 100,
   /**
    * Tunnel states, one for each peer, that a node remembers before it forgets those of removed nodes. Twice the size of
@@ -48,7 +51,7 @@ export const networkLimits = {
   plain_peers_reported_max: 8,
   /** Tunnels that use another address than the data path address, as listed in a node's description. */
   tunnel_detours_reported_max: 8,
-  /** Milliseconds that a system program may take. A large batch takes some hundreds. */
+  /** Milliseconds that a system program may take. A large batch of changes takes a few hundred milliseconds. */
   network_command_ms: 30_000,
   /** The output of a system program. A table of 10,000 services with 10 backends each has about 20 MB. */
   network_command_output_bytes_max: 256 * 1024 * 1024,
@@ -76,7 +79,10 @@ export const networkLimits = {
    * themselves.
    */
   network_forgotten_max: 1_000,
-  /** Connections of lost tasks that are reset at a time, which bounds the table and the burst. The others follow. */
+  /**
+   * TCP connections to lost tasks that a node resets in one batch. This bounds the nftables table and the burst of
+   * packets. The other connections follow in later batches.
+   */
   network_resets_max: 2_000,
   /**
    * Milliseconds for which DNS lookups wait for a stopped swarmd, before they fail at once. Longer than a slow restart.

@@ -1,15 +1,19 @@
 /** Limits of the loops that create, place and restart tasks. */
 export const orchestrationLimits = {
-  /** Tasks that the scheduler places before it stores them, and reads the changes of the cluster. */
+  /**
+   * How many tasks the scheduler places in one pass. It then stores the placements, and reads what has changed in the
+   * cluster.
+   */
   placements_per_pass_max: 5_000,
   /**
-   * Additional replicas that the dry run of one deploy places. Each needs memory. Further replicas count as unplaceable
-   * if others of their service are.
+   * How many additional replicas the dry run of one deploy simulates, since each costs memory. A service's replicas
+   * beyond this limit count as unplaceable if some of its simulated ones are.
    */
   preview_replicas_max: 20_000,
   /**
-   * How many times a schedule or the autoscaler may change a service while a user edits it. Each such change writes all
-   * these version numbers to the raft log.
+   * How many times a schedule or the autoscaler may change a service while a user edits it, before the edit is refused
+   * as outdated. The service remembers that many of its version numbers, and each such change writes them all to the
+   * raft log.
    */
   changes_while_editing_max: 100,
   /**
@@ -23,15 +27,15 @@ export const orchestrationLimits = {
    */
   move_trial_ms: 5_000,
   /**
-   * Milliseconds that a member of a clustered store (such as etcd) must run after passing its check, before another
-   * member may stop.
+   * Milliseconds that a member of a clustered database (such as etcd) must run after passing its health or readiness
+   * check, before another member may stop.
    */
   member_checked_ms: 5_000,
   /**
    * The same delay for a member without a check. In that time, the member must also open its data and reach its peers.
    */
   member_unchecked_ms: 10_000,
-  /** Milliseconds that the move of a volume waits for an unavailable member of a clustered store. */
+  /** Milliseconds that the move of a volume waits for an unavailable member of a clustered database. */
   member_wait_ms: 10 * 60_000,
   /**
    * Milliseconds between two reports of a task's OOM kills. Each is a raft write, and a server's process pool may lose
@@ -60,6 +64,9 @@ export const orchestrationLimits = {
   run_lease_ms: 60_000,
   /** Milliseconds between two renewals of that lease. Each is an entry in the raft log. */
   run_renewal_ms: 10_000,
-  /** Tasks of `swarm run` for one service at a time. They reserve nothing, so a script in a loop could fill the nodes. */
+  /**
+   * How many one-off tasks of `swarm run` one service may have at a time. They reserve no resources, so a script in a
+   * loop could fill the nodes.
+   */
   runs_per_service_max: 50,
 } as const;

@@ -4,8 +4,8 @@
  */
 export const projectFileLimits = {
   /**
-   * The size of one fileset. Each edit sends all of it again, managers keep it for each revision (stored version of the
-   * stack), and each task gets a copy. More belongs in an image or a volume.
+   * The size of one fileset. Each edit uploads all of it again, managers keep it for each revision (stored version of
+   * the stack), and each task gets a copy. Larger data belongs in an image or a volume.
    */
   fileset_bytes_max: 100 * 1024 * 1024,
   /** Files, folders and links in one fileset. A manager validates their list in one turn of its event loop. */
@@ -20,7 +20,10 @@ export const projectFileLimits = {
   project_mounts_max: 100,
   /** A deploy searches mounted files and folders up to this size for the addresses of other services. */
   project_settings_bytes_max: 256 * 1024,
-  /** Managers keep a fileset that nothing refers to for this long, since a deploy uploads before it stores a revision. */
+  /**
+   * Managers keep a fileset that nothing refers to for this long, since a deploy uploads its filesets before it stores
+   * the revision that refers to them.
+   */
   fileset_keep_ms: 3600_000,
   /** A manager that lacks a fileset asks the others this often. */
   fileset_retry_ms: 60_000,
@@ -29,8 +32,8 @@ export const projectFileLimits = {
   /** A deploy waits this long for a majority of the managers to have a fileset. */
   fileset_replicate_ms: 5 * 60_000,
   /**
-   * The size of the seed record (the list of seeded files) in a backup. Conflicts keep entries of earlier versions, and
-   * some paths appear twice.
+   * The size of the seed record (the list of seeded files) in a backup. It may exceed a manifest: it keeps entries of
+   * earlier versions for files in conflict, and some paths appear twice.
    */
   seed_bytes_max: 64 * 1024 * 1024,
   /** A node checks this often whether a task has written to the project's files, until it finds a write. */

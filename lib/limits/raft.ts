@@ -1,4 +1,4 @@
-/** Limits of raft, its log and the store. */
+/** Limits of raft, its log, and the cluster store that it replicates. */
 export const raftLimits = {
   /**
    * The size of one raft entry. A larger transaction is refused before it is proposed. swarmkit has the same limit (1.5
@@ -22,8 +22,8 @@ export const raftLimits = {
   /** Proposals of one manager that wait for the leader or its reply. More would mean that the leader cannot keep up. */
   raft_forwarded_max: 1000,
   /**
-   * Bytes of forwarded proposals in flight to the leader. Replies to the leader's heartbeats queue behind them, and a
-   * link of 1 MB/s carries this much before the leader misses a reply.
+   * Bytes of forwarded proposals in flight to the leader. A follower's replies to heartbeats queue behind them. On a
+   * link of 1 MB/s, this much is sent before the leader considers a reply late.
    */
   raft_forward_bytes_max: 256 * 1024,
   /**
@@ -57,8 +57,8 @@ export const raftLimits = {
    */
   raft_append_bytes_max: 1024 * 1024,
   /**
-   * Bytes of entries that a member applies before it stores, votes and answers again. That is about a thousand changes
-   * of tasks.
+   * Bytes of entries that a member applies in one go, before it goes back to writing its log and answering messages.
+   * That is about a thousand changes of tasks.
    */
   raft_apply_bytes_max: 256 * 1024,
   /** Unacknowledged appends to one follower. */

@@ -1,7 +1,7 @@
 /**
- * Limits of deploys and revisions. A revision is a stored version of a stack or service, to which a rollback can
- * return. A release is what one deploy rolls out. A route sends HTTP requests to a port of a service, through the
- * reverse proxy on each node. Stored variables are values that the cluster keeps for a stack's files.
+ * Limits of deploys, of their rollbacks, and of the checks that decide when a new task gets traffic. A revision is a
+ * stored version of a stack or service, to which a rollback can return. A release is what one deploy rolls out. A route
+ * sends HTTP requests to a port of a service (a "routed port"), through the reverse proxy on each node.
  */
 export const releaseLimits = {
   /** Revisions that are kept of each service and each stack, as in Helm. The last good revision is kept in addition. */
@@ -9,8 +9,8 @@ export const releaseLimits = {
   /** How long a rollback can undo the removal of a stack: until the working day after a mistake, with time to spare. */
   removal_kept_hours: 48,
   /**
-   * Clients remove a stack's services one by one. This is the longest gap between two removals of one stack, apart from
-   * the client's wait for tasks to stop.
+   * Clients remove a stack's services one by one. Removals that follow each other within this time count as one removal
+   * of the stack. The client's wait for tasks to stop is not counted.
    */
   removal_pause_ms: 120_000,
   /**
@@ -20,7 +20,10 @@ export const releaseLimits = {
   stack_revision_bytes_max: 450_000,
   /** How long a rollback, or a deploy that would be rolled back, may go without progress. As in Nomad. */
   deploy_progress_ms: 600_000,
-  /** How long a deploy whose tasks are running waits for the evaluation of its routes' HTTP responses. */
+  /**
+   * How long a deploy whose tasks are running waits for the proxies' response statistics, which show whether the new
+   * tasks answer with errors.
+   */
   deploy_answers_ms: 60_000,
   /**
    * Proxies that a deploy queries directly for response statistics. Each needs a connection to its node. With more
@@ -33,9 +36,15 @@ export const releaseLimits = {
   rollback_within_ms_max: 3_600_000,
   /** The name of a release. A longer name is truncated. */
   release_name_bytes_max: 100,
-  /** The size of the names of a deploy's files and unset variables. With more, its revision records none. */
+  /**
+   * The total size of the names that a revision records about its deploy: those of the stack files, and of the
+   * variables that were not set. Above this size, it records no names.
+   */
   deploy_sources_bytes_max: 32_768,
-  /** Stored variables of one stack. The env files of large apps have some hundreds. */
+  /**
+   * The most variables that the cluster stores for one stack, for use in its stack files. The env files of large apps
+   * have some hundreds.
+   */
   stack_variables_max: 1_000,
   /** The value of a stored variable. Linux starts no program with a variable of 128 KiB. */
   variable_bytes_max: 64 * 1024,
@@ -68,7 +77,10 @@ export const releaseLimits = {
   ready_rest_ms_max: 30_000,
   /** The minimum time between two reports of why a task is not ready, and before a new task's first report. */
   ready_reason_ms: 10_000,
-  /** How long a deploy waits for the routed port of a task without a check: the start period of a readiness check. */
+  /**
+   * How long a deploy waits for a task without a health or readiness check to open its routed port. Equals the start
+   * period of a readiness check.
+   */
   port_wait_ms: 300_000,
   /**
    * How long a task with one open routed port waits for its other routed ports. A dead route must not take down the
@@ -98,30 +110,34 @@ export const releaseLimits = {
    * interval). The port may be a helper's, such as Erlang's epmd.
    */
   listener_settle_ms: 1_000,
-  /** How long the node's checks in a start period wait for the program to listen: the engine's default interval. */
+  /**
+   * How long a node waits for a starting task's program to listen on a port, before it runs checks anyway. Equals the
+   * engine's default health check interval.
+   */
   listener_wait_ms: 30_000,
   /** Commands of quick checks that a node runs at once, so that 100 new tasks leave the engine time to start them. */
   quick_checks_concurrent_max: 2,
   /** How long a quick check may keep running when its task or the daemon stops. Then it is killed. */
   quick_check_end_ms: 3_000,
   /**
-   * How long a task must have been healthy before other tasks of its version may take traffic from older tasks on the
-   * strength of quick checks.
+   * A new version of a service must prove itself first: one of its tasks must have been healthy for this long, before
+   * its other tasks may take traffic from older tasks after passing only a quick check.
    */
   young_version_ms: 30_000,
   /**
-   * Milliseconds of extra delay before an update's batch whose tasks were prepared ahead: about the time to place and
-   * create a task with a local image.
+   * A rolling update may create the containers of its next batch in advance. It then delays that batch by this much,
+   * which is about the time that placing and creating a task with a local image would have taken.
    */
   prepared_batch_margin_ms: 220,
   /**
-   * A task that passes a quick check counts as running before the engine's first health check: it has a head start. An
-   * update waits longer by that time, but by at most this much, which is the engine's default health check interval.
+   * A task that passes a quick check counts as running before the engine's first health check has passed. A rolling
+   * update makes up for that head start by waiting as much longer, up to this limit, which is the engine's default
+   * health check interval.
    */
   head_start_hold_ms_max: 30_000,
   /**
-   * How long after a deploy the next deploy may wait for the first one's monitoring to finish. An urgent fix must not
-   * wait for a long check interval.
+   * A finished deploy is monitored for failures for a while. The next deploy waits for that monitoring only until this
+   * long after the first deploy, since an urgent fix must not wait for a long check interval.
    */
   deploy_watch_wait_ms: 60_000,
   /** How long a canary may take to start, as in Nomad. Then it counts as failed. */

@@ -4,7 +4,10 @@ export const resticLimits = {
   restic_memory_bytes: 2 * 1024 ** 3,
   /** restic has this long to remove its lock when it is stopped. */
   restic_stop_ms: 10_000,
-  /** An idle restic container waits this long for the next call of its operation. Most tasks stop within that time. */
+  /**
+   * An operation, such as a backup, reuses its restic container: an idle container is kept this long for the
+   * operation's next restic command. That covers the time in which most tasks stop for a backup.
+   */
   restic_pool_idle_ms: 30_000,
   /** An operation waits this long for the removal of its idle containers. */
   restic_pool_close_ms: 5_000,
@@ -20,20 +23,26 @@ export const resticLimits = {
   restic_idle_bytes: 4096,
   /** restic renews its lock every five minutes, and is stopped when it stalls. So an older lock is stale. */
   restic_lock_dead_ms: 8 * 60_000,
-  /** A backup that waits for the lock of another run checks the lock this often. */
+  /** A backup that waits for the lock of another restic process checks the lock this often. */
   restic_lock_poll_ms: 10_000,
-  /** A check reads a tenth of a backup's size, but at least this much. */
+  /** An integrity check of a repository reads a tenth of a backup's size, but at least this much. */
   restic_check_bytes_min: 1024 ** 3,
   /** How much of a program's output an error message quotes. */
   backup_detail_bytes_max: 600,
-  /** The timeout of each `before` and `after` hook. `after` also runs when nobody waits for it any more. */
+  /**
+   * The timeout of each hook that runs `before` or `after` a backup. The `after` hook runs even if the caller has
+   * stopped waiting for the backup.
+   */
   backup_hook_ms: 10 * 60_000,
-  /** In the restore of a dump, a database has this long to initialize itself in an empty volume. */
+  /**
+   * A database dump is restored by a temporary database server, the "loader". It has this long to initialize itself in
+   * an empty volume.
+   */
   loader_ready_ms: 10 * 60_000,
   loader_ready_poll_ms: 1000,
   /**
-   * Consecutive readiness checks that must succeed. Some images start their server for a moment to set it up, and then
-   * again.
+   * How many readiness checks of the loader must succeed in a row. One is not enough, because some images start their
+   * server briefly to set it up, and then restart it.
    */
   loader_ready_checks: 3,
   /** The minimum time that a database gets to write the loaded data, and to exit. */

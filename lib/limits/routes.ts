@@ -6,9 +6,12 @@
 export const routeLimits = {
   /** Routes in the whole cluster. Every proxy has all of them, and their certificates, in memory. */
   routes_max: 5_000,
-  /** Networks whose X-Forwarded-For the proxies pass on. Large providers publish a few hundred. */
+  /**
+   * Trusted IP ranges, such as a CDN's, whose X-Forwarded-For header the proxies pass on. Large providers publish a few
+   * hundred.
+   */
   trusted_networks_max: 1_000,
-  /** Networks that one route allows. */
+  /** IP ranges in the allowlist of one route. */
   route_networks_max: 1_000,
   /** Users in one secret for HTTP basic authentication. HAProxy tries each hash at every reload. */
   route_users_max: 100,
@@ -16,7 +19,7 @@ export const routeLimits = {
   route_bcrypt_cost_max: 8,
   /** The rounds of SHA-256 and SHA-512 crypt that take about as long as that bcrypt cost. */
   route_crypt_rounds_max: 20_000,
-  /** Wrong passwords that one visitor may try in a minute, on each node. Each costs the proxy a hash. */
+  /** Wrong passwords that one client may try in a minute, on each node. Each costs the proxy a hash. */
   route_wrong_passwords_max: 20,
   /** Requests in the rate limit of a route. */
   route_rate_max: 1_000_000,
@@ -24,7 +27,10 @@ export const routeLimits = {
   route_visitors_max: 100_000,
   /** Bytes of a maintenance page. In base64, it must fit into the 16 KB of one command to HAProxy's master. */
   maintenance_page_bytes_max: 10 * 1024,
-  /** Bytes of all maintenance pages with their hosts. They are a part of the cluster's object. */
+  /**
+   * Bytes of all maintenance pages with their host names. They are stored in the cluster object, which raft replicates
+   * as a whole.
+   */
   maintenance_bytes_max: 256 * 1024,
   /** Milliseconds that a task may work on its open requests, WebSockets included, before it is told to stop. */
   route_drain_ms: 30_000,
@@ -38,8 +44,8 @@ export const routeLimits = {
   /** Requests that a proxy holds for all routes together. Each takes buffers and five sockets. */
   proxy_held_max: 5_000,
   /**
-   * Held requests that a proxy releases before it has their responses. Python's and BusyBox's servers queue 6 and 10
-   * connections.
+   * When held requests are released, how many may await their response at once. Python's and BusyBox's servers queue
+   * only 6 and 10 connections.
    */
   route_release_window: 4,
   /** Milliseconds after tasks return by which all held requests are released, however slowly tasks answer. */
@@ -57,7 +63,7 @@ export const routeLimits = {
   route_header_bytes: 32 * 1024,
   /** The number of headers that are always accepted. */
   route_headers: 200,
-  /** Bytes of a path that the request log keeps. */
+  /** Bytes of a URL path that the request log keeps. */
   request_log_path_bytes_max: 1024,
   /** Bytes of logged requests that a proxy holds while swarmd is busy or not running: about 10,000 requests. */
   request_log_buffer_bytes: 2 * 1024 * 1024,
@@ -71,15 +77,18 @@ export const routeLimits = {
    * The longest Retry-After that an ACME authority can request. The longest rate limit of Let's Encrypt lasts a week.
    */
   acme_retry_after_ms_max: 7 * 86_400_000,
-  /** Milliseconds that a name server or an address has to answer the leader's own check of a name. */
+  /** Milliseconds that a DNS server or a host has to answer when the leader checks where a route's host name points. */
   name_check_ms: 3_000,
-  /** Bytes of a site's chain and key. They must fit into one buffer of HAProxy. */
+  /** Bytes of a TLS certificate chain and its key. They must fit into one buffer of HAProxy. */
   proxy_pem_bytes_max: 15_000,
   /** Milliseconds from one reload of a proxy to the next. Changes in that time share one reload. */
   proxy_reload_gap_ms: 1_000,
-  /** Milliseconds for which a proxy's worker keeps its connections after a reload or a new image. */
+  /** Milliseconds for which an old HAProxy worker process keeps its connections after a reload or a new image. */
   proxy_old_worker_ms: 3_600_000,
-  /** Reloads after which an old worker is stopped early. Each worker holds all routes and certificates in memory. */
+  /**
+   * Reloads after which an old HAProxy worker process is stopped early. Each worker holds all routes and certificates
+   * in memory.
+   */
   proxy_old_workers_max: 20,
   /** Milliseconds in which a proxy must start or reload. */
   proxy_start_ms: 60_000,

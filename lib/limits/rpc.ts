@@ -16,17 +16,21 @@ export const rpcLimits = {
    */
   stream_buffer_bytes: 256 * 1024,
   /**
-   * The delay that bulk data may add to a manager's other packets. This is LEDBAT's target delay, and a quarter of an
-   * election timeout.
+   * The delay that bulk data (such as copies of images and volumes) may add to a manager's other packets. This is
+   * LEDBAT's target delay, and a quarter of an election timeout.
    */
   bulk_delay_ms: 100,
   /**
-   * The window of one bulk copy: the bytes that it sends between two pings. Four copies with the smallest window occupy
-   * a link of 10 Mbit/s for 200 ms. The largest window fills 1 Gbit/s at a round trip of 60 ms.
+   * The window of one bulk copy (a transfer of such data): the bytes that it sends between two pings. Four copies with
+   * the smallest window occupy a link of 10 Mbit/s for 200 ms. The largest window fills 1 Gbit/s at a round trip of 60
+   * ms.
    */
   bulk_window_bytes_min: 32 * 1024,
   bulk_window_bytes_max: 8 * 1024 * 1024,
-  /** How long other bulk copies pause while a new copy measures its round trip. The new copy's node may hang. */
+  /**
+   * The longest that other bulk copies pause while a new copy measures its round trip. The pause is limited since the
+   * new copy's node may hang.
+   */
   bulk_pause_ms_max: 1_000,
   /**
    * The connect timeout for one address of a host name. Node.js then tries the next address, which may be an IPv6
@@ -50,7 +54,10 @@ export const rpcLimits = {
   stranger_message_bytes_max: 64 * 1024,
   /** Handshakes that begin in one turn of the event loop. Each takes about 5 ms, for which raft and heartbeats wait. */
   handshakes_per_turn_max: 2,
-  /** Turns for which handshakes wait while new connections keep coming. Without a limit, a flood would stop them all. */
+  /**
+   * For how many turns of the event loop handshakes are postponed while new connections keep coming. Without a limit, a
+   * flood of connections would stop all handshakes.
+   */
   handshake_wait_turns_max: 16,
   /** What a client may send before its handshake begins: one TLS record. Our clients send less than 2 KiB. */
   client_hello_bytes_max: 17 * 1024,

@@ -38,9 +38,10 @@ export const sessionLimits = {
   /** The size of a node's answer to a check of its networks. It must fit into a message to the leader. */
   network_report_bytes_max: 15 * 1024 * 1024,
   /**
-   * Milliseconds that a task's stop order waits for all nodes to confirm that they send no more connections to the
-   * task. Usually, this takes some hundredths of a second. A failed node is marked down before the timeout. A busy node
-   * needs the time: it still sends connections to the task, and their requests would fail.
+   * Milliseconds that the leader waits, before it tells a task to stop, for all nodes to confirm that they send no more
+   * connections to the task. Usually, this takes some hundredths of a second. A failed node is marked down before the
+   * timeout. The timeout is long for the sake of busy nodes: they still send connections to the task, whose requests
+   * would fail if it stopped.
    */
   endpoint_withdrawal_ms: 15_000,
   /**
@@ -49,15 +50,16 @@ export const sessionLimits = {
    */
   endpoint_withdrawal_ms_max: 30_000,
   /**
-   * The minimum milliseconds between the last confirmation of a task's withdrawal and its stop order. In that time, the
-   * task accepts connections that a node had just started to forward. If the confirmations took longer, so does this
-   * wait.
+   * The minimum milliseconds between the last confirmation of a task's withdrawal and the instruction to stop it. In
+   * that time, the task accepts connections that a node had just started to forward. If the confirmations took longer,
+   * so does this wait.
    */
   endpoint_settle_ms: 200,
   /**
-   * Milliseconds that a node delays a task's stop signal while a busy program reads its queued connections: in total,
-   * and without progress. A shorter grace period of the task replaces the second value. The total is less than the
-   * margin of each wait for a task's exit, such as `stop_wait_ms`.
+   * A node delays a task's stop signal while the task's program is still reading its queued connections.
+   * `backlog_wait_ms_max` limits that delay in total, and `backlog_stall_ms` limits the time without progress, unless
+   * the task's grace period is shorter. The total is less than the margin of each wait for a task's exit, such as
+   * `stop_wait_ms`.
    */
   backlog_wait_ms_max: 25_000,
   backlog_stall_ms: 5_000,
@@ -67,8 +69,8 @@ export const sessionLimits = {
    */
   node_withdrawal_ms: 20_000,
   /**
-   * Milliseconds after which systemd stops the engine without swarmd's consent. Only a swarmd that hangs causes this
-   * wait.
+   * Milliseconds that systemd waits for swarmd to withdraw the node's tasks, before it stops the engine anyway. Only a
+   * swarmd that hangs causes the full wait.
    */
   engine_stop_delay_ms: 30_000,
   /**
@@ -96,7 +98,7 @@ export const sessionLimits = {
   node_attached_bytes_max: 512 * 1024,
   /** Extra privileges for tasks (`swarmd --allow`) in a node's description. This version knows four. */
   node_allowed_max: 64,
-  /** Problems that a host can report. `swarm check` tests about ten things. */
+  /** Problems of its host's setup that a node can report. `swarm check` tests about ten things. */
   node_shortcomings_max: 64,
   /** Persistent faults that a node reports. If there are more than a few, they have a common cause. */
   node_faults_max: 12,
@@ -104,7 +106,10 @@ export const sessionLimits = {
   node_fault_confirm_ms: 10_000,
   /** Subnets that a host reports as its own. Most have fewer than ten, and a VPN adds one for each site or peer. */
   node_subnets_max: 256,
-  /** Reported subnets that a host knows only from its connections. Each new one is a write to the store. */
+  /**
+   * Of the subnets that a host reports, those that it knows only from its connections. Each new one is a write to the
+   * cluster store.
+   */
   node_contacts_max: 32,
   /** The longest `--down-after` of a node. Its tasks count as running meanwhile, and updates wait for them to stop. */
   node_down_after_max_ms: 3_600_000,

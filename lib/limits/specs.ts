@@ -1,4 +1,7 @@
-/** Limits of specifications and their templates. */
+/**
+ * Limits of the specifications of services and other objects, and of the Go templates in them. A template's "action" is
+ * the part between {{ and }}.
+ */
 export const specLimits = {
   /**
    * Nesting depth of a template's actions and parentheses. Real templates need three or four levels. Without a limit,
@@ -6,8 +9,8 @@ export const specLimits = {
    */
   template_depth_max: 64,
   /**
-   * Tokens of a whole template, and of one action. Managers parse templates before they store them, and do nothing else
-   * meanwhile. Real actions have a handful.
+   * Tokens of a whole template, and of one action. Parsing a template blocks the manager that stores it. Real actions
+   * have a handful of tokens.
    */
   template_tokens_max: 50_000,
   template_action_tokens_max: 1_000,
@@ -31,7 +34,7 @@ export const specLimits = {
   labels_bytes_max: 128 * 1024,
   /**
    * A service's specification. It is stored together with the previous specification, for a rollback. Both must fit
-   * into one raft entry with the data that the leader's loops add.
+   * into one raft entry with the fields that the leader adds to the service.
    */
   service_spec_bytes_max: 700_000,
   /**
@@ -47,9 +50,9 @@ export const specLimits = {
    */
   preferences_max: 16,
   /**
-   * Published ports of one service. Each is an entry in every node's maps, and the port range of a media server has
-   * some thousands. They are stored in the specification and once more beside it, and so are their names and addresses,
-   * whose total size is limited by `service_port_words_max`.
+   * Published ports of one service. Each is an entry in the nftables maps of every node, and a media server may need
+   * some thousands. The ports are stored twice, in the specification and beside it. So `service_port_words_max` also
+   * limits the total length of their names and addresses.
    */
   service_ports_max: 3_000,
   service_port_words_max: 16 * 1024,
@@ -59,6 +62,6 @@ export const specLimits = {
   network_aliases_max: 64,
   /** Networks of a cluster. Many times more than one host can have in the default address pool. */
   networks_max: 10_000,
-  /** Services that one service may wait for. */
+  /** Other services that one service may depend on, and so wait for. */
   dependencies_max: 100,
 } as const;

@@ -3,15 +3,15 @@ import { DAY } from '../clock.js';
 const MIB = 2 ** 20;
 
 /**
- * Limits of the timeline (the event history and audit log), and of the history databases. docs/internals/timeline.md
- * explains them.
+ * Limits of the timeline (the event history and audit log), and of the databases in which a manager keeps such history.
+ * docs/internals/timeline.md explains them.
  */
 export const timelineLimits = {
   /** A history database shrinks while less than this is free on its disk: twice what a manager needs to start. */
   history_leaves_free_bytes: 200e6,
   /**
-   * A history keeps this much of its newest data even on a full disk. Deleting it would not save the manager, and it
-   * shows what led to the full disk.
+   * A history database keeps this much of its newest data even on a full disk. Deleting so little would not free enough
+   * space for the manager, and the data shows what led to the full disk.
    */
   history_kept_bytes: 4 * MIB,
   /**
@@ -22,9 +22,15 @@ export const timelineLimits = {
   timeline_changes_bytes: 64 * MIB,
   timeline_activity_ms: 14 * DAY,
   timeline_activity_bytes: 192 * MIB,
-  /** Entries that are compressed and encrypted together. Reading them takes one turn of the event loop. */
+  /**
+   * The size of a page: a batch of entries that are compressed and encrypted together. Reading a page takes one turn of
+   * the event loop.
+   */
   timeline_page_bytes: 128 * 1024,
-  /** Entries that are buffered in memory for the disk, or for a reader. */
+  /**
+   * Entries that are buffered in memory until they are written to the disk, or sent to a client that follows the
+   * timeline.
+   */
   timeline_waiting_max: 20_000,
   /** Changed fields that one entry lists, and the length of each text in it. Anything more is truncated. */
   timeline_differences_max: 100,

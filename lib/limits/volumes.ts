@@ -1,14 +1,14 @@
 /**
- * Limits and timeouts for the store's records of local volumes, and for operations on their data (moves, backups and
- * restores). Several nodes may each have a copy of a volume. Tasks use the authoritative one. A plan is the dry run
- * that precedes a deploy.
+ * Limits and timeouts for the cluster store's records of local volumes, and for operations on their data (moves,
+ * backups and restores). Several nodes may each have a copy of a volume. Tasks use the authoritative one. A plan is the
+ * dry run that precedes a deploy.
  */
 export const volumeLimits = {
   /** A new task waits this long for the nodes to report who has its volume. A slower node counts as not having it. */
   volume_survey_ms: 5000,
   /**
-   * The same wait after a recovery of the managers, if the task may start without its data. Other tasks wait
-   * indefinitely.
+   * Replaces `volume_survey_ms` after a disaster recovery of the managers, if the task may start without its data.
+   * Other tasks then wait indefinitely.
    */
   volume_recovery_ms: 120_000,
   /**
@@ -27,26 +27,31 @@ export const volumeLimits = {
    * period. If it writes later, the old copy counts as diverged.
    */
   volume_stop_ms: 30_000,
-  /** Warnings of one operation. Each volume of a backup of a whole stack stores the warnings of all its volumes. */
+  /**
+   * Warnings that one operation stores. The limit is low, because in a backup of a whole stack, every volume stores the
+   * warnings of all volumes.
+   */
   volume_warnings_max: 5,
   /** `swarm volume rm` waits this long for a node to delete the files of a volume. */
   volume_removal_ms: 3600_000,
   /**
-   * An anonymous volume that a task has written to is kept this long after the task exits: a data loss is noticed
-   * within a week.
+   * An anonymous volume that a task has written to is kept this long after the task exits, so that a user has a week to
+   * notice that data is missing.
    */
   anonymous_kept_ms: 7 * 24 * 3600_000,
-  /** Retained anonymous volumes for one slot and path, so that a crash loop does not fill the disk. */
+  /** Retained anonymous volumes for one slot and mount path, so that a crash loop does not fill the disk. */
   anonymous_kept_per_slot_max: 3,
   /** Retained anonymous volumes on one node, whose services may come and go. */
   anonymous_kept_per_node_max: 200,
-  /** A node scans its anonymous volumes for this long for a plan or a list. It is well within `findings_ms`. */
+  /**
+   * How long a node scans its anonymous volumes when a plan or a list asks for them. It is well below `findings_ms`.
+   */
   anonymous_listing_ms: 1000,
   /** Anonymous volumes with data in one periodic report of a node. The smaller ones are left out. */
   sample_anonymous_volumes_max: 50,
   /** A plan waits this long for the nodes to report what their engines have. */
   findings_ms: 3000,
-  /** The same wait if the plan gives no service new data or ports, as in an unchanged deploy. */
+  /** Replaces `findings_ms` if the plan gives no service new data or ports, as in an unchanged deploy. */
   findings_quick_ms: 750,
   /** Nodes that a plan queries, each through a connection of its own. */
   findings_nodes_max: 100,
@@ -55,15 +60,16 @@ export const volumeLimits = {
   /** Finished operations in a volume's record. The command that requested an operation reads the result there. */
   volume_history_max: 10,
   /**
-   * Leaders that may attempt one operation. More attempts would suggest that the operation itself crashes the leader.
+   * How often one operation may be started, each time by a new leader. More attempts would suggest that the operation
+   * itself crashes the leader.
    */
   volume_attempts_max: 3,
   /** Concurrent operations in the cluster. Each may use a core and all the bandwidth of two nodes. */
   volume_operations_max: 4,
   /** Progress goes through the raft log, so it is written at most this often. */
   volume_progress_ms: 1000,
-  /** A node sends a heartbeat line this often while it works on a manager's call. */
+  /** While a node works on a long request from a manager, it sends a heartbeat line this often. */
   node_call_beat_ms: 5000,
-  /** The manager aborts a call after this time without a line. */
+  /** The manager aborts such a request if the node has sent no line for this long. */
   node_call_silence_ms: 30_000,
 } as const;

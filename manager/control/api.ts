@@ -130,8 +130,8 @@ export function createClusterApi(options: ClusterApiOptions): ClusterApi {
 }
 
 /**
- * Creates the implementation of one call, on a store that records the call's author in every write. Since this happens
- * for each call, any state that must outlive a call has to come in through the options.
+ * Creates the implementation of one call, on a wrapper of the cluster store that records the call's author in every
+ * write. Since this happens for each call, any state that must outlive a call has to come in through the options.
  */
 function createMethod(options: ClusterApiOptions, { name, method }: ControlCallInfo): AnyMethod {
   const specialMethods: Partial<ClusterMethods> = createSpecialMethods(options);
@@ -146,7 +146,7 @@ function createMethod(options: ClusterApiOptions, { name, method }: ControlCallI
 
 /**
  * Waits for the read barrier, unless `wait` skips it. Then throws if the caller is not in `audience`. The audience
- * `readers` also includes nodes whose labels allow them to read.
+ * `readers` includes, besides the audience `managers`, the nodes whose labels allow them to read the cluster's state.
  */
 async function syncAndAuthorize(
   options: ClusterApiOptions,
@@ -250,7 +250,8 @@ function createHandlers(options: ClusterApiOptions): Handlers {
       );
     },
     preview: async (request, { signal, caller }) => {
-      // Only an administrator may learn which paths exist on the hosts.
+      // Only an administrator may learn which bind mount sources exist on the hosts. `withFreshPaths` asks the nodes
+      // about those in `specs`.
       const specs = findRestrictedHolder(caller) ? [] : request.specs.map(makeServiceSpec);
       const view = await withFreshPaths(options, store.view, specs, signal);
       return runInSlices(previewServiceChanges(view, request, clock.now()), clock, signal);

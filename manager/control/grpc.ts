@@ -1,6 +1,6 @@
 /**
- * Binds the control API to gRPC, for `swarm` and other managers. List calls are served as streams of chunks (slices),
- * and as single messages for older clients.
+ * Serves the cluster's control API over gRPC, for the `swarm` CLI and other managers. The result of a list call is
+ * streamed in chunks ("slices"), or sent as a single message to older clients.
  */
 import type { Writable } from 'node:stream';
 import type { handleServerStreamingCall, handleUnaryCall, ServerWritableStream } from '@grpc/grpc-js';

@@ -33,11 +33,15 @@ export interface HealthOptions
 
 export async function getHealth(options: HealthOptions, { caller, signal }: ClusterCall): Promise<Health> {
   const { store, group, clock, measured, findSince, wasExplained } = options;
+  /**
+   * Why the managers have no quorum, or undefined if they have one. `barrier` is a raft read barrier, which fails
+   * without a quorum.
+   */
   const outage = await options.barrier().then(() => undefined, describeQuorumLoss);
   const refusal = findCallerRejection(store.view, caller, 'managers');
   if (refusal) throw refusal;
-  // Only the leader has the nodes' measurements. A call from another manager is never forwarded, since that might cause
-  // a loop.
+  // Only the leader has the nodes' measurements, so another manager asks the leader for the report. It does not if the
+  // caller is itself a manager, since that might cause a forwarding loop.
   const leaderHealth = outage === undefined && caller.kind !== 'node' ? await fetchLeaderHealth(options) : undefined;
   const { view } = store;
   const input: HealthContext = {

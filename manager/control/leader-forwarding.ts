@@ -37,9 +37,10 @@ export interface LeaderForwardingOptions {
 }
 
 /**
- * Updates a node. A drain with a time limit is forwarded to the leader, which computes the deadline: it later compares
- * the deadline with its own clock, and other managers' clocks may be wrong. While the managers do not agree on the
- * leader, the clock of the called manager is used.
+ * Updates a node. A drain with a time limit is forwarded to the leader, so that the deadline is computed with the same
+ * clock that later checks it. Other managers' clocks may be wrong. A caller of kind 'node' is a manager that has
+ * already forwarded the call, so it is not forwarded again. While the managers do not agree on the leader, the clock of
+ * the called manager is used.
  */
 export async function updateNode(
   nodes: { update: (request: UpdateNodeRequest) => Promise<Node> },

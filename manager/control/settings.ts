@@ -31,8 +31,8 @@ const CERT_EXPIRY_MIN_NANOS = 3600e9; // one hour, as in Docker
 const HEARTBEAT_MIN_NANOS = 100e6;
 
 /**
- * Serves the users' requests for the cluster object. Never returns the private keys of CAs or ACME accounts, and
- * returns the unlock key only on request.
+ * Serves the users' requests to read and update the cluster object, which has the swarm's settings. Never returns the
+ * private keys of CAs or ACME accounts, and returns the unlock key only on request.
  */
 export class SettingsApi {
   readonly #store: Store;
@@ -74,9 +74,9 @@ export class SettingsApi {
       if (request.rotate_worker_token) ca.worker_join_token = rotateJoinToken(ca.digest, this.#random);
       if (request.rotate_manager_token) ca.manager_join_token = rotateJoinToken(ca.digest, this.#random);
       const requested = request.spec ?? cluster.spec;
-      // Docker's clients do not know the following settings, and must not reset them. `on_loss` is the default for what
-      // happens to a volume whose node is lost, and `defaults` names the version whose default behavior the cluster
-      // uses.
+      // Docker's clients do not know the following settings, and send them unset ('inherit', 'unset', 0, "" or null).
+      // An unset setting keeps its stored value. `on_loss` is the default for what happens to a volume whose node is
+      // lost, and `defaults` names the version of swarm-ts whose default behavior the cluster uses.
       const on_loss = requested.on_loss === 'inherit' ? cluster.spec.on_loss : requested.on_loss;
       const alert_delay = requested.alert_delay || cluster.spec.alert_delay;
       const log_retention = requested.log_retention ?? cluster.spec.log_retention;

@@ -187,7 +187,7 @@ function toWatchEvent(event: StoreEvent, { kinds, services, stack }: WatchScope)
     case 'service':
       return isWatched(object.id) && matchesStack(stack, object.spec.labels) ? { action, service: object } : undefined;
     case 'task':
-      if (object.run) return undefined; // `swarm run`: clients expect a service
+      if (object.run) return undefined; // a one-off task of `swarm run` has no service
       return isWatched(object.service_id) && matchesStack(stack, object.service_labels)
         ? { action, task: object }
         : undefined;
@@ -204,8 +204,8 @@ function toWatchEvent(event: StoreEvent, { kinds, services, stack }: WatchScope)
 }
 
 /**
- * Converts an event of a secret or config. Its removal is reported when the user requests it, although the data may be
- * kept for a while. Secrets that only hold the values of a stack's variables are hidden.
+ * Converts an event of a secret or config (together called "payloads"). Its removal is reported when the user requests
+ * it, although the data may be kept for a while. Secrets that only hold the values of a stack's variables are hidden.
  */
 function toSecretOrConfigEvent(event: Extract<StoreEvent, { kind: PayloadObjectKind }>): QueuedEvent | undefined {
   const { action, kind, object } = event;

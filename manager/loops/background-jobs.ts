@@ -13,7 +13,10 @@ interface Options {
   onFatal: (error: unknown) => void;
 }
 
-/** Runs a loop's slow work outside the store, such as calls to nodes, and aborts that work when the loop stops. */
+/**
+ * Runs the slow work of one of the leader's reconciliation loops, such as calls to nodes, in the background, and aborts
+ * that work when the loop stops.
+ */
 export class BackgroundJobs {
   readonly #options: Options;
   readonly #stopping = new AbortController();

@@ -39,11 +39,14 @@ export interface LoopOptions {
 export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> implements LeaderLoop {
   abstract readonly name: string;
   protected readonly options: Options;
-  /** Runs slow work outside the store. Each `start` creates a new instance, and `stop` aborts its jobs. */
+  /**
+   * Runs slow work in the background, outside `reconcile`. Each `start` creates a new instance, and `stop` aborts its
+   * jobs.
+   */
   protected jobs: BackgroundJobs;
   /**
-   * When the loop is idle, the first key waits this long for further keys. By default it waits only until the writer
-   * that caused it has received its response.
+   * When the loop is idle, the first key waits this long for further keys. If undefined, the key waits only until the
+   * request whose write enqueued it has been answered.
    */
   protected readonly debounce: Millis | undefined;
   /**

@@ -3,15 +3,16 @@ import { swarmError } from '../../lib/errors.js';
 import type { LeaderLoop } from '../store/types.js';
 
 /**
- * After an election, the writes that were waiting for a leader go first. For this long, the leader's loops delay their
- * pass over the whole state, and the other managers delay the TLS handshakes of their links to the leader.
+ * After an election, the writes that were waiting for a leader should go first. So for this long, the leader's
+ * reconciliation loops delay their pass over the whole state, and the other managers delay the TLS handshakes of their
+ * connections to the leader.
  */
 export const POST_ELECTION_DELAY: Millis = 100;
 
 /**
- * A fence for the writes of the leader's loops. When this manager becomes the leader again, a loop from an earlier term
- * may still be stopping. Raft would accept its writes as writes of the new term, before everything that another leader
- * wrote meanwhile is applied here.
+ * A fence for the writes of the leader's reconciliation loops. When this manager becomes the leader again, a loop from
+ * its earlier term may still be stopping. That loop may not have seen what another leader wrote in between, but raft
+ * would accept its writes as writes of the new term.
  */
 export class LeaderTerm {
   isCurrent = false;

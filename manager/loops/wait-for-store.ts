@@ -8,8 +8,8 @@ interface WaitOptions {
 }
 
 /**
- * Waits until `isMet` returns true, and checks it after each commit. Returns false after `timeoutMs`. Rejects with the
- * signal's reason if it is aborted.
+ * Waits until `isMet` returns true, and checks it after each commit to the cluster store. Returns false after
+ * `timeoutMs`. Rejects with the signal's reason if it is aborted.
  */
 export async function waitForStore(
   { store, clock, signal }: WaitOptions,

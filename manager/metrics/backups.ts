@@ -1,7 +1,7 @@
 /**
- * Metrics about backups, and about diverged ("split") copies of volumes: a copy on another node that may have data
- * which the authoritative ("true") copy lacks. A stack's "sets" are its backups as a whole, and a backup target is the
- * storage that they go to.
+ * Prometheus metrics about backups, and about diverged copies of volumes. A volume is "split" if a copy on another node
+ * may have data that the copy in use (the "true" one) lacks. A stack's "sets" are backups of the whole stack, and a
+ * backup target is the storage that backups go to.
  */
 import { parseTime } from '../../lib/clock.js';
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';

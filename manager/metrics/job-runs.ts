@@ -1,5 +1,6 @@
 /**
- * Tracks how the runs of jobs have ended. The store has no record of a run, so this is derived from the run's tasks.
+ * Tracks how the runs of jobs (services that run to completion) have ended, for the metrics. The cluster store has no
+ * record of a run, so the outcome is derived from the run's tasks. A run is identified by its `iteration` number.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -32,7 +33,7 @@ export class JobRunTracker {
     return this.#jobs.get(jobId);
   }
 
-  /** Derives the runs from the stored tasks. Called at the start, and after a snapshot. */
+  /** Derives the runs from the stored tasks. Called at the start, and after a raft snapshot has replaced the store. */
   rebuild(moment: StoreMoment): void {
     const { view } = moment;
     for (const id of this.#jobs.keys()) if (!view.services.get(id)) this.#jobs.delete(id);

@@ -1,9 +1,7 @@
 /**
- * Collects the Prometheus metrics of one manager while it runs.
- *
- * Owns: the counters and histograms. Watches: the store's commits, the leadership, the manager's own writes. Writes:
- * nothing. Never: counts a commit that it applies while it does not lead. So no two managers count the same commit, and
- * a replay of the log counts nothing.
+ * Collects the Prometheus metrics of one manager, from the commits of the cluster store, changes of leadership, and the
+ * manager's own raft proposals. Events in commits are counted only while this manager leads. So no two managers count
+ * the same commit, and a replay of the raft log counts nothing.
  */
 import type { Cancel, Clock } from '../../lib/clock.js';
 import { DurationHistogram, createMetricPrinters, type MetricPrinter } from '../../lib/metrics.js';
@@ -50,6 +48,7 @@ export class ManagerMetrics {
     };
   }
 
+  /** Returns the functions that each write one metric in Prometheus' text format. */
   listPrinters(): MetricPrinter[] {
     const { store, raft } = this.#source;
     return [

@@ -13,12 +13,15 @@ export interface ManagerMetricsSource {
   store: Pick<Store, 'view' | 'watch'>;
   raft: Pick<RaftNode<unknown>, 'status' | 'compaction' | 'onLeader' | 'onLeadership'>;
   dispatcher: Pick<Dispatcher, 'sessions'>;
+  /** The latest resource usage of nodes and services. */
   recentUse: Pick<RecentUsage, 'getHostSample' | 'sumByService'>;
+  /** The latest HTTP request statistics of the reverse proxies. */
   requests: Pick<RecentRequests, 'listPeriods' | 'findTotal'>;
   /** Called after each raft proposal of this manager. Set while metrics are collected. */
   onProposal?: ((duration: Millis, isCommitted: boolean) => void) | undefined;
 }
 
+/** Wraps the raft proposer, so that it reports the duration and outcome of each proposal to `source.onProposal`. */
 export function withProposalTiming(proposer: Proposer, source: ManagerMetricsSource, clock: Clock): Proposer {
   return {
     propose: (data, options) => {

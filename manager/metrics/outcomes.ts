@@ -16,7 +16,8 @@ import type { StoreEvent } from '../store/types.js';
 
 /**
  * All outcomes are listed in advance, so that each series begins at 0. Otherwise Prometheus would miss its first
- * increment.
+ * increment. The topics `start` and `failure` are about tasks, and `run` is about the runs of jobs. A deploy is
+ * `untried` if all its services were stopped.
  */
 export const OUTCOMES = {
   start: ['running'],
@@ -29,12 +30,18 @@ export const OUTCOMES = {
 export type OutcomeTopic = keyof typeof OUTCOMES;
 type TopicOutcome<T extends OutcomeTopic> = (typeof OUTCOMES)[T][number];
 
-/** `subject`: the id of a service, volume or backup target, or the name of a stack or of its repository. */
+/**
+ * `subject`: the id of a service, volume or backup target, the name of a stack, or the id of a stack's backup
+ * repository.
+ */
 export type CountedOutcome = {
   [T in OutcomeTopic]: { topic: T; subject: string; outcome: TopicOutcome<T>; took?: Millis };
 }[OutcomeTopic];
 
-/** One-off tasks (`run`) are not counted. A stack revision is the stored record of one deploy. */
+/**
+ * One-off tasks of `swarm run`, which have `task.run`, are not counted. A stack revision is the stored record of one
+ * deploy.
+ */
 export function classifyEvent(event: StoreEvent): CountedOutcome | undefined {
   if (event.action === 'remove') return undefined;
   if (event.kind === 'stack_revision')

@@ -1,4 +1,6 @@
-/** Metrics about the HTTP requests that the proxies have served. Only the leader exports them. */
+/**
+ * Prometheus metrics about the HTTP requests that the nodes' reverse proxies have served. Only the leader exports them.
+ */
 import type { Millis } from '../../lib/clock.js';
 import {
   defineCounter,
@@ -28,8 +30,8 @@ interface RequestMetricsInput {
 }
 
 /**
- * Yields a series for each service's stable tasks, and one for its canaries. A service that may get canaries has that
- * series from the start, so that Prometheus sees its first increment.
+ * Yields a series for each service's stable tasks, and one for its canaries (tasks that try a new version). A service
+ * that may get canaries has that series from the start, so that Prometheus sees its first increment.
  */
 function* listStableAndCanarySeries(
   { services }: RequestMetricsInput,

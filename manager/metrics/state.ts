@@ -1,6 +1,7 @@
 /**
- * The metrics that each manager exports from its local store. So they also work without a quorum, when they are needed
- * most. The names that begin with `swarm_manager_` are those of Docker Swarm, which existing dashboards use.
+ * The Prometheus metrics that each manager exports from its local copy of the cluster store. So they also work without
+ * a quorum, when they are needed most. The names that begin with `swarm_manager_` are those of Docker Swarm, which
+ * existing dashboards use.
  */
 import { mapLazily } from '../../lib/listing.js';
 import { defineGauge, withoutLabels, type ScrapedMetric, type MetricSeries } from '../../lib/metrics.js';

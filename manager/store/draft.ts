@@ -1,6 +1,6 @@
 /**
- * A draft is a view of the store with uncommitted changes on top. Decisions that build on each other read and write it,
- * and each sees the effects of the earlier ones.
+ * A draft is a view of the cluster store with uncommitted changes on top. Decisions that build on each other read and
+ * write it, and each sees the effects of the earlier ones.
  */
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
@@ -13,7 +13,7 @@ import type { ReadonlyTable } from './object-table.js';
 
 class DraftTable<T extends { id: string }, Stored extends ReadonlyTable<T>> implements ReadonlyTable<T> {
   protected readonly stored: Stored;
-  /** By the ids of stored objects. Undefined: removed. */
+  /** The draft's versions of stored objects, by id. The value undefined means that the draft has removed the object. */
   readonly #changed = new Map<string, T | undefined>();
   readonly #added = new Map<string, T>();
 
@@ -36,12 +36,18 @@ class DraftTable<T extends { id: string }, Stored extends ReadonlyTable<T>> impl
   remove(id: string): void {
     if (!this.#added.delete(id)) this.#changed.set(id, undefined);
   }
-  /** Applies the draft to the result of a stored index, for keys that a change may have altered. */
+  /**
+   * Applies the draft's changes to the result of an index lookup. For an indexed field that the draft may have changed:
+   * changed objects are matched again.
+   */
   protected reselect(storedMatches: Iterable<T>, matches: (object: T) => boolean): T[] {
     const drafted = [...this.#changed.values(), ...this.#added.values()].filter((object) => object !== undefined);
     return [...[...storedMatches].filter(({ id }) => !this.#changed.has(id)), ...drafted.filter(matches)];
   }
-  /** Applies the draft to the result of a stored index, for keys that no change may alter. */
+  /**
+   * Applies the draft's changes to the result of an index lookup. For an indexed field that never changes: only added
+   * objects are matched.
+   */
   protected select(storedMatches: Iterable<T>, matches: (object: T) => boolean): T[] {
     return [
       ...[...storedMatches].flatMap(({ id }) => this.get(id) ?? []),

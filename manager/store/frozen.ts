@@ -1,10 +1,10 @@
 import { copyIfView } from '../../lib/own-buffers.js';
 
 /**
- * Returns a frozen copy to store, since other code will refer to it.
+ * Returns a deeply frozen copy of an object for the cluster store, whose readers all share the stored objects.
  *
- * The object literal must not begin with the spread. V8 gives each such object a hidden class of its own when it is
- * frozen, which takes memory, and makes a search through the objects several times slower.
+ * The object literal must not begin with the spread. Otherwise V8 gives each object a hidden class of its own when it
+ * is frozen, which takes memory, and makes a search through the objects several times slower.
  */
 export const toFrozenCopy = <T extends { id: string }>(object: T): T =>
   deepFreeze({ id: object.id, ...(object as object) }) as T;

@@ -1,10 +1,10 @@
 /**
- * The replicated objects of the cluster, in memory on every manager.
+ * The cluster store: the replicated objects of the cluster with their indexes, versions and times, in memory on every
+ * manager. It is raft's state machine, so raft calls `apply`, `snapshot` and `restore` in log order.
  *
- * Owns: all stored objects, their indexes, versions and times.
- * Watches: nothing; raft calls `apply`, `snapshot` and `restore` in log order.
- * Writes: by proposing transactions to raft, never directly: what is not in the log is not stored.
- * Never: waits, reads a clock or uses randomness inside `apply`; applies a part of a transaction.
+ * Every write is proposed to raft as a transaction: what is not in the log is not stored. `apply` must give the same
+ * result on every manager, so it never waits, reads a clock or uses randomness. It applies a transaction completely or
+ * not at all.
  */
 import { assert, must } from '../../lib/assert.js';
 import { formatRfc3339, type Cancel, type Clock } from '../../lib/clock.js';
@@ -220,8 +220,9 @@ function withSpecVersion<C extends { action: StoreChange['action']; object: Serv
 }
 
 /**
- * A revision (a stored version of a service) is created in the transaction that changes its service, whose index the
- * writer cannot know.
+ * Sets the `spec_version` of a new revision (a stored version of a service). The revision is created in the same
+ * transaction that changes its service. The writer cannot know that transaction's raft index, so it passes 0, and the
+ * store fills it in.
  */
 function withFirstSpecVersion<C extends { action: StoreChange['action']; object: ServiceRevision }>(
   change: C,

@@ -11,7 +11,7 @@ export interface ReadonlyTable<T> {
 interface TableIndex<T> {
   put(row: T, old: T | undefined): void;
   delete(row: T): void;
-  /** Takes the content of the same index of another table. */
+  /** Replaces this index's content by that of the same index of another table. */
   adopt(other: this): void;
 }
 
@@ -139,7 +139,7 @@ export class ObjectTable<T extends { id: string }> implements ReadonlyTable<T> {
     this.#rows.delete(id);
     for (const index of this.#indexes) index.delete(row);
   }
-  /** Takes the content of `other`, which must not be used again. */
+  /** Replaces this table's content by that of `other`, which must not be used again. */
   adopt(other: this): void {
     this.#rows = other.#rows;
     for (const [position, index] of this.#indexes.entries())

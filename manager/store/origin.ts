@@ -11,7 +11,10 @@ import type { Store, StoreChange, StoreView, WriteOptions } from './types.js';
 /** Whether all managers support origins and notes. */
 export const supportsOrigins = (view: StoreView): boolean => (view.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL;
 
-/** Returns the same store, whose writes name their author or loop. */
+/**
+ * Wraps the cluster store so that each write records its origin: the user (`author`) or the reconciliation loop that
+ * made it.
+ */
 export function withOrigin(store: Store, getOrigin: () => Pick<WriteOptions, 'author' | 'loop'>): Store {
   return {
     view: store.view,
@@ -25,8 +28,8 @@ export const writeNotes = (store: Pick<Store, 'update'>, ...notes: TimelineNote[
   store.update(() => [], { notes });
 
 /**
- * A restored backup reuses raft indexes, so the timeline's keys begin with an epoch: the time of the cluster's last
- * recovery, or 0.
+ * Returns the epoch with which the keys of timeline entries begin: the time at which the managers were last recovered
+ * from a backup, or 0. A raft index alone would not be a unique key, since indexes are reused after such a recovery.
  */
 export const getTimelineEpoch = (cluster: Cluster | undefined): Millis =>
   cluster?.recovered_at ? parseTime(cluster.recovered_at) : 0;

@@ -1,7 +1,7 @@
 /**
- * Which services publish which ports. Checked when the log is applied: two services that are written at the same time,
- * perhaps by two managers, must not both get the same port of the routing mesh. In host mode, several services may have
- * the same port: the scheduler keeps them apart.
+ * Which services publish which ports. Conflicts are checked when the raft log is applied: two services that are written
+ * at the same time, perhaps by two managers, must not both get the same port of the routing mesh. In host mode, several
+ * services may have the same port: the scheduler keeps them apart.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { PortConfig, Service, ServiceSpec } from '../../proto/types.js';

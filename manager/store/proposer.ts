@@ -4,12 +4,13 @@ import type { RaftNode } from '../../raft/node.js';
 import type { ApplyResult, Proposer } from './types.js';
 
 const RETRY_MS: Millis = 50;
-/** As long as raft itself waits for a leader. */
+/** How long a proposal is retried: as long as raft itself waits for a leader. */
 const RETRY_TIMEOUT_MS: Millis = 4_000;
 
 /**
- * Lets writes of users and nodes survive a change of leadership: proposals that were definitely refused are retried.
- * The leader's own loops decide again instead.
+ * Wraps raft's `propose`, so that writes of users and nodes survive a change of leadership: proposals that were
+ * definitely refused are retried. Writes of the leader's own loops (`asLeader`) are not retried, since those loops
+ * compute their changes again.
  */
 export function createRetryingProposer(raft: Pick<RaftNode<ApplyResult>, 'propose'>, clock: Clock): Proposer {
   return {

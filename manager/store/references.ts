@@ -1,7 +1,7 @@
 /**
- * Which secrets, configs and networks services refer to. Secrets and configs together are called payloads. Checked when
- * the log is applied: a removal and a new reference that were decided at the same time, perhaps by two managers, must
- * not both be stored.
+ * Finds the secrets, configs and networks that services refer to. Secrets and configs together are called payloads. The
+ * cluster store checks these references when it applies a raft log entry. Two managers may decide at the same time to
+ * remove an object and to add a reference to it, and only one of these changes may be stored.
  */
 import { isVariableSecret } from '../../model/variables/names.js';
 import type { Config, Network, Secret, Service, ServiceSpec } from '../../proto/types.js';
@@ -32,8 +32,8 @@ export interface ReferenceLookup {
 export const isPayloadRemoved = ({ spec }: Secret | Config): boolean => spec.name === '';
 
 /**
- * Whether users see the secret or config, and can name it. The secrets that hold a stack's stored variables are
- * internal.
+ * Whether users see the secret or config, and can name it. The secrets in which the cluster keeps the variables of a
+ * stack file are internal.
  */
 export const isPayloadListed = (payload: Secret | Config): boolean =>
   !isPayloadRemoved(payload) && !isVariableSecret(payload);

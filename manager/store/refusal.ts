@@ -1,6 +1,6 @@
 /**
- * Checks whether a transaction may be applied: versions, unique names, references, published ports and routes. The
- * check is deterministic, since every manager runs it over the same log.
+ * Checks whether a transaction may be applied to the cluster store: versions, unique names, references, published ports
+ * and routes. The check is deterministic, since every manager runs it over the same raft log.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { usesMesh } from '../../model/network/needs.js';
@@ -89,6 +89,7 @@ class PendingState implements ReferenceLookup, RouteLookup {
       undefined
     );
   }
+  /** Returns the services that may use this network, secret or config. "Payload" stands for a secret or a config. */
   byReference(kind: ReferencedKind, id: string): Iterable<Service> {
     const { services } = this.#view;
     return this.#mergeWithChanges('service', kind === 'network' ? services.byNetwork(id) : services.byPayload(id));
@@ -113,8 +114,8 @@ class PendingState implements ReferenceLookup, RouteLookup {
       if (object && key.startsWith(`${kind} `)) yield object as ObjectOf[K];
   }
   /**
-   * An "abridged" new task has no spec in the log, and takes that of its service. So it is refused if the service's
-   * spec is not the expected version.
+   * An "abridged" new task has no spec in the raft log, and takes that of its service. So it is refused if the
+   * service's spec is not the expected version.
    */
   #checkSpecVersion(id: string, expected: number): SwarmError | undefined {
     const stored = this.#view.services.get(id)?.spec_version.index;

@@ -1,7 +1,7 @@
 /**
- * Which services have which HTTP routes (host and path). Checked when the log is applied, like ports: two services that
- * are written at the same time must not both get one host and path, nor may one get a route while the other publishes a
- * port that the proxies need.
+ * Detects conflicts between the HTTP routes (host name and URL path) of services. Like ports, routes are checked when a
+ * raft log entry is applied. So two services that are written at the same time cannot both get the same route, and one
+ * cannot get a route while the other publishes a port that the reverse proxies need.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -66,9 +66,9 @@ export function findRouteConflict(
 }
 
 /**
- * Returns ROUTE_RESERVED if a service that a user with the role `deploy` has written gains a route that is reserved, so
- * that the removal of another stack can be undone. The service's `confinement` has that user's stacks, and the reserved
- * routes that the user may take anyway.
+ * Returns ROUTE_RESERVED if a service gains a reserved route, and was written by a user with the restricted role
+ * `deploy`. The routes of a removed stack stay reserved, so that its removal can be undone. The service's `confinement`
+ * has that user's stacks, and the reserved routes that the user may take anyway.
  */
 export function findReservedRoute(
   { spec, confinement }: Service,

@@ -1,6 +1,6 @@
 /**
- * Converts between the tables and an encoded `StoreSnapshot`, a part at a time. Protobuf allows that: concatenated
- * messages decode as one message, with their repeated fields joined.
+ * Converts between the tables of the cluster store and an encoded `StoreSnapshot`, a part of about `CODING_BYTES` at a
+ * time. Protobuf allows that: concatenated messages decode as one message, with their repeated fields joined.
  */
 import { nextTurn } from '../../lib/clock.js';
 import { CODING_BYTES, type Pieces } from '../../lib/pieces.js';
@@ -51,7 +51,7 @@ export async function decodeSnapshot(snapshot: Pieces): Promise<StoreTables> {
     const stored = snapshotCodec.decode(part);
     tables.index ||= stored.index;
     for (const kind of OBJECT_KINDS) {
-      // Only complete objects were ever stored, see proto/objects.ts.
+      // The cast is safe, because only objects with all their fields are ever stored (proto/objects.ts).
       for (const object of stored[getSnapshotField(kind)] as ObjectOf[StoreKind][])
         tables
           .getWritableTable(kind)
@@ -63,8 +63,8 @@ export async function decodeSnapshot(snapshot: Pieces): Promise<StoreTables> {
 }
 
 /**
- * Makes tasks of one version share one spec in memory, as when they were created. A snapshot has a copy in each task,
- * and has the services before the tasks.
+ * Lets the task share its service's spec object if both are equal, to save memory. A snapshot has a separate copy in
+ * each task. The service is already loaded, since a snapshot lists services before tasks.
  */
 function withSharedSpec(task: Task, view: StoreView): Task {
   const service = view.services.get(task.service_id);

@@ -1,4 +1,8 @@
-/** The store's tables that have secondary indexes. */
+/**
+ * The tables of the managers' in-memory cluster state that have secondary indexes. `addIndex` files an object under one
+ * key, and `addMultiIndex` under several. Objects with the key "" are not indexed. The optional second argument says
+ * whether an update leaves the keys unchanged, which saves computing them.
+ */
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
 import { listStableVolumeNames } from '../../model/volume/names.js';
@@ -39,15 +43,15 @@ export class ServiceTable extends NamedTable<Service> {
   byNetwork(networkId: string): Iterable<Service> {
     return this.#byNetwork.get(networkId);
   }
-  /** Returns the services that name the secret or config in their current or previous specification. */
+  /** Returns the services that name the secret or config (a "payload") in their current or previous specification. */
   byPayload(id: string): Iterable<Service> {
     return this.#byPayload.get(id);
   }
-  /** Returns the services with a route for this host in their current or previous specification. */
+  /** Returns the services with an HTTP route for this host name in their current or previous specification. */
   byRouteHost(host: string): Iterable<Service> {
     return this.#byRouteHost.get(host);
   }
-  /** Returns the services whose tasks share the network of the service with this name. */
+  /** Returns the services whose tasks share the network namespace of the service with this name. */
   byNetworkOwner(name: string): Iterable<Service> {
     return this.#byNetworkOwner.get(name);
   }

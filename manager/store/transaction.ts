@@ -16,12 +16,12 @@ import type { StoreChange, StoreView, WriteOptions } from './types.js';
 
 const transactionCodec = getCodec<TransactionInput, Transaction>('Transaction');
 const changeCodec = getCodec<ChangeInput, Change>('Change');
-/** Room for the time and the name of a loop or a user. */
+/** The room that a transaction needs for its `origin`: the time, and the user or control loop that has written it. */
 const ORIGIN_BYTES = 1024;
 
 /**
- * A change as read from the log. Its object has all fields that proto/types.ts promises, since only make*() creates
- * objects. `expandTask` fills in what the log leaves out of a task.
+ * A change as read from the log. Its object is complete, as the types in proto/types.ts require, because all objects
+ * are created by the `make…` functions. The exception is an abridged task, which `expandTask` completes.
  */
 export type LoggedChange = StoreChange & {
   expectedVersion: number;
@@ -35,8 +35,8 @@ export type LoggedChange = StoreChange & {
 /**
  * Returns the bytes to propose. `now` (RFC 3339) becomes the time of the change. `view`: the state from which the
  * changes were decided; what it already contains is left out of the bytes. `timelineInfo`: the author and notes for the
- * cluster's event history. Throws LIMIT_REACHED or RAFT_ENTRY_TOO_LARGE if there are too many. A transaction is never
- * split without its author's knowledge: see `fitTransaction`.
+ * cluster's event history. Throws LIMIT_REACHED or RAFT_ENTRY_TOO_LARGE if the changes do not fit. They are never split
+ * automatically: a caller that can split them uses `fitTransaction`.
  */
 export function encodeTransaction(
   changes: readonly StoreChange[],
@@ -122,7 +122,7 @@ const isWellFormed = ({ object, action, isAbridged }: LoggedChange): boolean =>
 
 /**
  * Returns the task of a change, with everything that the log leaves out. Must be called before the change is written,
- * and only if nothing refuses it.
+ * and only if the transaction has no conflict.
  */
 export function expandTask({ action, object, isAbridged }: LoggedChange & { object: Task }, view: StoreView): Task {
   if (!isAbridged) return object;
@@ -179,9 +179,10 @@ const collectServiceIds = (changes: readonly StoreChange[]): Set<string> =>
   new Set(changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.id] : [])));
 
 /**
- * Leaves out the specification of a revision that is written after its service, since an entry has room for only two
- * large specifications. A new revision then has that of the service, and a stored one keeps its own. A new revision of
- * the service's new spec has the `spec_version` 0, which the store fills in.
+ * Leaves out a revision's specification if the same transaction writes its service, since a raft entry has room for
+ * only two large specifications. When the log is applied, a new revision takes the service's specification, and an
+ * updated revision keeps the one that it has. So a new revision can be abridged only if it is of the service's new
+ * specification. Its `spec_version` is then 0, which the store fills in.
  */
 function abridgeRevision(
   change: StoreChange,

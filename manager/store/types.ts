@@ -1,3 +1,7 @@
+/**
+ * The interface of the cluster store: the raft-replicated database of nodes, services, tasks and all other objects,
+ * which each manager holds in memory.
+ */
 import type { Cancel } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
 import type { TimelineNote, TimelineEntry } from '../../model/timeline/types.js';
@@ -28,7 +32,10 @@ export type StoreEvent = {
 
 export type EventOf<K extends StoreKind> = Extract<StoreEvent, { kind: K }>;
 
-/** One applied transaction, in log order. A restored snapshot of another manager arrives as `reset` without events. */
+/**
+ * One applied transaction, in log order. If the whole store was replaced by a raft snapshot from another manager,
+ * `reset` is set and there are no events.
+ */
 export interface Commit {
   index: number;
   events: readonly StoreEvent[];
@@ -47,7 +54,10 @@ export interface WriteOptions {
   author?: string;
   /** The name of the leader's loop that made the write. */
   loop?: string;
-  /** Facts that no change shows. They are committed with the changes, and also if there are none. */
+  /**
+   * Timeline entries that cannot be derived from the changes. They are committed with the changes, and also if there
+   * are none.
+   */
   notes?: readonly TimelineNote[];
 }
 

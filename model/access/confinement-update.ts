@@ -1,8 +1,8 @@
 /**
- * Decides whether a service stays confined when an administrator or the leader changes it. A service is confined if a
- * user with the limited role `deploy` has deployed it: nodes then enforce that role's rules on its tasks. After someone
- * else's change, the service still has that user's program and mounts, so only what the change adds is exempt from the
- * rules.
+ * Decides whether a service stays confined when an administrator or the leader changes it. A service is "confined" if a
+ * user with the limited role `deploy` has deployed it: nodes then enforce that role's restrictions on its tasks. After
+ * an administrator's change, the service still runs that user's program with that user's mounts. So the restrictions
+ * stay, and only what the change adds is exempt from them.
  */
 import type { Confinement, Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
 import { isSameVersion } from '../revision/version.js';

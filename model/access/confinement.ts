@@ -1,8 +1,8 @@
 /**
  * The rules that confine users with the limited role `deploy` to their own stacks: their specifications may contain
  * nothing that reaches a node's host or another stack. Every field of a specification has a rule, so the compiler
- * demands a decision for each new field. A rule returns what is always forbidden, and the resources whose owner the
- * caller must still check.
+ * demands a decision for each new field. A rule returns two kinds of findings: violations, which are always forbidden,
+ * and uses of resources, for which the caller must still check who owns them.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
@@ -99,7 +99,7 @@ const CONTAINER_RULES: FieldRules<ContainerSpec> = {
   pull_options: allowAny,
   never_pull: allowAny,
   variables: allowAny, // no service may refer to another stack's variables
-  project_mounts: allowAny, // the stack's own files; their volumes are checked in `mounts`
+  project_mounts: allowAny, // files uploaded with this stack; their volumes are in `mounts`
 
   labels: (labels) => checkLabels(labels),
   mounts: (mounts, { name }) => mounts.flatMap((mount) => checkMount(mount, name)),
@@ -186,7 +186,8 @@ const SERVICE_RULES: FieldRules<ServiceSpec> = {
         ]
       : [],
   task_template: (template, spec) => applyRules(TASK_RULES, template, spec),
-  // Host names are checked against the store instead, because only new routes must avoid other stacks' hosts.
+  // Only the secrets of routes are listed. Their host names are checked elsewhere, against the cluster store, because
+  // only new routes must avoid the hosts of other stacks.
   routes: (routes) => routes.flatMap(listRouteSecrets).map(toSecretUse),
   endpoint_spec: (endpoint) => endpoint?.ports.flatMap(checkPort) ?? [],
   volumes: (policies, { name }) => policies.flatMap((policy) => checkVolumePolicy(policy, name)),

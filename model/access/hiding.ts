@@ -1,6 +1,7 @@
 /**
  * Hides the values in which people put passwords: environment variables, commands, labels, driver options, and the data
- * of configs. Keys stay visible. Users with the roles `view` and `deploy` see these values only in their own stacks.
+ * of configs. Keys stay visible. Users with the restricted roles `view` and `deploy` see these values only in their own
+ * stacks.
  */
 import type {
   BackupPolicy,
@@ -65,7 +66,8 @@ function hideContainerValues(spec: ContainerSpec, hide: ValueHider): ContainerSp
       variable.replace(/^([^=]*)=(.*)/s, (_, name: string, value: string) => `${name}=${hide(`env.${name}`, value)}`),
     ),
     healthcheck: check && { ...check, test: [...check.test.slice(0, 1), ...words('test', check.test.slice(1))] },
-    // The digest of a short file would confirm a guess of its content.
+    // `project_mounts` are the local files that a deploy has uploaded. Their digests are hidden, since the digest of a
+    // short file would confirm a guess of its content.
     project_mounts: spec.project_mounts.map((mount) => ({
       ...mount,
       digest: mount.digest && hide(`files.${mount.path}`, mount.digest),

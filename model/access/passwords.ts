@@ -48,8 +48,8 @@ export function maskPasswords(input: string): string {
 }
 
 /**
- * Masks a value, or the passwords within it, unless even the lowest role (`view`) may see the key's value. `key`: a
- * stack file key, or the name of a variable or label.
+ * Masks a value, or the passwords within it, unless the key is one whose value all users may see, even those with the
+ * lowest role (`view`). `key`: a stack file key, or the name of a variable or label.
  */
 export function maskValue(key: string, value: string): string {
   if (canSeeValue('view', key)) return value;

@@ -1,13 +1,13 @@
-/** Role checks for a holder: the user or machine that has been granted access under a name and a role. */
+/**
+ * Role checks for the API. A "grant" is the stored record that gives a user or a machine access, and its "holder" is
+ * that user or machine, with a name and a role (`view`, `deploy` or `admin`).
+ */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { roleIncludes, type Role } from '../../lib/roles.js';
 import type { Caller, GrantHolder } from '../../proto/rpc/caller.js';
 import type { Grant } from '../../proto/types.js';
 
-/**
- * Translates the legacy role name "operate", which the web UI of 0.5.0 and 0.6.0 stored for `admin`. A grant is the
- * stored record of a holder's access.
- */
+/** Translates the legacy role name "operate", which the web UI of 0.5.0 and 0.6.0 stored for `admin`. */
 export const normalizeRole = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);
 
 export const toHolder = ({ id, name, role, stacks, shared }: Grant): GrantHolder => ({

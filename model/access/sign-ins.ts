@@ -9,7 +9,10 @@ import type { GrantHolder } from '../../proto/rpc/caller.js';
 export interface SignInService {
   /** Exchanges a link's token for the browser's token. Throws SIGN_IN_REFUSED. */
   redeem(linkToken: string): Promise<string>;
-  /** Returns the user who is signed in with this token. Throws SIGN_IN_REFUSED. */
+  /**
+   * Returns the user who is signed in with this token: the holder of a grant, which is a name with a role and an
+   * expiry. Throws SIGN_IN_REFUSED.
+   */
   find(token: string): Promise<GrantHolder>;
   /** Signs the user out. */
   end(id: string): Promise<void>;

@@ -2,8 +2,9 @@
  * The minimum role for each API call. In ascending order, the roles are `view`, `deploy` and `admin`. The CLI, the
  * Docker API and the web UI all go through these calls.
  *
- * Responses to roles below `admin` hide the values in which people put passwords (hiding.ts). The role `deploy` can
- * change only its own stacks, and only while their services cannot reach beyond these stacks (confinement.ts).
+ * Responses to roles below `admin` hide the values in which people put passwords (hiding.ts). A user with the role
+ * `deploy` can change only their own stacks, and only if the services of these stacks have no access to anything
+ * outside them (confinement.ts).
  */
 import type { LocalNodeHandlers } from '../../proto/gen/swarm/v1/LocalNode.js';
 import type { Role } from '../../proto/rpc/caller.js';

@@ -9,7 +9,7 @@ import type { Role } from '../../proto/rpc/caller.js';
 export const HIDDEN = '(hidden)';
 
 /**
- * The stack file keys (see model/words) whose values every role may see. `*` matches one name. All other keys are
+ * The stack file keys (see model/words) whose values every user role may see. `*` matches one name. All other keys are
  * hidden, including any that is added later. Environment variables, commands, labels and driver options are left out on
  * purpose: people put passwords there.
  */
@@ -75,7 +75,10 @@ export function hideDifferenceValues<Difference extends KeyChange>(
   );
 }
 
-/** Call this before the entry is formatted: the formatted text quotes the command that a user has run in a task. */
+/**
+ * Hides what only an administrator may see in a timeline entry. `facts` are the entry's details. Call this before the
+ * entry is formatted: the formatted text quotes the command that a user has run in a task.
+ */
 export function hideEntryValues<Entry extends TimelineEntry>(entry: Entry): Entry {
   const facts = Object.fromEntries(Object.entries(entry.facts).filter(([key]) => key !== 'command'));
   return { ...entry, facts, event: null, differences: hideDifferenceValues('view', entry.differences) };

@@ -30,9 +30,10 @@ export const listVolumeSources = ({ task_template }: ServiceSpec): string[] =>
   task_template.container_spec.mounts.flatMap(({ type, source }) => (type === 'volume' && source ? source : []));
 
 /**
- * Returns the volume sources that the service may keep, whichever stack created them: an administrator has mounted
- * them, or a user with the role `deploy` did so before the cluster checked the owners of volumes (feature level 21). A
- * confinement from that time has an empty `stacks`, the list of the user's stacks.
+ * Returns the volume sources that the service may keep mounting, whichever stack created them. These are the volumes
+ * that an administrator has added to it, and those that a user with the role `deploy` added before the cluster checked
+ * the owners of volumes (feature level 21). A service's `confinement` records its restrictions, and lists the deploying
+ * user's `stacks`. In a confinement from before that level, `stacks` is empty.
  */
 export function listInheritedVolumes(stored: Service | undefined): string[] {
   if (!stored) return [];

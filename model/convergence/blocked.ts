@@ -77,10 +77,11 @@ function failDependentsOfStopped(
 }
 
 /**
- * Fails the services that are in a crash loop, but only once there is nothing else to wait for: a service that is still
- * starting may be what the crashing tasks need. The user may just have removed the cause, so a new attempt must have
- * failed since the wait began. The next attempt comes within a minute. A service that lacks a host path fails at the
- * same point, since another service may create the path.
+ * Fails the services that are in a crash loop, or whose bind mount has no source on the host. That happens only once no
+ * other service is still starting, since such a service may be what the crashing tasks need, or may create the source.
+ *
+ * A crash loop only counts if a new task was created since the wait began, because the user may just have removed the
+ * cause. The next such attempt comes within a minute.
  */
 export function failStuckServices(
   observed: ObservedState,
@@ -139,7 +140,7 @@ function listAwaitedDependencies(observed: ObservedState, { id, spec, update_sta
     awaitedMember && isMemberBroken(awaitedMember) && awaitedMember.service !== spec.name
       ? [awaitedMember.service]
       : [];
-  // After a user has stopped the services and starts them again, tasks also wait for the dependencies of the jobs that
-  // they depend on.
+  // `awaited_services` may name more than the direct dependencies: when stopped services are started again, a task also
+  // waits for the dependencies of the jobs that it depends on.
   return [...new Set([...direct, ...brokenPeers, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
 }

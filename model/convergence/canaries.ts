@@ -1,6 +1,7 @@
 /**
- * The progress of a service whose canaries (tasks of the new version that run beside the old tasks) are not promoted
- * yet.
+ * Computes the progress that a command shows while it waits for a service with canaries: tasks of the new version that
+ * run beside the old tasks until they are promoted. In the resulting verdict, `pause` explains a deliberate wait, and
+ * `loop` describes a crash loop.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -24,6 +25,7 @@ import { findRollbackScope } from './paused.js';
  */
 export function assessCanaries(service: Service, tasks: readonly Task[], isSynced: boolean): ConvergenceVerdict {
   const replicas = service.spec.mode.replicated?.replicas ?? 0;
+  /** The number of canaries. If the spec sets none (0), every replica gets one. */
   const wanted = Math.min(service.spec.canary?.tasks || replicas, replicas);
   const canaries = pickBestPerSlot(tasks.filter((task) => task.canary));
   const stableTasks = pickBestPerSlot(tasks.filter((task) => !task.canary));

@@ -47,8 +47,8 @@ export interface ConvergenceReport {
   /** In the order of `serviceIds`. */
   verdicts: ConvergenceVerdict[];
   /**
-   * Set once nothing is left to wait for: how long the state must stay stable, because a task may exit right after its
-   * start.
+   * Set once nothing is left to wait for: how long the state must still stay stable before the wait ends, because a
+   * task may exit right after its start.
    */
   holdMs: Millis | undefined;
   /** Evaluate again after this time, because a verdict may then change without any event. */
@@ -61,6 +61,10 @@ export class ConvergenceChecker {
   readonly #options: ConvergenceOptions;
   readonly #stability: StabilityTimer;
   readonly #crashes: CrashTracker;
+  /**
+   * Tracks tasks that wait because the host path of a bind mount is missing, or because starting would put their data
+   * at risk.
+   */
   readonly #pathWaits: PathWaitTracker;
   /**
    * The verdicts of services that have failed too often, by id. They are final, even if the next attempt runs for a
@@ -75,7 +79,10 @@ export class ConvergenceChecker {
     this.#pathWaits = new PathWaitTracker(clock);
   }
 
-  /** Must be called with every observed state. */
+  /**
+   * Returns a verdict for each service. Must be called with every observed state. In a verdict, `pause` is a text that
+   * explains a deliberate delay, and `loop` describes a crash loop.
+   */
   evaluate(observed: ObservedState): ConvergenceReport {
     const { serviceIds } = this.#options;
     this.#stability.observe(observed);
@@ -92,7 +99,7 @@ export class ConvergenceChecker {
     const recheckDelays = assessments.flatMap(({ againMs }) => againMs ?? []);
     if (verdicts.some(({ phase }) => phase === 'waiting'))
       return { verdicts, holdMs: undefined, ...(recheckDelays.length > 0 && { againMs: Math.min(...recheckDelays) }) };
-    // A job (which has `active`) stays complete, so it needs no time to prove stable.
+    // Only the verdict of a job has `active`. A completed job stays complete, so it needs no time to prove stable.
     const hasLongRunningTasks = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
     const monitorTimes = verdicts.some(({ phase }) => phase === 'failed')
       ? []

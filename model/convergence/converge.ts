@@ -1,7 +1,7 @@
 /**
  * Decides whether a service has reached its desired state. A service has converged when every desired task runs the
  * current specification, no other task of the service runs, and no update is in progress. The caller checks that the
- * verdict stays stable for a moment.
+ * verdict stays stable for a short time.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { isUpdateOnlyMonitoring } from '../service/update-state.js';
@@ -49,6 +49,7 @@ export function evaluateConvergence(
   const tasks = [...(observed.tasks.get(serviceId)?.values() ?? [])].filter((task) => !task.prepared_ahead);
   const reachable = tasks.filter((task) => isFinished(task) || !isOnDownNode(observed, task));
   if (isInCanaryTrial(service)) return assessCanaries(service, reachable, observed.synced);
+  /** For each slot whose task waits for a volume, the reason. */
   const volumeWaits = collectVolumeWaits(tasks);
   const bySlot = summarizeSlots(service, reachable, observed.nodes);
   const slots = listDesiredSlots(service, reachable, bySlot);
@@ -76,7 +77,7 @@ export function evaluateConvergence(
   };
   const mayEndEarly =
     endsEarly && [...bySlot.values()].every(({ best }) => best.quick_checks !== 'never') && running === slots.length;
-  /** Describes a delay that the update's own settings cause, for progress output. */
+  /** Describes, as the verdict's `pause`, a delay that the update's own settings cause, for progress output. */
   const pause =
     update.busy && !mayEndEarly
       ? describeUpdateDelay(
@@ -140,7 +141,7 @@ interface SlotState {
   best: Task;
   running: boolean;
   err: string;
-  /** The message for the user, if the slot is in a crash loop. */
+  /** The message for the user if the slot is in a crash loop. */
   loop: string | undefined;
 }
 
@@ -193,7 +194,7 @@ const isEarlierAttempt = (service: Service, task: Task, tasks: readonly Task[], 
 
 /**
  * Whether a slot will stay empty, because its task has exited and the restart policy does not restart it, or because a
- * replacement would fail in the same way (`final`).
+ * replacement would fail in the same way (the task's status is marked `final`).
  */
 function hasGivenUp({ best }: SlotState): boolean {
   const { state } = best.status;

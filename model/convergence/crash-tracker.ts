@@ -39,7 +39,10 @@ export class CrashTracker {
     this.#clock = clock;
   }
 
-  /** Must be called with every observed state. */
+  /**
+   * Must be called each time the cluster's state was fetched. Ignores tasks that were already running or terminated
+   * when the wait began (`initialTaskStates`).
+   */
   observe(observed: ObservedState, tasks: Iterable<Task>): void {
     for (const task of tasks) {
       const { id, status } = task;
@@ -55,7 +58,7 @@ export class CrashTracker {
   /** Returns a message if a slot of the service has failed too often, and is currently down again. */
   findCrashLoop(service: Service, tasks: readonly Task[]): string | undefined {
     const { max_attempts = 0, window = 0 } = service.spec.task_template.restart_policy ?? {};
-    if (max_attempts > 0 && !window) return undefined; // the user has set the number of attempts
+    if (max_attempts > 0 && !window) return undefined; // the restart policy limits the attempts itself
     const hasRunSince = (failed: Task): boolean =>
       tasks.some((task) => getSlotKey(task) === getSlotKey(failed) && task.running_since > failed.updated_at);
     for (const task of this.#neverHealthy.values()) {
@@ -109,8 +112,8 @@ export class CrashTracker {
 const computeUptime = ({ running_since, updated_at }: Task): Millis => parseTime(updated_at) - parseTime(running_since);
 
 /**
- * A new service has no update that monitors its tasks. So the wait monitors them, if `update_config.monitor` exceeds
- * the default.
+ * Returns how long the tasks of a new service must run, or 0. A new service has no update that would monitor its tasks.
+ * So the waiting command monitors them, if `update_config.monitor` exceeds the default.
  */
 function getInitialMonitorMs({ spec, previous_spec, update_status }: Service): Millis {
   const monitor = spec.update_config?.monitor ?? 0;

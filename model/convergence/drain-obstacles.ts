@@ -1,6 +1,6 @@
 /**
- * Finds what blocks the drain of a node: tells a task whose move needs a user's action from a task whose move only
- * takes time.
+ * Finds what blocks the drain of a node. It distinguishes tasks that cannot move until a user acts from tasks whose
+ * move only takes time.
  */
 import type { Node, Task } from '../../proto/types.js';
 import { describeMemberWait, findMemberWait, isMemberBroken } from '../disruption/member-wait.js';
@@ -25,8 +25,8 @@ export const isReplacedByDrain = (task: Task): boolean =>
   task.slot > 0 && !task.job_iteration && !task.run && !task.canary && !task.owner_task;
 
 /**
- * Returns the newest task in the slot of `task`, which may be `task` itself. On a tie, the desired task wins. Skips
- * tasks that an update has created before the slot's turn (`prepared_ahead`).
+ * Returns the newest task in the slot of `task`, which may be `task` itself. On a tie, the task that is desired to run
+ * wins. Skips tasks that a rolling update has created in advance, before it reached the slot (`prepared_ahead`).
  */
 export function findNewestSlotTask(task: Task, tasks: readonly Task[]): Task | undefined {
   return tasks

@@ -48,6 +48,10 @@ export class DrainMonitor {
     // With a deadline, the user has accepted that tasks stop without a replacement.
     if (node.spec.drain_deadline !== '')
       return remaining.length === 0 ? { is: 'done' } : { is: 'moving', unreplaced: [] };
+    /**
+     * The tasks that have left the node without a stable replacement. These are copies from before the drain, so their
+     * desired state is corrected to `shutdown`.
+     */
     const unreplaced = [...this.#initiallyServing]
       .filter(([name, task]) => !remainingNames.has(name) && !this.#isReplaced(task, tasks, now))
       .map(([, task]): Task => ({ ...task, desired_state: 'shutdown' }));
@@ -82,7 +86,8 @@ export class DrainMonitor {
     if (!replacement || replacement.desired_state === 'remove') return true;
     if (!isDesiredToRun(replacement)) return !hasFailed(replacement);
     if (!isTaskUp(replacement)) return false;
-    // If both tasks ran side by side, the managers have already monitored the replacement.
+    // If the old task was still updated after its replacement began to run, both ran side by side. The managers have
+    // then already monitored the replacement before they stopped the old task.
     if (tasks.some(({ id, updated_at }) => id === task.id && updated_at > replacement.running_since)) return true;
     const since = this.#upSince.get(replacement.id) ?? now;
     this.#upSince.set(replacement.id, since);

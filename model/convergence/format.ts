@@ -1,10 +1,11 @@
-/** Formats the progress of a service for users. */
+/** Formats for users how far a service has come toward its desired state, as during a deploy. */
 import { listSlotErrors } from './converge.js';
 import type { ConvergenceVerdict } from './observed.js';
 
 /**
- * Returns a summary such as "2 out of 3 tasks". `active` is set only for a job, `isSkipped` for a job that a rollback
- * has restored without running it, and `ofCanaries` if the numbers count canary tasks.
+ * Returns a summary such as "2 out of 3 tasks". `active` is set only for a job, and `running` then counts its completed
+ * tasks. `scheduleNote` is set for a job that waits for its cron schedule, `isSkipped` for a job that a rollback has
+ * restored without running it, and `ofCanaries` if the numbers count canary tasks.
  */
 export function formatProgressSummary(
   { running, wanted, rollingBack, active, scheduleNote, isSkipped, ofCanaries, stopped }: ConvergenceVerdict,

@@ -1,8 +1,9 @@
 /**
- * The progress of a job's current run. The run is complete when each slot of a replicated job, or each node where a
- * global job was started, has a completed task. Tasks of earlier runs do not count. A run is identified by its
- * `job_iteration`: the version of the specification at which it began. `run_skipped` marks a job that a rollback has
- * restored, and that does not run again.
+ * Computes the progress of a job's current run (execution), for a client that waits for the job. `observed` is the
+ * client's copy of the tasks and nodes, which is complete once it is `synced`. The run is complete when each slot of a
+ * replicated job, or each node where a global job was started, has a completed task. Tasks of earlier runs do not
+ * count. A run is identified by its `job_iteration`: the version of the specification at which it began. `run_skipped`
+ * marks a job that a rollback has restored, and that does not run again.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { describeNextRun } from '../service/schedule.js';

@@ -116,7 +116,8 @@ export function isServiceGone(observed: ObservedState, serviceId: string): boole
 }
 
 /**
- * A task on a node that is down keeps its last known state, so it must not delay a wait. Docker counts the same way.
+ * Whether the task's node is down. Such a task keeps its last known state, so a command must not wait for it. Docker
+ * counts the same way. Returns false if no nodes are observed.
  */
 export function isOnDownNode(observed: ObservedState, task: Task): boolean {
   return (

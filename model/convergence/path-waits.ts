@@ -1,6 +1,7 @@
 /**
- * Tracks tasks that wait because the source of a bind mount is missing, or because starting would put their data at
- * risk. Only a user can end such a wait, so commands give up after a grace period.
+ * Tracks tasks that wait because a host path (the source of a bind mount) is missing, or because starting would put
+ * their data at risk. Only a user can end such a wait, so CLI commands that wait for these tasks give up after a grace
+ * period.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -10,7 +11,10 @@ import { isDesiredToRun } from '../task/state.js';
 
 export interface PathWait {
   err: string;
-  /** The rest of the grace period. The user may just have created the path, and the leader must ask the nodes first. */
+  /**
+   * The rest of the grace period. That period is needed because the user may just have created the host path, which the
+   * leader notices only when it next asks the nodes.
+   */
   leftMs: Millis;
 }
 
@@ -23,7 +27,10 @@ export class PathWaitTracker {
     this.#clock = clock;
   }
 
-  /** Returns the longest wait among the tasks of a service. Must be called with every observed state. */
+  /**
+   * Returns the longest wait among the tasks of a service. Must be called each time the tasks are observed, since it
+   * records when each wait began.
+   */
   findLongestWait(tasks: readonly Task[]): PathWait | undefined {
     const now = this.#clock.monotonic();
     const waits = tasks.flatMap((task) => {

@@ -1,4 +1,4 @@
-/** Tells users what they can do about a paused update. */
+/** Tells users what they can do about a rolling update that has been paused because its new tasks failed. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, Task } from '../../proto/types.js';
 import { adviseOnPullFailure } from '../image/pull-failure.js';
@@ -40,13 +40,13 @@ export function describeNextSteps(service: Service, toRevision?: number): string
   const { spec, update_status: status } = service;
   const { name, labels } = spec;
   if (status?.state !== 'paused' && status?.state !== 'rollback_paused') return undefined;
-  // A task that never started has no logs, but it has an error.
+  // Suggests both commands, since a task that never started has no logs, but has an error in "service ps".
   const diagnosis = `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
   const canRollbackHelp = status.state === 'paused' && getUpdateReason(status) !== 'previous_failed_too';
   const rollback = canRollbackHelp ? adviseOnRollback(service, toRevision) : undefined;
   const stack = labels[STACK_LABEL];
   if (stack !== undefined) {
-    // The next deploy would undo a change by "service update".
+    // For a stack's service, this does not suggest "service update", since the next deploy would undo that change.
     const advice = `${diagnosis}. Then correct the stack file and deploy stack ${stack} again`;
     return rollback ? `${advice}, or use ${rollback}` : advice;
   }
@@ -55,7 +55,7 @@ export function describeNextSteps(service: Service, toRevision?: number): string
 
 /**
  * Like `describeNextSteps`, but adds what the tasks reveal about the cause: a failed image pull, or a new task that
- * failed while the old task of its slot still ran.
+ * failed while the old task of its slot was still running.
  */
 export function adviseOnPausedUpdate(
   service: Service,

@@ -1,7 +1,8 @@
 /**
- * Decides how long services must stay in their desired state before a command reports success. A busy machine reports a
- * container's exit late, so a container that exits immediately seems to run for a while. The time counts from the last
- * change of a task, so it has already elapsed after an update that monitored its tasks.
+ * Decides how long services must stay in their desired state before a command reports success. Some wait is needed
+ * because a busy machine reports a container's exit late, so a container that exits immediately seems to run for a
+ * while. The wait counts from the last change of a task. So after an update that has already monitored its tasks,
+ * nothing is left of it.
  */
 import type { Clock } from '../../lib/clock.js';
 import type { ObservedState } from './observed.js';
@@ -9,8 +10,8 @@ import type { ObservedState } from './observed.js';
 /** The minimum time. It also applies to a terminal state, because events may still be in flight. */
 export const MIN_STABLE_MS = 500;
 /**
- * The time grows with the slowest start, up to this limit: starts are also slow for other reasons, such as health
- * checks.
+ * The wait is as long as the slowest task start, since slow starts indicate a busy machine. It is capped at this limit,
+ * because starts can also be slow for other reasons, such as health checks.
  */
 const MAX_STABLE_MS = 2_000;
 /** The time after a failure, since a task that has just failed may fail again. */
@@ -58,7 +59,7 @@ export class StabilityTimer {
         status.state === 'running' && status.unconfirmed && !this.#acceptsEarlyChecks ? 'starting' : status.state;
       if (state !== 'shutdown') recordValue(id, state);
       const since = this.#startingSince.get(id);
-      // An agent reports `starting` late or never, if the start is quick.
+      // If a start is quick, an agent reports `starting` late or never. So the states before it count as starting too.
       const mayBeStarting = desired_state === 'running' && (state === 'assigned' || state === 'ready');
       if (state === 'starting' || mayBeStarting) this.#startingSince.set(id, since ?? now);
       else if (since !== undefined) {

@@ -6,9 +6,9 @@ import { evaluateConvergence } from './converge.js';
 import type { ObservedState, ConvergenceVerdict } from './observed.js';
 
 /**
- * `before`: the service before the start. If the start begins or resumes an update, that update must succeed. But if
- * the last update had ended, or was waiting for other services, the start is done as soon as all slots run, in any
- * version.
+ * `before` is the service before the start. If the start begins or resumes an update, that update must succeed. But if
+ * the last update had ended, or was waiting for other services, the start is done as soon as all replicas run, in any
+ * version. A service with canaries first waits for its regular tasks.
  */
 export function assessStart(observed: ObservedState, before: Service): ConvergenceVerdict {
   const service = observed.services.get(before.id);

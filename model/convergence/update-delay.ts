@@ -8,8 +8,9 @@ import { computeMonitorPeriods } from '../service/monitor.js';
 const MIN_REPORTED_DELAY: Nanos = 10e9;
 
 /**
- * Describes the configured delay or monitoring period during which an update starts no task. `slots`: for each slot,
- * whether the task of the new version runs, or undefined if there is no such task yet.
+ * Describes the configured delay or monitoring period during which an update starts no task. `slots` has one value for
+ * each slot: true if its task of the new version runs, false if that task is not running yet, and undefined if there is
+ * no such task yet. While any is false, the update waits for that task, so there is no delay to describe.
  */
 export function describeUpdateDelay(
   { spec, update_status: status }: Service,

@@ -1,7 +1,8 @@
 /**
- * Finds mounts that would give a service older data than it last wrote, e.g. a volume that it stopped using earlier.
- * The evidence is the write records: each node records on its own disk which service has run there with which writable
- * directory. So the evidence survives the loss of the managers' state.
+ * Finds mounts that would give a service older data than it last wrote, e.g. a volume that it stopped using earlier. A
+ * "directory" is a volume or a host folder, and a `target` is its mount path in the container. The evidence is the
+ * write records: each node records on its own disk which service has run there with which writable directory. So the
+ * evidence survives the loss of the managers' state.
  *
  * A project folder is a folder beside the user's stack file. A deploy can replace its bind mount with a volume that
  * starts as a copy of the folder: a project volume, whose records have `is_project_folder`.
@@ -50,8 +51,9 @@ export interface OlderDataMount {
 }
 
 /**
- * Returns the mounts that get write records. A source that contains the slot counts as one directory for all slots. The
- * cluster's own services (PostgreSQL standbys and WAL receivers) get no records.
+ * Returns the mounts that get write records. A mount source with the slot number in its name counts as one directory
+ * for all slots, and is taken as written (`named`), without resolving driver options. The cluster's own services
+ * (PostgreSQL standbys and WAL receivers) get no records.
  */
 export function listTrackedMounts(task: MountingTask): DirectoryMount[] {
   if (isStandby(task.service_labels) || isWalReceiver(task.service_labels)) return [];
@@ -183,8 +185,8 @@ const getLastWrite = ({ in_use, last_write }: WriteRecord): Millis =>
 export const compareByTime = (a: WriteRecord, b: WriteRecord): number => getLastWrite(a) - getLastWrite(b);
 
 /**
- * The epoch (a time in milliseconds, which rises when a service gets other directories) orders one service's records
- * despite clock skew.
+ * Orders one service's records despite clock skew between nodes. The epoch is a time in milliseconds, which the
+ * managers raise when a service gets other directories.
  */
 const compareByEpoch = (a: WriteRecord, b: WriteRecord): number => a.epoch - b.epoch || compareByTime(a, b);
 
@@ -214,8 +216,8 @@ export function describeOlderData({ service, directory, older, newer }: OlderDat
 }
 
 /**
- * Returns how to keep the newer data in a project folder that also has a volume. The stack file cannot express that,
- * because a deploy prefers the volume.
+ * Returns advice for a project folder that has newer data than its project volume. The user cannot keep the folder by
+ * editing the stack file, because a deploy prefers the volume.
  */
 export function adviseOnProjectVolume({ older, newer }: OlderDataMount): string[] {
   if (!older?.is_project_folder || !isHostFolder(newer) || older.node === '') return [];

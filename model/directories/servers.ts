@@ -22,7 +22,10 @@ export interface ServerKind {
   role?: { flag: string; dataPath: string };
   /** Matches the environment variables with which the server's images, and derived images, initialize a database. */
   setup?: RegExp;
-  /** The server often runs without persistence, so several instances on one directory may have worked so far. */
+  /**
+   * The server often runs without persistence, so a user may have run several instances on one directory without
+   * noticing a problem.
+   */
   mayBeCache?: true;
 }
 
@@ -109,7 +112,7 @@ export interface DatabaseServer {
 
 const CLIENT_VARIABLE = /^(PGHOST|(POSTGRES|MYSQL|MARIADB|MONGO|DB)_HOST)=/;
 
-/** Returns undefined if the container runs an unknown program, or a client from a server's image. */
+/** Returns undefined if the container runs an unknown program, or a client or Redis Sentinel from a server's image. */
 export function recognizeServer({ image, words, env }: ContainerInvocation): DatabaseServer | undefined {
   const commands = splitCommands(words).filter(({ length }) => length > 0);
   const programs = commands.map(findProgram);
@@ -135,7 +138,8 @@ export function recognizeServer({ image, words, env }: ContainerInvocation): Dat
 }
 
 /**
- * The data folders below a server's home. Other folders there hold archives, dumps or keys, which servers may share.
+ * Matches the paths of data folders, relative to a server's default data path (its home). Other folders there hold
+ * archives, dumps or keys, which servers may share.
  */
 const DATA_FOLDER = /^((data|pgdata|\d+)(\/(data|pgdata|docker|main))?)?$/;
 

@@ -140,6 +140,10 @@ function classifyOverlap(
   return verdict === 'server' ? 'unknown' : 'shared';
 }
 
+/**
+ * Classifies two workloads that run the same kind of database server. The verdict is only `copy` if the kind was
+ * guessed and their images differ, or if that kind of server may be used as a mere cache.
+ */
 function classifyServerOverlap(
   [own, a]: MountedWorkload,
   [other, b]: MountedWorkload,
@@ -151,6 +155,10 @@ function classifyServerOverlap(
   return isGuess || own.server?.kind.mayBeCache ? 'copy' : 'server';
 }
 
+/**
+ * Classifies two workloads that are not the same recognized database server, by comparing their images, commands and
+ * mounts.
+ */
 function classifyProgramOverlap(
   [own, a]: MountedWorkload,
   [other, b]: MountedWorkload,
@@ -229,8 +237,8 @@ function holdsState([own, { directory, target }]: MountedWorkload, other: Worklo
 }
 
 /**
- * Whether the cluster must keep the two workloads apart. The verdict `copy` is a guess that could stop a working setup,
- * so it counts only if the cluster has enabled it, with `swarm update --defaults`.
+ * Whether the cluster must keep the two workloads apart. The verdict `copy` is a guess that could stop a working setup.
+ * So it counts only if the cluster has opted in to the newer default behavior, with `swarm update --defaults`.
  */
 export const isConflict = ({ verdict }: MountOverlap, cluster: Cluster | undefined): boolean =>
   verdict === 'server' ||

@@ -31,7 +31,10 @@ export interface QuorumMember {
   /** The task that serves, or else the newest desired task. */
   task: Task | undefined;
   state: 'available' | MemberWait['state'];
-  /** When the member becomes available, if it only needs to finish its warm-up time. */
+  /**
+   * When the member becomes available, if it only needs to finish its warm-up: the time for which a new task must have
+   * run before it counts as available.
+   */
   availableAt?: Millis;
 }
 
@@ -131,7 +134,8 @@ function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly 
   if (task.status.unheard) return { state: 'starting' };
   const warmUpMs = hasHealthOrReadyCheck(task.spec) ? limits.member_checked_ms : limits.member_unchecked_ms;
   const age = now - parseTime(task.running_since);
-  // A start time far in the future means that the clock was set back.
+  // `Math.abs`: a start time far in the future means that the clock was set back, and the member then counts as warmed
+  // up.
   if (!(Math.abs(age) < warmUpMs)) return { state: 'available' };
   return { state: task.crashes > 0 ? 'not_ready' : 'starting', availableAt: now + warmUpMs - age };
 }

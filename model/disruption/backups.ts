@@ -17,7 +17,7 @@ export interface StoppingBackup {
    * volumes are backed up in turn.
    */
   stopsAll: boolean;
-  /** Whether the volume is part of a backup set: the backup of a whole stack at one moment. */
+  /** Whether the volume is backed up together with its whole stack (such a backup is called a "backup set"). */
   isOfSet: boolean;
 }
 

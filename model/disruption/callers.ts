@@ -13,8 +13,8 @@ function probesPort({ task_template: { ready, container_spec: container } }: Ser
 }
 
 /**
- * Whether `caller` mentions `service` as a host in its settings, or depends on `service`, and `service` listens on a
- * port.
+ * Whether `caller` seems to call `service`. Either `caller` mentions it as a host in its environment or command, or
+ * `caller` depends on it and its health or readiness check shows that it listens on a port.
  */
 export function callsService(caller: ServiceSpec, service: ServiceSpec): boolean {
   if (caller.name === service.name) return false;

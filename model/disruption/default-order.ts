@@ -1,6 +1,7 @@
 /**
  * Chooses the update order (start-first or stop-first) of a service whose user has not set one. The rules depend on
- * which of the newer defaults the cluster has enabled (`hasDefault`).
+ * which optional defaults the cluster has enabled (`hasDefault`). `routed_start_first` chooses start-first for services
+ * with HTTP routes, and `called_start_first` for services that publish ports or that other services call.
  */
 import { makeUpdateConfig } from '../../proto/blank.js';
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
@@ -46,9 +47,9 @@ export function shouldDefaultToStartFirst(
 /** Whether two tasks of the service can run on one host at once, because they need no exclusive resource. */
 export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): boolean {
   const { mounts, devices, project_mounts } = spec.task_template.container_spec;
-  // A deploy can ship files and folders from beside the stack file into volumes (`project_mounts`). A single such file
-  // counts as state only once a task has written to it: a deploy then adds a policy for its volume. Folders always
-  // count, because they often get their data later.
+  // A deploy can upload files and folders from beside the stack file into volumes (`project_mounts`). A single such
+  // file counts as state only once a task has written to it, which shows in an entry for its volume in `spec.volumes`.
+  // Folders always count as state, because they often get their data later.
   const isUnwritten = (source: string): boolean =>
     hasDefault(cluster, 'called_start_first') &&
     !spec.volumes.some((policy) => policy.source === source) &&

@@ -66,14 +66,15 @@ export function assessDisruption(
     return { kind: membersDown >= members / 2 ? 'outage' : membersDown > 1 ? 'rolling' : 'one_member', reason };
   }
   if (Math.min(affectedTasks, getBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
-  // A node stays away for longer than the proxy queues a request. A restore marks the service itself as stopped, and
-  // not just its tasks.
+  // Queuing does not help in two cases. A stopped node stays away for longer than the proxy queues a request. And a
+  // restore marks the service itself as stopped, not just its tasks, so the proxy queues nothing.
   const areRequestsQueued = action !== 'node_stop' && action !== 'restore' && queuesRequests(spec);
   return { kind: areRequestsQueued ? 'held' : 'outage', reason };
 }
 
 export const isDowntime = ({ kind }: ServiceDisruption): boolean => kind === 'held' || kind === 'outage';
 
+/** Returns how many tasks the action stops at once. A `parallelism` of 0 means all. */
 function getBatchSize(spec: ServiceSpec, action: DisruptiveAction): number {
   if (isStoppingAction(action)) return Infinity;
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
@@ -81,7 +82,8 @@ function getBatchSize(spec: ServiceSpec, action: DisruptiveAction): number {
 }
 
 /**
- * Whether the proxy queues requests to one of the service's HTTP routes while no task serves. `hold_off` disables that.
+ * Whether the HTTP proxy queues requests to one of the service's HTTP routes while no task serves. `hold_off` disables
+ * that.
  */
 const queuesRequests = (spec: ServiceSpec): boolean =>
   withAllRoutes(spec).routes.some((route) => leadsToTasks(route) && !route.hold_off);

@@ -81,8 +81,8 @@ export function forecastDowntime(
 }
 
 /**
- * Returns the context for a start-first update that has to stop tasks first for lack of room. If the update would
- * replace all tasks at once, it stops only one task at a time.
+ * Returns the context for a start-first update that has to stop tasks first, because no node has resources for a second
+ * task. If the update would replace all tasks at once (`parallelism` 0), it stops only one task at a time.
  */
 function withoutRoom(spec: ServiceSpec, action: DowntimeAction, context: DowntimeContext): DowntimeContext {
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
@@ -128,7 +128,8 @@ function chooseRemedy(
   if (context.servingTasks > 1) return 'parallelism';
   if (code === 'no_room') return 'room';
   const exclusiveResource = findExclusiveResource(spec, context);
-  // The port is free on another node, but the clients of the old node would not find the task there.
+  // The service publishes a port in host mode. The new task could start on another node, where the port is free, but
+  // clients that connect to the old node would not find it.
   if (exclusiveResource?.code === 'host_port') return 'ingress_port';
   if (context.exclusion) return undefined;
   if (context.lacksRoom) return exclusiveResource ? undefined : 'room_and_start_first';

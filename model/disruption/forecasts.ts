@@ -46,7 +46,8 @@ export async function forecastServiceChange(
 const MANY_REPLICAS = 100;
 
 /**
- * A cheap check that avoids a preview. A preview schedules every task of the service, which is slow for large services.
+ * Returns false if the change cannot cause downtime, so that the request for a preview can be skipped. A preview
+ * schedules every task of the service, which is slow for large services. A batch size of 0 updates all tasks at once.
  */
 function mayCauseDowntime({ spec, before, isRollback }: ProposedServiceChange): boolean {
   if (isJob(spec)) return false;

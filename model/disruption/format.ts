@@ -73,7 +73,10 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
 const formatPhrase = (phrases: Partial<Phrases<string>>, code: string, downtime: ServiceDowntime): string | undefined =>
   Object.hasOwn(phrases, code) ? phrases[code]?.(downtime) : undefined;
 
-/** Describes how long the proxy queues requests while the service is down. */
+/**
+ * Describes how long the reverse proxy queues requests while the service is down (`hold`). It applies to downtimes of
+ * the kind 'held'.
+ */
 function describeRequestQueueing({ hold, has_published_ports }: ServiceDowntime): string {
   const wait = `Its routes' requests wait for up to ${Math.round(nanosToMillis(hold) / 1000)} s`;
   return has_published_ports ? `${wait}, but connections to its published ports fail` : wait;

@@ -16,9 +16,9 @@ export interface QuorumGroup {
 }
 
 /**
- * Returns undefined if the service is in no group. Unless the stack file names a group with `x-quorum`, the group is a
- * guess that could slow down a working setup. So the guess applies only if the cluster has enabled it, with `swarm
- * update --defaults`.
+ * Returns the service's quorum group, or undefined if it is in none. A stack file can name the group with `x-quorum`.
+ * Otherwise the group is guessed from the service's volumes. A wrong guess would slow down a working setup, so it
+ * applies only if the cluster has opted in to the default `slots_are_members`, with `swarm update --defaults`.
  */
 export function findQuorumGroup(
   spec: ServiceSpec,
@@ -37,6 +37,7 @@ export function looksClustered(spec: ServiceSpec): boolean {
   if (quorum?.disabled || (mode.replicated?.replicas ?? 0) < 2) return false;
   const isWritten = (source: string): boolean =>
     template.container_spec.mounts.some((mount) => mount.source === source && !mount.read_only);
+  /** A stand-in task, to find out whether a volume's name is a template that contains the slot number. */
   const task: MountingTask = {
     service_id: '',
     service_name: spec.name,

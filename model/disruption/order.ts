@@ -44,7 +44,10 @@ export interface TaskOrder {
   reason: DisruptionReason;
 }
 
-/** `order_unset` records that the user has chosen no order, although `order` always has a value. */
+/**
+ * Decides between start-first and stop-first. The config's `order` always has a value, so `order_unset` records whether
+ * it is only the default: false means that the user has chosen it.
+ */
 export function decideTaskOrder(spec: ServiceSpec, action: ReplacingAction, context: TaskOrderContext): TaskOrder {
   if (context.exclusion) return { isStartFirst: false, reason: context.exclusion };
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;

@@ -47,13 +47,14 @@ const getAddressLabel = ({ spec }: Node): string => spec.labels[ADDRESS_LABEL]?.
 export const listPublicAddresses = (node: Node): string[] =>
   parseAddresses(getAddressLabel(node) || node.status.addr) ?? [];
 
-/** `leaving`: the address is out of service on purpose, e.g. for a reboot. */
+/** `leaving`: the address is out of service for a reason other than a failure, e.g. a planned reboot. */
 export type AddressHealth = 'working' | 'leaving' | 'failing';
 
 /** A node that runs a proxy, with its public addresses. */
 export interface ProxyNodeAddresses {
   node: Node;
   addresses: string[];
+  /** Whether the node's addresses work. */
   standing: AddressHealth;
   /** Why the node is not `working`, for users. */
   obstacle: string;

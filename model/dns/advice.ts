@@ -3,8 +3,10 @@ import { shellQuote } from '../../lib/shell-quote.js';
 
 /**
  * Explains why visitors of a DNS name may not reach the nodes, and what to do. Returns "" if they reach the nodes, or
- * soon will. The state `foreign` means that the name has records which the swarm did not create, `forbidden` that only
- * a user with a limited role has asked for the name, and `kept` that the swarm manages its records.
+ * soon will. The swarm maintains such names at the user's DNS provider. `detail` says more about the `state`:
+ * - `foreign`: the name has DNS records that the swarm did not create.
+ * - `forbidden`: only a user with a restricted role has asked for the name.
+ * - `kept`: the swarm maintains its records.
  */
 export function adviseOnDnsName({ name, state, detail }: DnsName): string {
   const takeCommand = `"swarm dns take ${shellQuote(name)}"`;

@@ -1,4 +1,7 @@
-/** Which DNS zone a name belongs to, and for which names the swarm may write records. */
+/**
+ * Decides which DNS zone a DNS name belongs to, and for which DNS names the cluster may write records at the DNS
+ * provider.
+ */
 import type { DnsZone, Service } from '../../proto/types.js';
 import { listApprovedHosts } from '../access/unapproved-hosts.js';
 import { toWildcardHost } from '../route/hosts.js';
@@ -21,10 +24,10 @@ export const isManagedName = (name: string, zones: Iterable<DnsZone>): boolean =
   findDnsZone(name, zones)?.status.names.some((entry) => entry.name === name && entry.state === 'kept') ?? false;
 
 /**
- * Whether the zone's credential may be used for the host name of an HTTP route. An administrator must have allowed the
- * name, in the zone's `deploy_names` or by approving the route. A route alone is not enough, because a user with the
- * limited role `deploy` can write any route, even for mail.example.com. A name that the swarm already manages stays
- * allowed, whoever deploys next.
+ * Whether the cluster may use the zone's provider credential for the host name of an HTTP route. An administrator must
+ * have allowed the host name, in the zone's `deploy_names` or by approving the route. A route alone is not enough,
+ * because a user with the limited role `deploy` can write any route, even for mail.example.com. A name that the cluster
+ * already manages stays allowed, whoever deploys next.
  */
 export const mayUseZone = (host: string, zone: DnsZone, services: ServiceLookup): boolean =>
   [host, toWildcardHost(host)].some((pattern) => zone.spec.deploy_names.includes(pattern)) ||

@@ -1,5 +1,6 @@
 /**
- * Decides when a node that leaves on purpose (e.g. for a reboot) may stop, so that DNS no longer sends visitors to it.
+ * The leader publishes the nodes' addresses in DNS zones. A node that leaves on purpose (e.g. for a reboot) should stop
+ * only when DNS no longer sends visitors to it. This file decides when that is.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
@@ -12,9 +13,9 @@ interface DnsStoreView {
 }
 
 /**
- * Returns why the node must not stop yet. The node need not wait for an address that stays published: one that a
- * working node shares, or the last address. `cached_until` is when resolvers will have forgotten a removed address, or
- * "" while the DNS provider may still have it.
+ * Returns why the node must not stop yet, or undefined if it may. The node need not wait for an address that stays
+ * published: one that a working node shares, or the last address. `cached_until` is when resolvers will have forgotten
+ * a removed address, or "" while the DNS provider may still have it.
  */
 export function describeDnsWait(view: DnsStoreView, node: Node, now: Millis): string | undefined {
   const zones = [...view.dnsZones.values()].filter(({ status }) => status.addresses.length > 0);

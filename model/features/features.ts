@@ -1,6 +1,7 @@
 /**
- * Detects which versioned features a protobuf message uses. Each feature has a level, and only versions of swarmd with
- * at least that feature level understand it.
+ * Detects which versioned features a protobuf message uses. Each version of the daemon has a feature level, a number
+ * that rises with new versions. A feature is understood only from its own level on, so messages that use it must be
+ * kept from older daemons.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getCodec, getMessageFields } from '../../proto/messages.js';
@@ -71,6 +72,7 @@ export class FeatureDetector {
     return fields;
   }
 
+  /** `path` is "Message.field". A feature lists its indicators as "Message.field" or "Message.field=value". */
   #listIndicators(path: string): RelevantField['indicators'] {
     return this.#table.flatMap((feature) =>
       feature.indicators.flatMap((indicator) => {

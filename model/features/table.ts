@@ -96,7 +96,8 @@ export const FEATURES: readonly Feature[] = [
     ),
   },
   {
-    // Tasks have no indicator: they must still be sent to older nodes, which run them as before.
+    // `Task.confinement` (the restrictions of the role `deploy`) is deliberately not an indicator: such tasks must
+    // still be sent to older nodes, which run them as before.
     name: 'the confinement of tasks',
     level: 9,
     indicators: ['Service.confinement', 'ServiceRevision.confinement', 'StackRevision.confinements'],
@@ -246,7 +247,10 @@ export const ROUTE_RULES_LEVEL = 10;
 export const MARKS_LEVEL = 8;
 /** From this level on, the leader records each time that the swarm had no leader. */
 export const OUTAGES_LEVEL = 9;
-/** From this level on, a deploy has a name, and is checked by its routes' HTTP responses and by its first minutes. */
+/**
+ * From this level on, a deploy has a name, and the leader checks it for faults: in the HTTP responses of its routes,
+ * and during its first minutes.
+ */
 export const FAULTS_LEVEL = 9;
 /**
  * From this level on, a task says whether a user with the limited role `deploy` has deployed it, and its node checks
@@ -310,7 +314,10 @@ export const BACKUP_SETS_LEVEL = 13;
  * field that asks for them.
  */
 export const QUICK_CHECKS_LEVEL = 16;
-/** From this level on, tasks wait for their routed ports. An older manager would hide such a task from its peers. */
+/**
+ * From this level on, a new task stays `starting` until it listens on the ports of its HTTP routes. An older manager
+ * would hide such a task from the other tasks.
+ */
 export const PORT_CHECKS_LEVEL = 16;
 /** From this level on, a deploy can convert folders of hosts to volumes. */
 export const CONVERSION_LEVEL = 16;
@@ -325,9 +332,12 @@ export const FORCED_FAILOVER_LEVEL = 15;
  * roll a folder back to them.
  */
 export const FOLDER_VERSIONS_LEVEL = 16;
-/** From this level on, a rollback skips the run of a migration that is not a job. An older leader would start it. */
+/**
+ * From this level on, a rollback does not run a database migration again, even if the migration is an ordinary service
+ * instead of a job. An older leader would start it.
+ */
 export const MIGRATION_SERVICES_LEVEL = 17;
-/** From this level on, the routes that a deploy moves wait for its tasks. */
+/** From this level on, a deploy that moves HTTP routes between services switches them only once its new tasks run. */
 export const FORMER_ROUTES_LEVEL = 17;
 /** From this level on, the removal of a stack can be undone. */
 export const REMOVALS_LEVEL = 17;
@@ -340,16 +350,22 @@ export const WRITE_RECORDS_LEVEL = 18;
 export const REPLACEMENTS_LEVEL = 20;
 /** From this level on, the status of a node that is down says whether its host answers. */
 export const HOST_REACHABLE_LEVEL = 19;
-/** From this level on, a specification says whether its user has written an update order. */
+/**
+ * From this level on, a specification says whether its update order (start-first or stop-first) was chosen by the user,
+ * or is a default.
+ */
 export const UNSET_ORDER_LEVEL = 20;
-/** From this level on, the images of HAProxy and restic are pinned, and a proxy can start from a copy. */
+/** From this level on, the images of HAProxy and restic are pinned, and a proxy can start from a copy of its image. */
 export const SYSTEM_IMAGES_LEVEL = 21;
 /** From this level on, a task records which member of a clustered data store its stop waits for. */
 export const QUORUM_LEVEL = 20;
 /**
- * From this level on, every manager relays the machine-readable form of a node's network report. An older one drops
- * them.
+ * From this level on, every manager relays the machine-readable fields of a node's network report. An older manager
+ * drops these fields.
  */
 export const CODED_FACTS_LEVEL = 21;
-/** From this level on, an update prepares its next batch. An older leader would start those tasks at once. */
+/**
+ * From this level on, a rolling update prepares the tasks of its next batch in advance, without starting them. An older
+ * leader would start those tasks at once.
+ */
 export const PREPARE_AHEAD_LEVEL = 21;

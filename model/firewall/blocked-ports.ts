@@ -1,5 +1,6 @@
 /**
- * Detects whether ufw or firewalld blocks the reverse proxy's ports for visitors, and which command opens the ports.
+ * Detects whether ufw or firewalld blocks the reverse proxy's ports for visitors (clients from the internet), and which
+ * command opens the ports. It simulates a packet's way through the firewall's rules, which gives a "trace".
  */
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -95,8 +96,9 @@ export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
 }
 
 /**
- * `refused`: the traces on the expected interfaces. A public source that may use all ports is a node or an
- * administrator rather than a load balancer, so it is not listed.
+ * Returns the other interfaces and the private networks from which the port can still be reached. `refused`: the traces
+ * on the interfaces where visitors are expected. A public source that may use all ports is a node or an administrator
+ * rather than a load balancer, so it is not listed.
  */
 function listExceptions(
   ruleset: FirewallRuleset,

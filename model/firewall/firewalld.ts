@@ -1,5 +1,6 @@
 /**
- * The names in the rules that firewalld generates. They are not a public interface, so only this file depends on them.
+ * The names of the table, chains and firewall zones in the nftables and iptables rules that firewalld generates. They
+ * are not a public interface of firewalld, so only this file depends on them.
  */
 
 export const FIREWALLD_TABLE = 'firewalld';

@@ -1,6 +1,7 @@
 /**
- * Parses the input chains of nftables and iptables, and simulates a visitor's first packet through them. The kernel's
- * rules show the combined effect of zones, services, profiles and rich rules, and listing them is cheap.
+ * Parses the input chains of nftables and iptables, and traces the first packet of an outside client (a "visitor")
+ * through them, to find out whether a port is open. The kernel's rules are read instead of the settings of firewalld or
+ * ufw, because they show the combined effect of those settings, and listing them is cheap.
  */
 
 export interface VisitorPacket {

@@ -31,7 +31,7 @@ const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
 
 /**
  * Creates the rule for one kind of problem. The cause goes only into `detail`, which is not sent in alerts, because it
- * may quote the output of a dump.
+ * may quote the output of a database dump. `isUnrelatedToChange` says that no recent deploy is to be blamed.
  */
 export const createBackupRule =
   (kind: BackupProblem['kind']) =>

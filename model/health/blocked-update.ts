@@ -1,5 +1,6 @@
 /**
- * The health rule for an update that cannot finish. The old tasks still serve, so no other rule notices such an update.
+ * The health rule (a check behind `swarm status` and alerts) for a service update that cannot finish. The old tasks
+ * still serve, so no other rule notices such an update.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
@@ -61,7 +62,7 @@ function findUnscheduledReplacement(
 ): HealthFinding | undefined {
   const waiting = slots.flatMap(({ state, task: serving, tasks }) => {
     const replacement = tasks.at(-1);
-    // The replacement of a task on a drained node is reported with that node instead.
+    // A task with `replaces` set is being moved, as from a drained node. That is reported with the node instead.
     if (
       state !== 'up' ||
       !replacement ||

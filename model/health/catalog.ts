@@ -106,6 +106,7 @@ export interface DescribedRule {
   waits: string;
 }
 
+/** `delay` is the cluster's base delay for alerts. Each rule's `waits` is a multiple of it. */
 export const describeRules = ({ delay }: AlertTimes): DescribedRule[] =>
   (Object.keys(HEALTH_RULES) as RuleGroup[]).flatMap((group) =>
     HEALTH_RULES[group].map(({ code, severity, waits }) => ({

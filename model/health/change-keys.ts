@@ -1,7 +1,7 @@
 /**
- * Keys that tie a problem, which a health rule has found, to a deploy or an update, so that the failures of two
- * deploys, or of two updates, count as two problems with two causes. A rollback gets the key of the change that it
- * undoes.
+ * Builds the keys that identify the problems which health rules find. The key of a problem with a deploy or an update
+ * includes the number of that change. So the failures of two deploys, or of two updates, count as two separate
+ * problems. A rollback gets the key of the change that it undoes.
  */
 import { toSubjectKey, type HealthContext, type HealthProblem, type HealthSubject } from './problem.js';
 
@@ -22,8 +22,8 @@ export function buildProblemKey(subject: HealthSubject, rule: HealthProblem['rul
 }
 
 /**
- * Returns the number of the last revision (stored version) that is a change. The cause "found" marks a state that
- * existed before its history began.
+ * Returns the number of the last revision (stored version) that is a real change, or 0 if there is none. Rollbacks do
+ * not count. Nor does a revision with the cause "found", which records the state that existed before the history began.
  */
 function findLastChangeNumber({ kind, id }: Pick<HealthSubject, 'kind' | 'id'>, view: HealthContext['view']): number {
   const history: readonly { cause: string; number: number }[] =

@@ -61,8 +61,8 @@ function findSkewedReading(node: Node, { measured, now }: HealthContext): ClockR
 const evidenceCache = new WeakMap<HealthContext, ClockReading | undefined>();
 
 /**
- * Returns another node's clock reading as evidence that this manager's clock is wrong: if most nodes disagree with this
- * manager, or if this manager's time is before the swarm's creation.
+ * Returns another node's clock reading as evidence that this manager's own clock is wrong, or undefined. There is such
+ * evidence if most nodes disagree with this manager, or if this manager's time is before the swarm's creation.
  */
 function findOwnSkewEvidence(context: HealthContext): ClockReading | undefined {
   if (evidenceCache.has(context)) return evidenceCache.get(context);
@@ -89,10 +89,13 @@ function explainInvalidCertificate(node: Node, context: HealthContext): string |
   const dates = status.state === 'down' && !isOutOfService(node) ? readCertificateDates(node) : undefined;
   if (!dates) return undefined;
   const certificate = `the certificate of ${getNodeName(node)}`;
-  // A manager renews its expired certificate by itself, and cannot always store the new one.
+  // Only workers count here. A manager renews its expired certificate by itself, but cannot always put the new one into
+  // the cluster store.
   if (!node.manager_status && Math.min(context.now, parseTime(status.down_since)) > dates.end + HOUR)
     return `${certificate} expired at ${formatUtcMinute(dates.end)}`;
-  // The store keeps a not yet valid certificate even after the node has replaced it, and the node may simply be dead.
+  // A certificate that is not valid yet counts only with further evidence: the node still reports its time, or this
+  // manager's time is before the swarm's creation. Otherwise the node may simply be dead, and may have replaced the
+  // stored certificate long ago.
   const isAlive = context.measured.clocks?.getNodeTime(id) !== undefined;
   return context.now < dates.start && (isAlive || isBeforeSwarmCreation(context))
     ? `${certificate} is not valid before ${formatUtcMinute(dates.start)}`

@@ -1,6 +1,7 @@
 /**
  * Finds what happened to a service's data before a problem, so that alerts can mention it: a restore, a move, the
- * promotion of a standby database, or a user's `volume use` (kind `choice`) or `volume cp` (kind `copy`).
+ * promotion of a standby database, a user's choice of another copy of the volume (`swarm volume use`, kind `choice`),
+ * or a user's overwriting of it (`swarm volume cp`, kind `copy`).
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -21,7 +22,7 @@ import { RECENT_CHANGE_MS } from './rollback-advice.js';
 
 /** After a database's data was replaced, its clients fail within this time. */
 const CLIENTS_FAIL_WITHIN_MS: Millis = 10 * 60_000;
-/** The restore of a stack restores the services' specifications within this time after their data. */
+/** The restore of a whole stack restores the data first, and the services' specifications within this time after it. */
 const RESTORE_DEPLOYS_WITHIN_MS: Millis = 60_000;
 /** The topics of the health rules whose problems replaced data can cause. */
 const DATA_RELATED_TOPICS = ['failures', 'tasks', 'requests'];
@@ -35,9 +36,9 @@ export interface DataChange {
 }
 
 /**
- * Returns the last change of a service's data before its problem, unless its tasks were changed even later. A revision
- * is a stored version of the service. One with the cause "found" only records the state in which its history began, and
- * is no change.
+ * Returns the last change of a service's data before its problem began. Returns undefined if the service's task
+ * template was changed even later, which is then the likelier cause. A revision is a stored version of the service. One
+ * with the cause "found" only records the state in which its history began, and is no change.
  */
 export function findDataChange(
   { subject, since, rule }: HealthProblem,
@@ -66,7 +67,7 @@ export function findDataChange(
     view.serviceRevisions.byService(service.id).filter(({ created_at }) => parseTime(created_at) <= since),
   );
   if (!last || !revision || revision.cause === 'found') return last;
-  // A move does not excuse a version that has never worked.
+  // A move keeps the data, so it does not explain the failure of a version that has never worked.
   if (preservesData(last.kind) && revision.outcome === 'failed') return undefined;
   const isPartOfRestore = last.kind === 'stack_restore' && revision.cause !== 'auto_updated';
   return parseTime(revision.created_at) <= last.at + (isPartOfRestore ? RESTORE_DEPLOYS_WITHIN_MS : 0)

@@ -1,9 +1,8 @@
 /**
- * Decides what a group of related health problems is attributed to, and so what alerts and `swarm status` advise.
- * Evidence comes before suspicion: the last change is mentioned, and its rollback offered, only if no lost node or
- * other external cause explains the problems, and the service's data has not changed since. An external cause is an
- * event outside the service, such as a drained node. The rule topic "lost" stands for a node that is down or does not
- * answer.
+ * Finds the likely cause of a group of related health problems, which decides what alerts and `swarm status` advise.
+ * The causes are tried in this order: a lost node (one that is down or does not answer), another event outside the
+ * service (such as a drained node), a change of the service's data, and last the most recent change of the service.
+ * Only in that last case is a rollback offered.
  */
 import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -28,7 +27,7 @@ export interface ProblemDiagnosis {
   wayBack: WayBack | null;
 }
 
-/** `problems`: all problems of the group, with `lead` (the most informative one) first. */
+/** `problems`: all problems of the group, with `mainProblem` (the most informative one) first. */
 export function diagnoseProblems(
   lead: TracedProblem,
   problems: readonly TracedProblem[],
@@ -46,8 +45,8 @@ export function diagnoseProblems(
       advice: [advice, ...(mayBeCausedByChange ? describeFormerData(dataChange, context) : [])].join('. '),
       wayBack: null,
     };
-  // The leader has recently found an external cause for this version's problems. A service in a crash loop stays in
-  // backoff for a while after that cause has ended.
+  // Do not blame the last change if the leader has recently found an external cause for this version's problems. A
+  // service in a crash loop stays in backoff for a while after that cause has ended.
   if (context.wasExplained?.(getChangeKey(subject, context))) return { title, advice, wayBack: null };
   const service = mayBeCausedByChange ? context.view.services.get(subject.id) : undefined;
   const before = describePrecedingChange(lead, context);

@@ -1,6 +1,8 @@
 /**
- * The health rules for data directories (volumes and host folders): a second server on one directory, and a task that
- * would start on older data than its service last wrote.
+ * Health rules that report two dangers to a service's data directories (volumes and host folders): a second server,
+ * such as a database, on a directory that another one already uses, and a task that would start on older data than its
+ * service last wrote. Each rule returns a finding for users, or undefined. `isUnrelatedToChange` says that the
+ * service's last update is not to blame.
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Task } from '../../proto/types.js';
@@ -39,7 +41,8 @@ function findWaitingTask(
 
 /**
  * Finds two servers that already run on one directory. An earlier version of swarmd, or earlier default settings,
- * allowed that. The service of the newer task gets the finding.
+ * allowed that. The service of the newer task gets the finding. A `Workload` describes a task's mounts, and the
+ * `server` program that it is known to run, if any.
  */
 function findSecondServer({ service }: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const { view } = context;

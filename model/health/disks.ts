@@ -1,4 +1,7 @@
-/** The health rules for the disks of nodes. A disk's `fillers` are the largest consumers of its space. */
+/**
+ * The alert rules for the disks of nodes. Each returns a finding if it sees a problem. A disk's `fillers` are the
+ * largest consumers of its space.
+ */
 import { parseTime } from '../../lib/clock.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 import type { Node } from '../../proto/types.js';
@@ -56,7 +59,10 @@ export function findNearlyFullDisk(node: Node, context: HealthContext): HealthFi
   );
 }
 
-/** A manager itself reports when its disk has too little free space, regardless of the percentage. */
+/**
+ * Reports a node's `notice`: a warning that a manager sets about itself when its disk has too few free bytes, whatever
+ * percentage is used.
+ */
 export function findNodeNotice(node: Node): HealthFinding | undefined {
   const notice = node.description?.notice;
   if (!notice || node.status.state === 'down' || node.manager_status?.reachability === 'unreachable') return undefined;
@@ -64,7 +70,10 @@ export function findNodeNotice(node: Node): HealthFinding | undefined {
   return { title, text: `${title}: ${notice}`, since: parseTime(node.updated_at), advice: GENERIC_ADVICE };
 }
 
-/** While a disk has enough space, the only `fillers` that its node reports are large logs without a size limit. */
+/**
+ * Reports large logs that have no size limit. While a disk is not nearly full, such logs are the only `fillers` that
+ * its node reports.
+ */
 export function findUnlimitedLog(node: Node, context: HealthContext): HealthFinding | undefined {
   const disk = node.status.state === 'down' ? undefined : context.measured.getHostSample(node.id)?.engine_disk;
   const logs = disk && !isNearlyFull(disk) ? disk.fillers.slice(0, LISTED_FILLERS_MAX) : [];

@@ -1,6 +1,6 @@
 /**
- * The health rules for the DNS zones that the swarm manages. A provider's response goes only into `detail`, which is
- * not sent in alerts.
+ * The health rules for the DNS zones that the swarm manages. The swarm writes their records through a DNS provider's
+ * API. The provider's response goes only into a finding's `detail`, which is not sent in alerts.
  */
 import { parseTime } from '../../lib/clock.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -15,8 +15,8 @@ const adviseOnProvider = ({ spec, status }: DnsZone): string =>
   status.is_denied ? `Give it a new one with "swarm dns update ${spec.name} --credential-file FILE"` : INSPECT_ADVICE;
 
 /**
- * Finds addresses that should be out of DNS, but that the provider may still have (`cached_until` is ""), because
- * writing the records fails.
+ * Finds node addresses that should have been removed from DNS, but are probably still there because writing the records
+ * fails. An empty `cached_until` means that the removal has not been confirmed.
  */
 export function findStaleDnsAddresses(zone: DnsZone, { now }: HealthContext): HealthFinding | undefined {
   const stale = zone.status.addresses.filter((entry) => !entry.is_published && entry.cached_until === '');

@@ -1,7 +1,7 @@
 /**
- * Finds the event outside a service that explains why it lacks tasks. The evidence is an earlier task of the same
- * version that ran: if the version worked then, something outside the service has changed, so its last deploy is not to
- * blame.
+ * Finds the external event, such as a node failure, that explains why a service lacks running tasks. The evidence is an
+ * earlier task of the same version that ran: if the version worked then, something outside the service has changed, so
+ * its last deploy is not to blame.
  */
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { getTaskReason } from '../reasons.js';
@@ -48,8 +48,8 @@ export function findExternalCause(
 
 /**
  * Whether a service has no running task because of its node or its data. The services that need it then fail too. The
- * data is unavailable if its node no longer has the volume (`missing`), or while an operation such as a move or a
- * restore runs on it.
+ * data is unavailable if its node no longer has the volume (`missing` is not 'present'), or while an operation such as
+ * a move or a restore runs on it.
  */
 export const isServiceStranded = ({ service, slots, up }: ServiceHealth, context: HealthContext): boolean =>
   up === 0 &&
@@ -86,6 +86,10 @@ function findSchedulingCause(
   );
   const volume = state === 'awaits_data' ? findNeededVolume(task, context) : undefined;
 
+  /**
+   * The node that the task needs: the one with its volume; else the one on which the same version last ran; else, if no
+   * eligible node is usable, one of those.
+   */
   const nodeId =
     volume?.node_id ??
     (isUnchanged ? lastRunTask.node_id : hasUsableNode ? undefined : (eligibleNodes[0]?.id ?? lastRunTask?.node_id));
@@ -113,7 +117,8 @@ function findFailureCause(
   const node = view.nodes.get(task.node_id);
   if (state !== 'failed' || !node) return undefined;
   const reason = getTaskReason(task.status);
-  // A version that is killed repeatedly may well be at fault itself.
+  // Only a task without earlier crashes counts as killed from outside. A version that is killed repeatedly may well be
+  // at fault itself.
   const isKilled = SIGNAL_EXIT_CODES.includes(task.status.container_status?.exit_code ?? 0) && task.crashes === 0;
   if (isKilled && reason === undefined) return { kind: 'killed', node };
   if (reason !== 'start_failed' && task.status.state !== 'rejected') return undefined;

@@ -26,7 +26,8 @@ export function findMissingImage({ service }: ServiceHealth, { view, now }: Heal
     title,
     text: `${title}: no manager can supply ${image}, so no task can start on ${formatShortList(nodesWithoutImage.map(getNodeName).sort())}`,
     since: now,
-    // A built image was uploaded by the deploy, so the change was fine. Any other image name may be misspelled.
+    // Whether the last deploy is not to blame. An image that the deploy itself built and uploaded has existed, so it
+    // was lost later. Any other image name may be misspelled in the deploy.
     isUnrelatedToChange: parseBuiltImageStack(image) !== undefined,
     advice:
       parseBuiltImageStack(image) === undefined

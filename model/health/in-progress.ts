@@ -69,8 +69,8 @@ function describeNodeWork(node: Node, { view }: HealthContext): string | undefin
 }
 
 /**
- * An operation is a move, a backup, a restore or a restore test. `hold` is set while it keeps the volume's tasks
- * stopped.
+ * A volume's operation is a move, a backup, a restore or a restore test. `hold` is set while it keeps the volume's
+ * tasks stopped.
  */
 function describeVolumeWork({ id, operation, hold }: Volume): string | undefined {
   return operation

@@ -31,11 +31,12 @@ export const describeSilenceScope = ({ scope, name }: Pick<Silence, 'scope' | 'n
   scope === 'cluster' ? 'the whole cluster' : `${scope} ${name}`;
 
 /**
- * A silence also covers all problems that its subject causes: `causeChain` lists the problems that led to this one. So
- * does a planned reboot.
+ * Whether a silence or a planned reboot covers the problem. Both also cover consequences: `causeChain` lists the
+ * problems that led to this one.
  */
 export function isSilenced(problem: TracedProblem, silences: readonly Silence[], context: HealthContext): boolean {
-  // A node that is lost together with another node is not a consequence of that loss.
+  // Ignores the causes of a node's problem. Nodes that are lost together are grouped under the first loss, but
+  // silencing that node must not silence the others.
   const chain = problem.subject.kind === 'node' ? [problem] : [problem, ...problem.causeChain];
   if (chain.some((link) => isExplainedByReboot(link, context))) return true;
   return silences.some(
@@ -46,8 +47,8 @@ export function isSilenced(problem: TracedProblem, silences: readonly Silence[],
 
 /**
  * Whether a planned reboot explains the problem: the node is away, or it is back and its services are starting. The
- * rule topics "lost" and "link" are about a node that does not answer, and "tasks" and "requests" about a service that
- * lacks tasks or fails requests.
+ * rule topics "lost" and "link" are about a node that does not answer, "proxy" about its reverse proxy, and "tasks" and
+ * "requests" about a service that lacks tasks or fails requests.
  */
 function isExplainedByReboot(
   { subject: { kind, id }, rule: { topic } }: HealthProblem,

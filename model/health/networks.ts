@@ -43,6 +43,10 @@ export function findFullNetwork(
   return { title, text, since: now, advice: formatAddressShortageAdvice(network) };
 }
 
+/**
+ * Returns the number of used addresses by network id. A node holds one address in the ingress network, and a whole
+ * block of addresses in any other network to which it is attached.
+ */
 function* countUsedAddresses({ tasks, services, nodes, networks }: HealthView): PausableWork<Map<string, number>> {
   const used = new Map<string, number>();
   const add = (id: string, count: number): void => void used.set(id, (used.get(id) ?? 0) + count);

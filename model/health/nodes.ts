@@ -15,7 +15,10 @@ import { adviseOnStaleDnsRecords } from './stale-dns-records.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 import { wasLostWithNode } from './slots.js';
 
-/** Nodes renew their certificates before only this fraction of the lifetime is left (node/identity/renewal.ts). */
+/**
+ * Nodes normally renew their certificates while more than this fraction of the lifetime is left
+ * (node/identity/renewal.ts). After that, the renewal is overdue.
+ */
 const RENEWAL_DUE_FRACTION = 0.1;
 const LISTED_NODES_MAX = 8;
 const HOST_REACHABLE_NOTE = '. Its host answers, so services with no other task still send traffic there';
@@ -48,7 +51,7 @@ export function findNodeDown(node: Node, context: HealthContext): HealthFinding 
   };
 }
 
-/** `steps`: what must be done before the nodes are removed. */
+/** Returns advice about nodes that are down. `steps` is what the user must do before removing them. */
 export function adviseOnNodeLoss(nodes: readonly Node[], steps: readonly string[], { view }: HealthContext): string {
   if (nodes.length > 0 && nodes.every(({ status }) => status.host_reachable))
     return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped`;
@@ -105,6 +108,10 @@ export function findUnreachableNode(node: Node, context: HealthContext): HealthF
     return undefined;
   const name = getNodeName(node);
   const title = `node ${name} is unreachable`;
+  /**
+   * The node's own setting for how long it may miss heartbeats before it is marked down. 0 means that the default
+   * applies.
+   */
   const downAfter = nanosToMillis(node.spec.down_after ?? 0);
   const moveAdvice = downAfter > 0 ? `use "swarm node update --down-after 0 ${name}"` : 'drain it';
   return {
@@ -152,7 +159,8 @@ export function findOverdueCertificate(node: Node, { now }: HealthContext): Heal
   const dates = node.status.state === 'down' ? undefined : readCertificateDates(node);
   if (!dates) return undefined;
   const { due, end } = dates;
-  // A node that is up after the expiry has another certificate: a manager without a quorum signs one for itself.
+  // Nothing is reported after the expiry. A node that is still up then has another certificate: a manager without a
+  // quorum signs one for itself.
   if (now < due || now >= end) return undefined;
   const title = `node ${getNodeName(node)} has not renewed its certificate`;
   return {

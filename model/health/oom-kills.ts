@@ -9,8 +9,9 @@ import type { HealthContext, HealthFinding } from './problem.js';
 import type { ServiceHealth } from './slots.js';
 
 /**
- * The health rule for OOM kills that a task has survived, such as kills of a server's worker processes. A kill stays a
- * problem for at least `times.event`, the time for which one-time events are reported.
+ * Reports OOM kills that a task has survived, such as kills of a server's worker processes, as a health problem of its
+ * service. Tasks that a kill has ended (the reason 'out_of_memory') do not count. A kill stays a problem for at least
+ * `times.event`, the time for which one-time events are reported.
  */
 export function findOomKills(
   { service }: ServiceHealth,

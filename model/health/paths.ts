@@ -1,4 +1,7 @@
-/** The health rule for broken network paths between nodes. */
+/**
+ * A health check for `swarm status` and alerts: reports the other nodes that this node's network probes cannot reach. A
+ * "path" is the network connection from one node to a port of another.
+ */
 import type { Node } from '../../proto/types.js';
 import { listBrokenPaths, explainPaths, type BrokenPath } from '../network/paths.js';
 import { getNodeName } from '../node/name.js';

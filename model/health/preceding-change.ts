@@ -31,7 +31,10 @@ const DISCLOSED_SETTINGS: ReadonlyMap<string, string> = new Map([
   ['deploy.placement.constraints', 'constraints'],
 ]);
 
-/** Returns a sentence such as "2 minutes before, ana lowered its memory limit from 512M to 128M (revision 7 of …)". */
+/**
+ * Returns a sentence such as "2 minutes before, ana lowered its memory limit from 512M to 128M (revision 7 of …)".
+ * `subject` is the object that has the problem, and `since` is when the problem began.
+ */
 export function describePrecedingChange({ subject, since }: HealthProblem, context: HealthContext): string | undefined {
   const { view } = context;
   const formatSentence = (at: string, action: string): string =>
@@ -46,7 +49,8 @@ export function describePrecedingChange({ subject, since }: HealthProblem, conte
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
   if (!service) return undefined;
   const history = view.serviceRevisions.byService(service.id);
-  // The rollback of a failed update starts the problem, but is not the change that preceded the problem.
+  // If the problem is that an update has failed and was rolled back, skip the rollback's own revision: the change to
+  // report is the update before it.
   const rollback = findLastRollback(service, context);
   const isUndone = rollback?.failed && parseTime(rollback.at) >= since;
   const earlier = (isUndone ? history.slice(0, -1) : history).filter(

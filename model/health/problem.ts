@@ -72,11 +72,14 @@ export interface HealthContext {
   measured: HealthSamples;
   /** Returns why `swarm volume move` cannot succeed now. Only managers can tell, since it depends on placement. */
   explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
-  /** Returns the earliest start time that the leader has recorded for a problem that it has seen continuously since. */
+  /**
+   * Returns when a problem began, as the leader has recorded it. Only counts a problem that the leader has seen without
+   * interruption since then.
+   */
   findSince?: ((problem: Pick<HealthProblem, 'key' | 'rule'>) => Millis | undefined) | undefined;
   /**
-   * Whether the leader has recently found an external cause for a service's problems. `change`: the key of the
-   * service's last change, from `getChangeKey`.
+   * Whether the leader has recently traced a service's problems to a cause other than the service's last change.
+   * `change` identifies that change (`getChangeKey`).
    */
   wasExplained?: ((change: string) => boolean) | undefined;
 }
@@ -106,7 +109,7 @@ export interface HealthFinding {
   mayBeCausedByChange?: boolean;
   /** No change of the subject can have caused this problem, so the alert mentions none. */
   isUnrelatedToChange?: boolean;
-  /** A sentence for the message that the problem is over. */
+  /** A sentence to add to the notification that the problem is resolved. */
   afterwards?: string;
 }
 

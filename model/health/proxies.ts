@@ -29,6 +29,7 @@ export const createProxyRule =
     };
   };
 
+/** Reports a proxy that visitors cannot reach because of an `obstacle` on its host, such as a firewall. */
 export function findBlockedProxy(node: Node): HealthFinding | undefined {
   const obstacle = node.description?.proxy?.obstacle;
   if (!obstacle || obstacle.may_be_intended || node.status.state === 'down') return undefined;

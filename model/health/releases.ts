@@ -65,8 +65,9 @@ export function findLastRollback(
   if (last?.cause !== 'rolled_back') return undefined;
   const at = last.created_at;
   if (last.author !== '' || !previous || previous.outcome === 'well') return { at };
-  // A revision whose image could not be pulled keeps the outcome "untried". So does a revision that an anonymous user
-  // has aborted. A failed task tells the two apart.
+  // Without an `author`, the rollback is either automatic or that of an anonymous user. The outcome does not always
+  // tell which: it stays "untried" both if the image could not be pulled, and if the user has aborted the update. A
+  // failed task shows that the rollback was automatic.
   return previous.outcome === 'failed' || findFailedTask([service], previous.created_at, context)
     ? { at, failed: previous }
     : { at };
@@ -126,7 +127,10 @@ function wasAborted(service: Service, deploy: StackRevision, context: HealthCont
   return rollback !== undefined && !rollback.failed && rollback.at >= deploy.created_at;
 }
 
-/** `service rollback` ends a deploy, but reverts only its own service. */
+/**
+ * Finds a stack that runs only a part of its last deploy. `swarm service rollback` ends a deploy, but reverts only one
+ * service, so the others keep the new version.
+ */
 export function findHalfAbortedDeploy(
   { name, history, services }: StackHealthInput,
   context: HealthContext,

@@ -126,7 +126,8 @@ export function listNodeLossSteps(nodeIds: readonly string[], context: Pick<Heal
   ]);
   const pinnedServices = [...serviceIds]
     .flatMap((id) => view.services.get(id) ?? [])
-    // The managers move their own services (PostgreSQL standbys and WAL receivers) to another node themselves.
+    // Skips the services that the managers have created (PostgreSQL standbys and WAL receivers), because the managers
+    // move these to another node themselves.
     .filter(({ spec: { labels } }) => !isStandby(labels) && !isWalReceiver(labels))
     .filter((service) => service.spec.mode.replicated && !liveNodes.some((node) => fitsPlacement(node, service)));
   return [
@@ -135,7 +136,10 @@ export function listNodeLossSteps(nodeIds: readonly string[], context: Pick<Heal
   ];
 }
 
-/** Returns the step that removes a service's unsatisfiable constraints. It keeps as many as one of `nodes` meets. */
+/**
+ * Returns the step that removes a service's unsatisfiable constraints. It keeps each constraint that one of `nodes`
+ * meets together with those kept before.
+ */
 function adviseOnUnpinning(service: Service, nodes: readonly Node[]): string[] {
   const { name, task_template } = service.spec;
   const kept: string[] = [];
@@ -151,9 +155,9 @@ function adviseOnUnpinning(service: Service, nodes: readonly Node[]): string[] {
 
 /**
  * Returns how to recover a volume whose node is lost. The options that lose the least data come first, and the last
- * option gives up all data. `fallbacks` are the other copies and the backups that can be used, newest data first. The
- * volume of a member of a clustered data store (such as etcd) gets its own options, which never return just that member
- * to older data.
+ * option gives up all data. `fallbacks` are the other copies and the backups that can be used, newest data first;
+ * `asOf` is the time of their data, or Infinity for a complete copy. The volume of a member of a clustered data store
+ * (such as etcd) gets its own options, which never return just that member to older data.
  */
 function adviseOnVolumeRecovery(volume: Volume, { view, now }: Pick<HealthContext, 'view' | 'now'>): string {
   const { name } = volume;
@@ -168,7 +172,9 @@ function adviseOnVolumeRecovery(volume: Volume, { view, now }: Pick<HealthContex
   return (fallbacks.length > 0 ? options.slice(0, -1) : options).join(', or ') + noBackupNote;
 }
 
-/** The next deploy would undo a manual change. */
+/**
+ * For a service of a stack, returns a hint to change the stack file, since the next deploy would undo a manual change.
+ */
 const formatStackFileHint = ({ spec }: Service): string =>
   STACK_LABEL in spec.labels ? ' in the stack file, or until the next deploy' : '';
 const formatActivateCommand = (node: Node, { nodes }: HealthView): string =>

@@ -1,7 +1,8 @@
 /**
- * Builds the report for `swarm status`. It has the same problems as alerts, but shows them without a delay. Each entry
- * of `troubles` is a group of problems with one cause. `trials` has the services whose canaries run beside their stable
- * tasks. `is_own_copy` says that this manager has no quorum, so the report shows only its local state.
+ * Builds the health report for `swarm status`. It has the same problems as alerts, but shows them without the alerts'
+ * delay. In the report, each "trouble" is a group of problems with one cause. `trials` compares the canaries of
+ * services with their stable tasks. `is_own_copy` says that this manager has no quorum, so the report shows only its
+ * local state.
  */
 import { formatRfc3339 } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -29,7 +30,7 @@ import { findSummaryStart, findProblemsEnd, buildSubjectLabels, summarizeProblem
 import { summarizeTraffic, summarizeCanaryTrial } from './traffic.js';
 import { describeWorkInProgress } from './in-progress.js';
 
-/** `outage`: why this manager has no quorum, and what to do about it. */
+/** `quorumLossReason` is set if this manager has no quorum. It says why, and what to do about it. */
 export function* buildHealthReport(context: HealthContext, outage?: string): PausableWork<Omit<Health, 'leader_id'>> {
   const { view, now } = context;
   const scan = yield* runHealthRules(context);
@@ -73,8 +74,8 @@ export function* buildHealthReport(context: HealthContext, outage?: string): Pau
 }
 
 /**
- * `lead` is the group's most informative problem. `before` describes the change that preceded it, and `way_back` is the
- * rollback to offer.
+ * Returns the entry for one group of problems. `before` describes the change that preceded the main problem, and
+ * `way_back` is the rollback to offer. `until` is set only if all problems of the group have ended.
  */
 function toReportEntry(
   { incident, problems }: ProblemGroup,

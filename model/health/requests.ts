@@ -1,7 +1,8 @@
 /**
- * The health rules for the HTTP error rate of services behind the reverse proxy. A period holds a service's request
- * counts between two samples, separately for stable tasks and canaries. A tally is a sum of such counts, in which
- * `timed` counts the requests that a task has answered, so that their latency is known.
+ * The health rules for the HTTP error rate of services behind the reverse proxy. A `RequestPeriod` holds a service's
+ * request counts between two samples, separately for ordinary tasks and canaries; `combineVersions` adds both up. In
+ * the resulting tally, `timed` counts the requests that a task has answered, so that their latency is known. `up` is 0
+ * if no task of the service is up.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
@@ -120,10 +121,10 @@ export function findErrorsEnd(periods: readonly RequestPeriod[]): Millis | undef
 const STARTUP_GRACE_MS: Millis = 60_000;
 
 /**
- * Attributes a service's HTTP errors to a volume move. A database is unavailable while its volume moves or switches
- * over, so the other services of its stack respond with errors. If a service's errors began with a move, returns the
- * fields that say so in the finding. Fewer than `minErrors` errors before the move are ignored as noise. If the service
- * was changed since the move, that change remains the suspect.
+ * Attributes a service's HTTP errors to a volume move. A database is unavailable while its volume moves or while it
+ * switches over to its standby, so the other services of its stack respond with errors. If a service's errors began
+ * with a move, returns the fields that say so in the finding. Fewer than `minErrors` errors before the move are ignored
+ * as noise. If the service was changed since the move, that change remains the suspect.
  */
 function attributeErrorsToMove(
   service: Service,

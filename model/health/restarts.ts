@@ -51,7 +51,9 @@ function listPlannedRestarts({ id }: Service, context: HealthContext): RequestTi
       const next = tasks[index + 1];
       const [stopped, started] = [parseTime(old.updated_at), next ? parseTime(next.running_since) : context.now];
       if (started < stopped || started - stopped > RESTART_MAX_MS) return [];
-      // The old task was removed from the proxies before it was told to stop.
+      // The errors begin before `stopped`, since the old task was removed from the reverse proxies before it was told
+      // to stop. If the task is terminal, `stopped` is the later time of its exit, so the span begins one more interval
+      // earlier.
       const from = stopped - (isTerminal(old.status.state) ? 2 : 1) * SAMPLE_INTERVAL;
       return [{ from, until: started + 2 * SAMPLE_INTERVAL }];
     });

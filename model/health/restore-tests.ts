@@ -17,6 +17,10 @@ export function belongsToRestoreTest({ kind, id }: HealthSubject, view: HealthVi
   );
 }
 
+/**
+ * COPY_LABEL names the stack that an object was copied from. The copy is a restore test if its own stack has the name
+ * that tests ("rehearsals") of that original get.
+ */
 function isRestoreTestCopy(object: { spec: { labels: Record<string, string> } } | undefined): boolean {
   const { [COPY_LABEL]: original, [STACK_LABEL]: stack } = object?.spec.labels ?? {};
   return original !== undefined && stack === formatRehearsalStackName(original);

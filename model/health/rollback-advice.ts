@@ -36,7 +36,8 @@ export function findRollbackSuggestion(
   const earlier = findRevisionBeforeTaskChange(view.serviceRevisions.byService(subject.id));
   if (!scope || !earlier) return null;
   if (!scope.stack) return { ...scope, revision: earlier.number };
-  // After later deploys, the stack's rollback would keep these tasks.
+  // Suggests nothing if the revision that the stack would return to has the service's current task template. That
+  // happens after later deploys, and the rollback would then not replace the failing tasks.
   const target = findRollbackTarget(history);
   return target && hasTaskTemplate(target, service.spec) ? null : findStackRollback(history);
 }
@@ -84,8 +85,8 @@ export function appendRollbackAdvice(advice: string, rollback: WayBack | null): 
 }
 
 /**
- * Returns the revision that a rollback must name explicitly, if undoing only the service's last change would keep its
- * tasks.
+ * Returns the revision that a rollback must name explicitly, or undefined if none is needed. It is needed if the
+ * service's last change did not touch its tasks: a plain rollback undoes only that change, and would keep the tasks.
  */
 export function findExplicitRollbackRevision({ id }: Service, { view }: HealthContext): number | undefined {
   const history = view.serviceRevisions.byService(id);
@@ -95,7 +96,8 @@ export function findExplicitRollbackRevision({ id }: Service, { view }: HealthCo
 function findRevisionBeforeTaskChange(history: readonly ServiceRevision[]): ServiceRevision | undefined {
   const change = findLastTaskChange(history);
   if (!change || change.cause === 'rolled_back') return undefined;
-  // Later revisions changed only other settings, so a rollback to any of them would keep the tasks.
+  // Looks only at the history up to that change. Later revisions changed only other settings, so a rollback to any of
+  // them would keep the tasks.
   const earlier = findPreviousVersion(history.slice(0, history.indexOf(change) + 1));
   return earlier && !isSameTaskTemplate(earlier.spec.task_template, change.spec.task_template) ? earlier : undefined;
 }

@@ -2,9 +2,9 @@
  * The table of all health rules, which feed alerts and `swarm status`. A new rule needs a function, a row here, and a
  * description in catalog.ts, which says what each code means.
  *
- * Rules with the same `topic` are stages of one problem. `waits` is how long a problem must last before an alert, in
- * multiples of the alert delay. Within a table, and from table to table, the most informative rule comes first: its
- * problem gives the alert its title.
+ * Rules with the same `topic` are stages of one problem. A "fault" is a problem that a node reports about itself.
+ * `waits` is how long a problem must last before an alert, in multiples of the alert delay. Within a table, and from
+ * table to table, the most informative rule comes first: its problem gives the alert its title.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { forEachInSteps, mapInSteps, type PausableWork } from '../../lib/slices.js';

@@ -1,4 +1,7 @@
-/** The health rules for the TLS certificates of a service's routes. */
+/**
+ * The health rules for the TLS certificates of a service's HTTP routes. They report a certificate that has expired,
+ * whose renewal is overdue, or that has not been issued yet (`pending`).
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -8,7 +11,10 @@ import { getServedRoutes } from '../route/hosts.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 import type { ServiceHealth } from './slots.js';
 
-/** The time for the proxies to start, and for the first certificate order to complete. */
+/**
+ * The time for the proxies to start, and for the certificate authority to issue the first certificate. A missing
+ * certificate is not reported before that.
+ */
 const FIRST_ORDER_GRACE_MS: Millis = 2 * 60_000;
 
 type BadState = Exclude<CertificateReport['state'], 'valid'>;
@@ -23,8 +29,8 @@ const MESSAGES: Record<BadState, (hosts: string, remainingMs: Millis) => [title:
 };
 
 /**
- * Creates the rule for one state. The cause goes only into `detail`, which is not sent in alerts, because it may quote
- * the response of any server.
+ * Creates the rule that reports the certificates in one of these states. The cause goes only into `detail`, which is
+ * not sent in alerts, because it may quote the response of any server.
  */
 export const createCertificateRule =
   (state: BadState) =>

@@ -16,7 +16,10 @@ import type { HealthContext } from './problem.js';
 
 /** How long a task may take to get its image and become ready. It is independent of the alert delay setting. */
 export const START_TIMEOUT_MS: Millis = 15 * 60_000;
-/** A routed port that stays closed for longer is more likely wrong than slow. */
+/**
+ * If a task does not listen on the port of its HTTP route within this time, the port is more likely wrong than the task
+ * slow.
+ */
 const PORT_TIMEOUT_MS: Millis = 60_000;
 /** With at least this restart delay, a task that exits successfully is meant to run periodically. */
 const PERIODIC_DELAY_MIN: Nanos = 30e9;
@@ -33,6 +36,8 @@ export interface SlotHealth {
    * - "awaits_data": the task cannot run on the node with its volume.
    * - "held": the task may not start, because that would put its data at risk.
    * - "no_place": the task cannot be scheduled.
+   * - "not_ready": the task fails its readiness check, or does not listen on its port.
+   * - "failed": the slot's task has exited or crashed.
    * - "slow": the task has not started within `START_TIMEOUT_MS`.
    */
   state: 'up' | 'starting' | 'idle' | (typeof UNHEALTHY_STATES)[number];
@@ -130,7 +135,7 @@ function assessSlot(tasks: readonly Task[], context: HealthContext): SlotHealth 
   if (serving) return toSlot('up', serving);
   const task = tasks.findLast(isDesiredToRun) ?? tasks.at(-1);
   if (!task) return undefined;
-  // A global service needs no task on a node that is down, drained or removed.
+  // A global service (slot 0) needs no task on a node that is down, drained or removed.
   const node = context.view.nodes.get(task.node_id);
   if (task.slot === 0 && (!node || node.status.state === 'down' || node.spec.availability === 'drain'))
     return toSlot('idle', task);

@@ -37,8 +37,8 @@ export function adviseOnStaleDnsRecords(node: Node, view: HealthView): string {
 }
 
 /**
- * Returns the node addresses to which the host resolves, if known. The leader resolves only the names for which it
- * orders certificates.
+ * Returns the node addresses to which the host name resolves, or undefined if unknown. The leader looks up only the
+ * host names for which it requests ACME certificates, so the result is stored with the certificate.
  */
 function findResolvedAddresses({ host, tls }: Pick<Route, 'host' | 'tls'>, { certificates }: HealthView) {
   return tls === 'acme' && !host.startsWith('*.') ? certificates.byHost(host)?.node_addresses : undefined;

@@ -57,8 +57,8 @@ function buildPromotionFailure({ id }: Volume, standby: StandbyStatus, { nodes }
 }
 
 /**
- * Finds a database that has no standby that could take over. A promotion that is keeping the database stopped (`hold`)
- * does not count.
+ * Finds a database that has no standby that could take over. Reports nothing while the database is stopped for a
+ * promotion (`volume.hold`).
  */
 export function findUnprotectedDatabase(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
   if (!shouldHaveStandby(volume) || (isPromoting(volume) && volume.hold)) return undefined;
@@ -82,7 +82,7 @@ export function findUnprotectedDatabase(volume: Volume, { view, now }: HealthCon
   return {
     title,
     text: `${title}: ${isStandbyInSync(volume) ? inSyncReason : 'no standby is in sync, so it cannot fail over'}`,
-    // Only a detail, which is not sent in alerts, since it may quote PostgreSQL's output.
+    // This goes into `detail`, which is not sent in alerts, since it may quote PostgreSQL's output.
     detail: waits_for,
     since: now,
     advice: advice[trouble],

@@ -32,7 +32,8 @@ export function* findSubnetOverlaps(view: HealthView): PausableWork<HostRouteOve
   const overlapsByNetwork = yield* mapInSteps(view.networks.values(), (network) => {
     const subnet = parseBlock(network.state?.ipam[0]?.subnet ?? '');
     if (!subnet || network.pending_delete) return [];
-    // A user who chooses an address pool inside a wider route has reserved these addresses for the swarm.
+    // If the user has chosen an address pool inside a wider route, these addresses count as reserved for the swarm, and
+    // the overlap is not reported.
     const isReserved = ({ block }: SharedSubnet): boolean =>
       pools.some((pool) => pool.prefix > block.prefix && isBlockWithin(subnet, pool));
     const overlapping = hostRoutes.filter(({ block }) => blocksOverlap(block, subnet));
@@ -64,6 +65,10 @@ export function buildOverlapFinding(
   };
 }
 
+/**
+ * Returns how to give the network another subnet. An `extension` is a network that adds addresses to the ingress
+ * network.
+ */
 function adviseOnRenumbering({ spec }: Network): string {
   const name = shellQuote(spec.name);
   if (spec.extension) return `add another subnet with "swarm network grow", and run "swarm network rm ${name}"`;

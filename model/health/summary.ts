@@ -1,7 +1,8 @@
 /**
  * Summarizes a group of problems that share one cause. Alerts and `swarm status` both use these texts. An incident is
- * the stored record of such a group, for which an alert was raised. The rule topic "lost" stands for nodes that are
- * down or do not answer, which all share one title.
+ * the stored record of such a group, for which an alert was raised. Each problem has a `subject` (such as a node or a
+ * service), and the health `rule` that found it. Rules with the topic "lost" are about nodes that are down or do not
+ * answer, and all such problems share one title.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
@@ -30,7 +31,8 @@ export function summarizeProblems(
   problems: readonly TracedProblem[],
   context: HealthContext,
 ): ProblemSummary | undefined {
-  // The line about a service's failures also says how many tasks it has, so both topics share one line.
+  // Keep one problem for each subject and topic. The topics 'failures' and 'tasks' count as one, since the line about a
+  // service's failures also says how many tasks it has.
   const toLineKey = ({ subject, rule }: HealthProblem): string =>
     toSubjectKey(subject, rule.topic === 'failures' ? 'tasks' : rule.topic);
   const [lead, ...others] = [...groupBy(problems, toLineKey).values()].flatMap((sameLine) => sameLine.slice(0, 1));
@@ -63,7 +65,10 @@ export function findProblemsEnd(problems: readonly HealthProblem[]): Millis | un
   return ends.length > 0 && ends.length === problems.length ? Math.max(...ends) : undefined;
 }
 
-/** Returns the text of an alert. It lists as many of the other problems as fit. */
+/**
+ * Returns the text of an alert. `before` describes the change that preceded the problem. The text lists as many of the
+ * other problems as fit.
+ */
 export function formatAlertText(summary: ProblemSummary): string {
   const { lead, before, others } = summary;
   const maxBytes = limits.notice_text_bytes_max;

@@ -1,8 +1,10 @@
 /**
- * The health rules for the tasks of services and jobs. They read a `ServiceHealth`, which has the state of each slot:
- * "up", "starting" (a planned gap), "idle" (it needs no task), "lost" (its node is down), "awaits_data" (it cannot run
- * where its volume is), "held" (starting would put its data at risk), "no_place" (it cannot be scheduled), "not_ready",
- * "failed" or "slow". A task's `crashes` counts the consecutive early failures before it in its slot.
+ * The health rules for the tasks of services and jobs. Each rule returns a finding for users, or undefined. The rules
+ * read a `ServiceHealth`, which has the state of each slot: "up", "starting" (as planned), "idle" (it needs no task),
+ * "lost" (its node is down), "awaits_data" (it cannot run where its volume is), "held" (starting would put its data at
+ * risk), "no_place" (it cannot be scheduled), "not_ready", "failed" or "slow" (stuck before it runs). A task's
+ * `crashes` counts the consecutive early failures before it in its slot. A finding about a one-time event is reported
+ * for `times.event`.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
@@ -106,7 +108,7 @@ function listLoopCrashes({ state, tasks }: SlotHealth, service: Service, now: Mi
     now - parseTime(newest.running_since || newest.updated_at) >
     2 * Math.max(INSTANT_EXIT_MS, ...crashes.map(computeUptime));
   if (state === 'up' && hasOutlived) return [];
-  // A new version gets its own attempts.
+  // If the service has a new version since the last crash, that version starts with no crashes counted.
   const last = crashes.at(-1);
   return last &&
     (last === newest || hasCurrentContainerSpec(last, service) || !hasCurrentContainerSpec(newest, service))
@@ -175,7 +177,7 @@ export function findServiceDown(state: ServiceHealth, context: HealthContext): H
   return state.up === 0 ? buildShortageFinding(state, state.unhealthySlots, 'is down', context) : undefined;
 }
 
-/** Tasks that cannot be scheduled have their own rule, with a longer delay. */
+/** Ignores the tasks that cannot be scheduled: `findPendingTasks` reports those, after a longer delay. */
 export function findTooFewTasks(state: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   if (state.up >= (parseAlertSettings(state.service.spec).minTasks ?? state.wanted)) return undefined;
   const unhealthySlots = state.unhealthySlots.filter((slot) => slot.state !== 'no_place');
@@ -207,7 +209,10 @@ function buildShortageFinding(
   };
 }
 
-/** Also finds the task of a job, and a task that an update waits for while the old task still serves. */
+/**
+ * Finds tasks that cannot be scheduled. That includes the task of a job, and a task that an update waits for while the
+ * old task still serves.
+ */
 export function findPendingTasks(
   { service, slots, up }: ServiceHealth,
   { now }: HealthContext,
@@ -232,8 +237,9 @@ export function findPendingTasks(
 }
 
 /**
- * Describes a service whose tasks may still serve although their node is marked down: while that node's host still
- * answers, a service without another task keeps getting its traffic there.
+ * Describes a service whose tasks may still serve although their node is marked down. As long as that node's host still
+ * answers, and the service has no other task, traffic keeps going to those tasks. Returns undefined for any other
+ * service.
  */
 function describePossiblyServing(
   { service, slots, up, wanted }: ServiceHealth,
@@ -283,7 +289,10 @@ export function describeTaskFailure(task: Task): string {
 
 export const adviseCheckingLogs = ({ spec: { name } }: Service): string =>
   `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
-/** A task that is still `new` lacks an address, not a node. */
+/**
+ * Returns advice for a task that is not scheduled. In the state `new`, the task lacks a network address. Otherwise it
+ * lacks a node.
+ */
 export const adviseOnUnscheduledTask = (task: Task): string =>
   task.status.state === 'new'
     ? `Use "swarm service ps --no-trunc ${task.service_name}" to see how to make room in its network`

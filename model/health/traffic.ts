@@ -1,6 +1,7 @@
 /**
- * The request statistics for `swarm status`: the HTTP responses of each service, and of its canaries. A period has the
- * request counts of one sampling interval, which ends at `at`. A tally is a sum of such counts.
+ * The request statistics for `swarm status`: the HTTP responses (`answers`) of each service, and of its canaries. The
+ * nodes' reverse proxies report request counts for each sampling interval. A "period" is one such interval, which ends
+ * at `at`, and a "tally" is the sum of several periods.
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
@@ -16,7 +17,10 @@ import type { HealthContext } from './problem.js';
 import { sumRecentRequests, listPeriodsSinceFix } from './requests.js';
 import { findRollbackSuggestion } from './rollback-advice.js';
 
-/** Covers the same time window as the error rate rules. Returns undefined if no proxy has reported on the service. */
+/**
+ * Sums the service's recent requests, over the same time window as the alert rules for error rates. Returns undefined
+ * if no proxy has reported on the service.
+ */
 export function summarizeTraffic(service: Service, context: HealthContext): Traffic | undefined {
   const { spec } = service;
   const periods = getServedRoutes(service).length > 0 ? listPeriodsSinceFix(service, context) : [];
@@ -37,7 +41,8 @@ export function summarizeCanaryTrial(service: Service, context: HealthContext): 
     abort: findRollbackSuggestion({ subject: { kind: 'service', id, name: spec.name } }, context),
   };
   if (listRoutePorts(spec).length === 0) return { ...trial, stable: null, canary: null };
-  // An earlier period may include the canaries of the previous update.
+  // Only periods after the start of the update count, since an earlier one may include the canaries of the previous
+  // update.
   const startedAt = parseTime(status?.started_at ?? '');
   const periods = context.measured.listRequestPeriods(id).filter(({ at }) => at - SAMPLE_INTERVAL >= startedAt);
   const { stable, canary } = sumByVersion(periods);

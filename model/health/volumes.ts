@@ -1,7 +1,7 @@
 /**
- * The health rules for the data of local volumes, which can have copies on several nodes. A "doubt" is a reason to be
- * unsure where a volume's current data is. A volume is "split" if another copy may have data that the copy in use
- * lacks.
+ * The health rules for the data of local volumes, which can have copies on several nodes. `listVolumeDoubts` returns
+ * the reasons to be unsure where a volume's current data is, and there is one rule for each kind of reason. A volume is
+ * split if another copy may have data that the copy in use lacks.
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Volume } from '../../proto/types.js';
@@ -43,7 +43,10 @@ export const findCriticalSplit = (volume: Volume, context: HealthContext): Healt
     ? createDoubtRule('split')(volume, context)
     : undefined;
 
-/** Finds a named volume that gets no data, because a VOLUME of the image is mounted inside it. */
+/**
+ * Finds a named volume that gets no data, because the image declares a VOLUME inside its mount point, so that the data
+ * goes to an anonymous volume (stray data). Jobs and one-off tasks (`run`) are ignored.
+ */
 export function findShadowedVolume(
   { id, name, node_id }: Volume,
   { view, measured, now }: HealthContext,

@@ -5,7 +5,10 @@ import { isSoleUser } from '../volume/binding.js';
 import { resolveStableVolumeName, type MountingTask } from '../volume/names.js';
 import { cleanPath } from './entries.js';
 
-/** Paths that never hold a task's data, nor does anything below them. A task mounts them to reach its current host. */
+/**
+ * System paths: neither they nor anything below them holds a task's data. A task mounts them to access whichever host
+ * it runs on.
+ */
 const SYSTEM_TREES = [
   ...['/dev', '/proc', '/sys', '/boot', '/run', '/var/run', '/var/lock', '/tmp', '/var/tmp', '/var/log'],
   ...['/bin', '/sbin', '/lib', '/usr/bin', '/usr/sbin', '/usr/lib', '/usr/share/zoneinfo'],
@@ -26,8 +29,8 @@ export const mayHaveData = (path: string): boolean =>
   !SYSTEM_TREES.some((tree) => isWithin(path, tree));
 
 /**
- * Whether the path has a user's files, which a new host would lack. That includes a project checked out in a temporary
- * folder.
+ * Whether the host path has a user's files, which a new host would lack. A path below /tmp or /var/tmp counts too,
+ * unless its name begins with a dot, since users check out projects there.
  */
 export const isUserPath = (path: string): boolean => mayHaveData(path.replace(/^(\/var)?\/tmp\/(?=[^.])/, '/home/'));
 
@@ -51,7 +54,8 @@ export interface HostBind {
 }
 
 /**
- * Returns each path once. Omits paths that depend on the node or on the task's id: nodes are not queried about those.
+ * Returns the host paths that a task bind-mounts, each once. Omits templated paths that depend on the node or on the
+ * task's id, since nodes are not queried about those.
  */
 export function listHostBinds(task: MountingTask): HostBind[] {
   const { mounts } = task.spec.container_spec;

@@ -1,6 +1,6 @@
 /**
- * Rules for a conversion: a deploy that copies folders of a host into volumes, and mounts the volumes instead.
- * docs/internals/releases.md has the design.
+ * Rules for a conversion (`swarm stack deploy --convert-folders`): a deploy that copies bind-mounted folders of a host
+ * into volumes, and mounts the volumes instead. docs/internals/releases.md has the design.
  */
 import { swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
@@ -22,13 +22,16 @@ export const listConvertedMounts = ({ task_template }: ServiceSpec, { volume }: 
   task_template.container_spec.mounts.filter(({ type, source }) => type === 'volume' && source === volume);
 
 /**
- * Returns the folders that a deploy (a stack revision) has already converted. Its first step commits the conversion.
- * Until then, the original folders hold the data.
+ * Returns the folders that a deploy (a stack revision) has already converted. The conversion takes effect with the
+ * deploy's first step. Until then, the original folders hold the data.
  */
 export const listConvertedFolders = ({ conversion, steps_done }: StackRevision): ConvertedFolder[] =>
   conversion && steps_done > 0 ? conversion.folders : [];
 
-/** Throws FOLDER_NO_SPACE. The services still run during the copy, and usually write to the same disk. */
+/**
+ * Throws FOLDER_NO_SPACE unless the copy fits with a margin. The margin is needed because the services still run during
+ * the copy, and usually write to the same disk.
+ */
 export function checkSpaceForCopy(paths: readonly string[], bytes: number, free: number): void {
   const needed = bytes + limits.conversion_free_bytes_min;
   if (needed > free)

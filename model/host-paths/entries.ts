@@ -6,7 +6,10 @@ import type { Cluster, HostPath, Node } from '../../proto/types.js';
 import { HOST_PATHS_LEVEL } from '../features/table.js';
 import { UNKNOWN_PATH_STATE, type HostPathState } from './calls.js';
 
-/** Whether the store has records of host paths. Until all managers support them, tasks may go to any node. */
+/**
+ * Whether the cluster store has records of host paths. Until all managers support them (the cluster's feature level
+ * says so), tasks may go to any node.
+ */
 export const tracksHostPaths = (cluster: Cluster | undefined): boolean =>
   (cluster?.feature_level ?? 0) >= HOST_PATHS_LEVEL;
 
@@ -35,9 +38,9 @@ export const hasContent = ({ content }: HostPathState): boolean => content === '
 export const isMissingOrEmpty = ({ content }: HostPathState): boolean => content === 'missing' || content === 'empty';
 
 /**
- * Returns the minimum `asked_after` that an entry needs before a task of `specVersion` is placed. Versions are indexes
- * of the store, and `asked_after` is the version after which the leader queried the node. A user who changes a service
- * or a node may have created or filled the folder just before.
+ * Returns how recent an entry must be before a task of `specVersion` is placed. An entry's `asked_after` is the index
+ * of the cluster store at which the leader queried the node. It must not precede the last change of the service or the
+ * node, because the user may have created or filled the folder just before that change.
  */
 export const computeMinQueryVersion = (node: Node, specVersion: number): number =>
   Math.max(specVersion, node.spec_version?.index ?? 0);
@@ -61,7 +64,7 @@ export const isKnownNonEmpty = (state: HostPathState): boolean => hasContent(sta
 export function mayReachSameData(origin: HostPathState, other: HostPathState): boolean {
   const mayBeShared = origin.shared || origin.content === 'unknown';
   if (other.content === 'unknown') return mayBeShared;
-  // The server of a network file system has the folder on its own disk.
+  // `origin` may be on the server of that network file system, which has the folder on its own disk.
   if (other.shared) return mayBeShared || hasContent(other) || !hasContent(origin);
   if (origin.content === 'special') return true;
   // A single file that several nodes have is nearly always a configuration file that is mounted without `:ro`.

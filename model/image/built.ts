@@ -55,6 +55,7 @@ export const findGrantedImageStack = (granted: readonly string[], image: string)
  */
 const TAG_LENGTH = 20;
 
+/** Returns the tag that names an image by its content: the start of its digest. */
 export const toContentTag = (digest: string): string => digest.slice(0, TAG_LENGTH);
 export const isContentTag = (tag: string): boolean => tag.length === TAG_LENGTH && /^[0-9a-f]+$/.test(tag);
 
@@ -62,7 +63,7 @@ export const isContentTag = (tag: string): boolean => tag.length === TAG_LENGTH 
 export const isNamedByContent = (image: string): boolean =>
   parseBuiltImageStack(image) !== undefined && isContentTag(image.split(':')[1] ?? '');
 
-/** Returns the command that supplies a missing image which is never pulled. */
+/** Returns the command with which a user uploads a missing image that nodes never pull from a registry. */
 export const getImageUploadCommand = (image: string): string =>
   parseBuiltImageStack(image) === undefined ? 'swarm image push' : 'swarm stack deploy --build';
 
@@ -76,7 +77,10 @@ export const computeMultiPlatformTag = (variants: string): string =>
 export interface ImageNameEvidence {
   /** Returns the digests of the image's content (engine/images/content-digest.ts). */
   digests: () => readonly string[];
-  /** As for `computeMultiPlatformTag`. A node gets only one variant, so only the sender knows the others. */
+  /**
+   * For a multi-platform image, the image names of all its platforms, separated by commas. Otherwise null. A node gets
+   * only one platform's image, so only the sender knows the others.
+   */
   variants: string | null;
   /** An administrator or a manager may also send names that cannot be verified. */
   isTrusted: boolean;

@@ -1,12 +1,13 @@
 /**
- * A partial image holds the lowest layers of an image on a node while the other layers are still being uploaded, since
- * engines can load only whole images. It is named like a built image, so that the leftover of a failed upload is
- * cleaned up like an old build.
+ * Names and configures partial images. While an image is still being uploaded, its lowest layers can already be loaded
+ * into a node's engine. Engines load only whole images, so these layers are wrapped in a temporary "partial" image. It
+ * is named like the images that a deploy builds, so that the leftover of a failed upload is cleaned up like an old
+ * build.
  */
 
 /**
- * No stack name maps to "partial.images" (built.ts), so a user who may only upload the images of certain stacks cannot
- * create such an image.
+ * The images that a deploy builds have their stack's name in this position, and no stack name maps to "partial.images"
+ * (built.ts). So a user who may only upload the images of certain stacks cannot create a partial image.
  */
 const REPOSITORY = 'swarm.internal/partial.images/layers';
 

@@ -5,8 +5,8 @@ import type { Service, TaskSpec } from '../../proto/types.js';
 import { getImageDigest, toFullImageName, withoutDigest } from './reference.js';
 
 /**
- * No stack name maps to "pulled.images" (built.ts), so a user who may only upload the images of certain stacks cannot
- * load such an image.
+ * The prefix of the names of such copies. A user may be limited to uploading the images of certain stacks. No stack's
+ * images are named "pulled.images", so such a user cannot upload an image that poses as a copy.
  */
 const COPY_PREFIX = 'swarm.internal/pulled.images/';
 
@@ -17,7 +17,10 @@ const COPY_PREFIX = 'swarm.internal/pulled.images/';
 export const toCanonicalImageName = (image: string): string =>
   `${toFullImageName(withoutDigest(image)).replace(/:[^:]*$/, '')}@${getImageDigest(image)}`;
 
-/** A loaded image has no repo digest, so a copy needs a tag. Nodes clean up unneeded copies like old builds. */
+/**
+ * Returns the tag under which nodes keep their copy of the image. A copy needs a tag, since an image that was loaded
+ * and not pulled has no repo digest. Nodes remove unneeded copies as they remove old built images.
+ */
 export const toImageCopyName = (image: string): string =>
   `${COPY_PREFIX}copy:${createHash('sha256').update(toCanonicalImageName(image)).digest('hex')}`;
 export const isImageCopyName = (image: string): boolean => image.startsWith(COPY_PREFIX);

@@ -18,9 +18,10 @@ const DOCKER_HUB_ALIASES = new Set([
 export const isSameRegistry = (image: string, other: string): boolean => getImageHost(image) === getImageHost(other);
 
 /**
- * Returns the container's login if it is for the registry of `image`, and otherwise "". A login is for the registry
- * that it names. That may differ from the registry of the container's image, since older managers keep a login through
- * every update. A login that names no registry is for the registry of the container's image.
+ * Returns the container's login if it is for the registry of `image`, and otherwise "". A login is for the registry in
+ * its `serveraddress`. That may differ from the registry of the container's image, since managers of older versions
+ * keep the login when an update changes the image. A login that names no registry is for the registry of the
+ * container's image.
  */
 export function selectRegistryLogin(image: string, container: Pick<ContainerSpec, 'image' | 'pull_options'>): string {
   const login = container.pull_options?.registry_auth ?? '';

@@ -1,6 +1,7 @@
 /**
  * Builds the response to `network inspect`. Cluster networks and an engine's networks look the same in the Engine API.
- * Additional fields show how many addresses are in use, and what holds the addresses that belong to no container.
+ * Additional fields show how many addresses are in use, and what holds the addresses that belong to no container. A
+ * "member" of the network is anything that holds addresses in it, such as a task, a node or the gateway.
  */
 import type { GetNetworkResponse } from '../../proto/gen/swarm/v1/GetNetworkResponse.js';
 import type { NetworkMember } from '../../proto/gen/swarm/v1/NetworkMember.js';

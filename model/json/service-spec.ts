@@ -17,7 +17,8 @@ interface DockerSpec {
 }
 
 /**
- * Since this API version, some clients look for networks only in `TaskTemplate`. Their updates would drop any others.
+ * From this minor API version on (1.44), some clients look for a service's networks only in `TaskTemplate`. Their
+ * updates would drop networks that are listed only at the top level.
  */
 export const NETWORKS_IN_TEMPLATE_SINCE = 44;
 
@@ -36,7 +37,8 @@ export function parseServiceSpec(json: unknown): ServiceSpecInput {
     });
   // The docker command requests one replica with `{"Replicated":{}}`.
   if (mode?.Replicated && typeof mode.Replicated.Replicas !== 'number') spec.mode = { replicated: { replicas: 1 } };
-  // A service without DNS settings is shown with empty settings, and clients send back what they have read.
+  // Treat empty DNS settings as none. The API shows empty settings for a service without any, and clients send back
+  // what they have read.
   const container = spec.task_template?.container_spec;
   if (container?.dns_config && isSameMessage(makeDnsConfig(container.dns_config), makeDnsConfig()))
     container.dns_config = null;
@@ -73,7 +75,8 @@ const withNetworks = ({ task_template }: ServiceSpecInput, Networks: unknown[]):
 });
 
 /**
- * Options that Docker's services lack. Docker's clients drop them from what they read, without meaning to change them.
+ * Options of swarm-ts that Docker's services lack. A Docker client that reads a service and sends it back drops them,
+ * without meaning to change them.
  */
 const SERVICE_EXTENSIONS = [
   'depends_on',
@@ -131,7 +134,10 @@ export function withStoredExtensions(requested: ServiceSpecInput, stored: Servic
   };
 }
 
-/** Docker's clients read an unset order as stop-first, and send that back. */
+/**
+ * Whether the request leaves an unset update order unchanged. Docker's clients read an unset order as stop-first, and
+ * send that back. `order_unset` records that the user has never chosen an order.
+ */
 const keepsUnsetOrder = ({ update_config: requested }: ServiceSpecInput, stored: ServiceSpec): boolean =>
   Boolean(requested) && isSameMessage(makeUpdateConfig({ ...requested, order_unset: true }), stored.update_config);
 

@@ -21,8 +21,8 @@ interface ServiceJsonOptions {
 export function toServiceJson(service: Service, { api, insertDefaults = false }: ServiceJsonOptions): Json {
   const shown: Service = insertDefaults ? withDefaults(service) : service;
   const { spec, previous_spec: _, spec_version: _v, reapplied, endpoint, update_status: status, ...rest } = shown;
-  // Update tools compare the two specifications to see whether there was anything new. `reapplied` says that the last
-  // update changed nothing.
+  // Third-party update tools compare Spec with PreviousSpec to see whether an update changed anything. So after an
+  // update that changed nothing (`reapplied`), both are shown as equal.
   const previous = reapplied ? service.spec : service.previous_spec;
   // Clients parse each address. An empty address, which Docker shows for the host network, breaks Prometheus.
   const virtual_ips = endpoint?.virtual_ips.filter(({ addr }) => addr !== '') ?? [];

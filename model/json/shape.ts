@@ -12,8 +12,9 @@ export type JsonShape =
 export const ANY_OBJECT: JsonShape = { fields: {} };
 
 /**
- * Validates `json`, and removes null wherever the shape gives a type. As in the engine, a field that is null is unset,
- * and null anywhere else is the empty value. Fields that the shape lacks stay as they are. Throws REQUEST_UNFIT.
+ * Validates `json` against the shape, and treats null as Docker Engine does: a field that is null is removed, and null
+ * anywhere else becomes the empty value of its type. Fields that the shape does not list stay as they are. Throws
+ * REQUEST_UNFIT.
  */
 export function parseWithShape<T>(shape: JsonShape, json: unknown, path = ''): T {
   return parseValue(shape, json, path) as T;

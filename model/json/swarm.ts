@@ -57,8 +57,8 @@ function toSwarmSpecJson(spec: ClusterSpec): object {
 }
 
 /**
- * Shows Docker's defaults if nothing was set. Without these settings, our managers behave as Docker's do with these
- * values.
+ * Shows Docker's defaults for the settings that are not set. Our managers then behave as Docker's managers do with
+ * those defaults.
  */
 function toRaftJson(raft: ClusterSpec['raft']): object {
   return {
@@ -83,7 +83,7 @@ interface SwarmSpec {
   EncryptionConfig?: { AutoLockManagers?: boolean } | null;
 }
 
-/** The parts that `fromApiJson` does not check. */
+/** The expected JSON types of the parts of the settings that `fromApiJson` does not check. */
 const SWARM_SPEC: JsonShape = {
   fields: {
     Orchestration: ANY_OBJECT,

@@ -21,7 +21,10 @@ export function createTaskConverter(networks: readonly Network[]): (task: Task) 
   return (task) => toTaskJson(task, convertTemplate(task.spec), task.networks.map(convertAttachment));
 }
 
-/** Keeps a result only as long as its key is alive, because tasks that arrive from another node share no objects. */
+/**
+ * Caches results by the identity of the key. The cache is a WeakMap, because tasks that were received from another node
+ * share no objects, so a Map would grow with every task.
+ */
 function memoize<Key extends object>(compute: (key: Key) => object): (key: Key) => object {
   const cache = new WeakMap<Key, object>();
   return (key) => {

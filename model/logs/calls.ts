@@ -15,8 +15,8 @@ export interface NodeLogCalls {
    */
   'logs-search': { request: SearchLogsRequest; result: object };
   /**
-   * Returns when the lines are gone from the node's disk. The node also gets the same purge records through its
-   * session.
+   * Returns when the lines are gone from the node's disk. A `LogPurge` says which lines to delete. The node also gets
+   * the same purges over its agent's connection to the managers.
    */
   'logs-purge': { request: { purges: LogPurge[] }; result: object };
 }

@@ -5,7 +5,7 @@ import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
 import type { LogScope } from '../../proto/gen/swarm/v1/LogScope.js';
 import { FIRST_STAMP, LAST_STAMP, parseLogStamp, type LogStamp } from '../../lib/log-stamp.js';
 
-/** `since` is inclusive, and `until` is exclusive. */
+/** `since` is inclusive, and `until` is exclusive. A `LogStamp` is a timestamp that compares as text. */
 export interface LogTimeRange {
   since: LogStamp;
   until: LogStamp;
@@ -29,7 +29,10 @@ export const scopeIncludesOrigin = (scope: LogScope, origin: LogOrigin): boolean
   (scope.task_ids.length === 0 || scope.task_ids.some((id) => origin.task_id.startsWith(id))) &&
   (scope.slot === 0 || scope.slot === origin.slot);
 
-/** Returns the time before which a service's log lines are purged. */
+/**
+ * Returns the time before which users have had a service's log lines deleted (purged), or FIRST_STAMP if they never
+ * did.
+ */
 export const findPurgeCutoff = (purges: readonly LogPurge[], serviceName: string): LogStamp =>
   purges
     .flatMap(({ service_name, until }) => (service_name === serviceName ? (parseLogStamp(until) ?? []) : []))

@@ -24,7 +24,10 @@ interface AmbiguousName {
   callers: string[];
 }
 
-/** A name of a service in a network. Services without a stack have the stack "", and count as one stack here. */
+/**
+ * A DNS name (the service's own name or an alias) that a service has in a network. Services without a stack have the
+ * stack "", and count as one stack here.
+ */
 interface NameClaim {
   name: string;
   network: string;

@@ -1,6 +1,7 @@
 /**
- * The sentences that `swarm network verify` prints for facts, the items of a node's network state (facts.ts). No
- * program compares the sentences, so they may be reworded. Pure.
+ * The sentences that `swarm network verify` prints. A "fact" is one item of a node's network configuration, or one
+ * problem with it: a code, with values that are the arguments of the functions below. A "member" is another node, and a
+ * "path" is the network path to it. No program compares the sentences, so they may be reworded. Pure.
  */
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import { formatMtuOption, type NetworkFactFormats } from './facts.js';

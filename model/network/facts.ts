@@ -18,7 +18,7 @@ import { NETWORK_OPTIONS } from './options.js';
 
 /**
  * All network records that the managers have sent to a node, by their keys. An endpoint is a container's attachment to
- * a network.
+ * a network. It is "serving" while it may get new connections.
  */
 export interface NetworkRecords {
   readonly networks: ReadonlyMap<string, NodeNetwork>;
@@ -81,8 +81,8 @@ export const createFact = {
   /** Only reported for a peer node that does not answer probes. */
   silent: (addr: string, port: number, isEncrypted: boolean) => toFact('silent', [addr, port, isEncrypted]),
   /**
-   * Only reported if the path to a peer node silently drops large packets. `fittingMtu` is the largest network MTU that
-   * the path carries.
+   * Only reported if the network path to a peer node silently drops large packets. `fittingMtu` is the largest network
+   * MTU that the path carries.
    */
   blackHole: (addr: string, arrivingSize: number, needed: number, fittingMtu: number) =>
     toFact('black_hole', [addr, arrivingSize, needed, fittingMtu]),
@@ -173,7 +173,8 @@ export function listPublishedPortBackends(records: NetworkRecords): (LoadBalance
     const endpoints = ingressNetworks.flatMap(({ id }) => serving.get(`${port.service_id}/${id}`) ?? []);
     const ipv4 = listAddressesOfFamily(0, endpoints);
     const ipv6 = listAddressesOfFamily(1, endpoints);
-    // A port that is published at only one host address is always IPv4.
+    // Adds IPv6 backends only if all endpoints have an IPv6 address. A port that is published at only one host address
+    // (`host_ip`) is always IPv4.
     const hasIpv6 = port.host_ip === '' && ipv6.length === ipv4.length;
     const backends = [...ipv4, ...(hasIpv6 ? ipv6.map((address) => `[${address}]`) : [])];
     return { key: port.key, port, backends: backends.map((address) => `${address}:${port.target_port}`) };

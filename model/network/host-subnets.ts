@@ -1,7 +1,7 @@
 /**
  * Conflicts between overlay networks and the subnets that hosts use themselves. An overlay's bridge has a route in its
- * host's table, and the longer prefix wins. So an overlay works inside a wider route, and takes over that part of its
- * addresses.
+ * host's routing table, and the longer prefix wins. So an overlay works inside a wider route, and takes over that part
+ * of its addresses.
  *
  * A host reports each subnet with a kind: `connected` (it has an address there), `routed` (it has a route there),
  * `contacted` (it has only had a connection there), or `overlay` (an overlay network that it already has).
@@ -18,8 +18,9 @@ function parseHostSubnet(entry: HostSubnet): IpBlock | undefined {
 }
 
 /**
- * Whether a host must not create an overlay with this subnet. The host could lose its gateway or its neighbours, or its
- * own route would win, and capture the packets of containers.
+ * Whether a host must not create an overlay with this subnet. If the overlay overlaps a `connected` subnet, the host
+ * could lose its gateway or its neighbours. If it contains a `routed` subnet, the host's route would win, and capture
+ * the packets of containers.
  */
 export function conflictsWithOverlay(entry: HostSubnet, overlay: IpBlock): boolean {
   const { kind } = entry;

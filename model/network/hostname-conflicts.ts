@@ -1,7 +1,7 @@
 /**
- * Finds container hostnames that break the rule that a short DNS name such as "db" resolves within the caller's own
- * stack first. An engine answers for the hostnames of its own containers before it asks our name server, also in the
- * ingress network, and that cannot be disabled. Pure.
+ * A short DNS name such as "db" should resolve within the caller's own stack first. This file finds container hostnames
+ * that break this rule. They can, because an engine answers for the hostnames of its own containers before it asks our
+ * name server. It does so also in the ingress network, which stacks share, and that cannot be disabled. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -30,8 +30,9 @@ function readHostname({ task_template }: ServiceSpec): string {
 }
 
 /**
- * Returns the hostnames that hide a name of another stack from that stack's own services. Services without a stack
- * (stack "") have no such names. `getNetworkName` resolves a specification's reference to a network.
+ * Returns the hostnames that shadow a DNS name of another stack, so that the services of that stack may get the wrong
+ * address. Services without a stack (stack "") have no such names. `getNetworkName` resolves a specification's
+ * reference to a network.
  */
 export function findHostnameConflicts(
   specs: readonly ServiceSpec[],
@@ -64,7 +65,7 @@ export function findHostnameConflicts(
       for (const name of new Set(
         names.filter(({ network }) => networks.includes(network)).map((entry) => entry.name),
       )) {
-        // A container has its own hostname in /etc/hosts.
+        // No conflict: a container has its own hostname in /etc/hosts, so it never asks the engine for that name.
         if (name === hostname && !name.includes('{{')) continue;
         for (const other of byHostname.get(name) ?? []) {
           if (other.stack === stack || !other.networks.some((network) => networks.includes(network))) continue;

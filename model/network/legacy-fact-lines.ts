@@ -1,8 +1,8 @@
 /**
  * FROZEN: a wire format, although it reads like English. `swarm network verify` compares a node's actual and expected
- * network state as lists of "facts", each a code with values. Versions up to 0.21 send facts as these lines, and
- * compare them byte by byte, so any change here reports false differences during an upgrade. For the same reason, this
- * file shares no text with others. To reword what users read, edit fact-text.ts.
+ * network state as lists of "facts", each a code with values. A "member" is another node of the cluster. Versions up to
+ * 0.21 send facts as these lines, and compare them byte by byte, so any change here reports false differences during an
+ * upgrade. For the same reason, this file shares no text with others. To reword what users read, edit fact-text.ts.
  */
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkFactFormats } from './facts.js';
@@ -32,5 +32,6 @@ export const toLegacyFactLine = ({ code, values }: NetworkFact): string =>
   LEGACY_LINES[code as keyof NetworkFactFormats](...values);
 
 const joinItems = (items: readonly string[]): string => (items.length === 0 ? 'nothing' : items.join(', '));
+/** `values` alternates between a subnet and its gateway. */
 const joinSubnets = (values: readonly string[]): string =>
   values.flatMap((subnet, at) => (at % 2 === 0 ? `${subnet} by ${values[at + 1] ?? ''}` : [])).join(', ');

@@ -48,8 +48,8 @@ export function listBrokenPaths(
 }
 
 /**
- * The fault `route_diverted` means that a host's routing diverts overlay packets. Nodes with the same address are
- * behind the same NAT, which is no obstacle.
+ * A node reports the problem `route_diverted` if its host's routing rules divert overlay packets. Two nodes with the
+ * same address are behind the same NAT, so NAT is not the cause between them.
  */
 function inferPathFailureCause({ carried, encrypted }: NetworkPath, [from, to]: [Node, Node]): BrokenPath['cause'] {
   if (carried > 0) return 'mtu';
@@ -87,6 +87,10 @@ export function explainPaths(broken: readonly BrokenPath[]): PathExplanation[] {
   return [explainPath(narrowest, peers), ...explainPaths(broken.filter((entry) => !sameCause.includes(entry)))];
 }
 
+/**
+ * `peers` names the nodes that `from` cannot reach. `may_lack_icmp` means that blocked ICMP could also explain the lost
+ * probes.
+ */
 function explainPath({ from, to, path, cause }: BrokenPath, peers: string): PathExplanation {
   const { port, encrypted, mtu, carried, may_lack_icmp } = path;
   const title = `node ${getNodeName(from)} ${cause === 'mtu' ? 'loses large packets to' : 'cannot reach'} ${peers}`;

@@ -3,8 +3,8 @@ import { BlockList, isIPv6 } from 'node:net';
 import { isAddress } from '../../proto/check.js';
 
 /**
- * Multicast, broadcast and unspecified addresses, and IPv6 link-local addresses, which need a zone that only their own
- * host knows.
+ * Multicast, broadcast and unspecified addresses, and IPv6 link-local addresses, which need a scope (such as %eth0)
+ * that only their own host knows.
  */
 const NON_HOST_ADDRESSES = new BlockList();
 NON_HOST_ADDRESSES.addSubnet('0.0.0.0', 8);
@@ -20,9 +20,7 @@ LOOPBACK.addAddress('::1', 'ipv6');
 const isInBlockList = (blocks: BlockList, address: string): boolean =>
   blocks.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
 
-/**
- * Avoids `BlockList`, which creates a native object for each check: managers call this for each record of a network.
- */
+/** Managers call this very often, so for IPv4 it avoids `BlockList`, which creates a native object for each check. */
 export const isLoopback = (address: string): boolean =>
   address.includes(':')
     ? isAddress(address) && isInBlockList(LOOPBACK, address)

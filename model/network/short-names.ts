@@ -1,7 +1,8 @@
 /**
- * Decides which service a short DNS name resolves to when stacks share a network: the caller's own stack comes first.
- * The name server answers by this rule, and the warnings predict it. `NetworkRecords` are what the managers tell a node
- * about networks, services and endpoints (containers' attachments to networks). Pure.
+ * Decides which service a short DNS name, such as "db", resolves to when stacks share a network: the stack of the
+ * container that asks (the caller) comes first. The DNS server answers by this rule, and the warnings of a deploy
+ * predict it. `NetworkRecords` are what the managers tell a node about networks, services and endpoints (containers'
+ * attachments to networks). Pure.
  */
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
@@ -9,8 +10,8 @@ import type { NetworkRecords } from './facts.js';
 
 /**
  * Searches the caller's own stack, and all stacks only if the own stack lacks the name. An empty result counts as
- * found: a service without tasks keeps its names. `search` must look in all networks of the caller, among the names of
- * the given stack, or of all stacks if none is given. `stack` is "" for a caller without a stack.
+ * found, since a service without tasks still owns its DNS names. `search` must look in all networks of the caller,
+ * among the names of the given stack, or of all stacks if none is given. `stack` is "" for a caller without a stack.
  */
 export function searchOwnStackFirst<Found>(
   stack: string,

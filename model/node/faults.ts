@@ -21,7 +21,10 @@ export const FAULT_CODES = [
 ] as const;
 export type FaultCode = (typeof FAULT_CODES)[number];
 
-/** A kind of `network_failed` that the scheduler reads. Managers before 0.22.0 show it as `host_check_failed`. */
+/**
+ * The host lacks the kernel's bridge filtering. This is a kind of `network_failed`, with a code of its own so that the
+ * scheduler can recognize it. Managers before 0.22.0 show it as `host_check_failed`.
+ */
 export const BRIDGE_FILTER_MISSING = 'bridge_filter_missing';
 
 export interface KnownNodeFault extends NodeFault {

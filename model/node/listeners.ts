@@ -1,6 +1,7 @@
 /**
- * The TCP ports on which swarmd and `swarm ui` listen. Each node reports those of its swarmd as "listeners", with the
- * flag that sets each. A published port must not take their connections.
+ * The TCP ports on which swarmd and `swarm ui` listen. Each node reports its swarmd's ports to the managers as
+ * "listeners", each with the flag that sets it. The managers need them because a service's published port must not take
+ * over these ports.
  */
 import { isIP } from 'node:net';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
@@ -8,7 +9,7 @@ import type { HostPort } from '../../proto/rpc/address.js';
 import type { Node } from '../../proto/types.js';
 import { isWildcardHost } from './served-at.js';
 
-/** The default port of `swarm ui`, on loopback. It is between the port of the cluster and that of etcd. */
+/** The default port of `swarm ui`, on loopback. It lies between the cluster port (2377) and etcd's port (2379). */
 export const LOCAL_WEB_UI_PORT = 2378;
 
 type ListenerFlag = '--listen-addr' | '--api' | '--ui' | '--metrics';
@@ -29,8 +30,8 @@ function normalizeListenAddress(host: string): string {
 export const listensOnWorkers = ({ flag }: OwnListener): boolean => !MANAGER_ONLY_FLAGS.includes(flag);
 
 /**
- * Returns the listeners of managers only, since a worker's report must not restrict the whole swarm. Each node also
- * protects its own ports locally.
+ * Returns the listeners of managers only, since a worker must not be able to block a published port for the whole
+ * swarm. Each node also protects its own ports locally.
  */
 export const listManagerListeners = (nodes: Iterable<Node>): OwnListener[] =>
   [...nodes].flatMap(({ manager_status: manager, description }) => (manager && description?.listeners) ?? []);

@@ -1,7 +1,7 @@
 /**
- * Decides which workers may read the swarm's state, for proxies and monitors that should not run on managers. The
- * permission is a node label, because a worker cannot set its own labels, any Docker client of a manager can, and a
- * constraint on the label can place those services.
+ * Decides which workers may read the swarm's state, for proxies and monitors that should not run on managers. Such a
+ * worker is called a reader node. The permission is a node label, for three reasons: a worker cannot set its own
+ * labels, any Docker client of a manager can set them, and a constraint on the label can place those services.
  */
 import type { Node } from '../../proto/types.js';
 

@@ -21,8 +21,8 @@ export function findRebootingNode({ nodes }: NodeView): Node | undefined {
 }
 
 /**
- * Returns until when a planned reboot explains that there is no leader. With one or two managers, rebooting any of them
- * loses the quorum.
+ * Returns until when the cluster is expected to have no leader because of a planned reboot, or undefined if no such
+ * outage is expected. With one or two managers, rebooting any of them loses the quorum.
  */
 export function findPlannedLeaderOutageEnd({ nodes }: NodeView): Millis | undefined {
   const managers = [...nodes.values()].filter(({ manager_status }) => manager_status);

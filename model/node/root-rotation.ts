@@ -5,7 +5,7 @@ import { computeRootDigest } from '../../proto/join-token.js';
 import type { Cluster, Node } from '../../proto/types.js';
 
 export interface RotationProgress {
-  /** The digest of the root that remains after the rotation. */
+  /** The digest of the root CA certificate that remains after the rotation. */
   digest: string;
   /**
    * Nodes without a certificate issued by that root. The rotation waits for them, as long as they are in the cluster.

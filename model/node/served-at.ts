@@ -3,9 +3,9 @@ import type { Node } from '../../proto/types.js';
 import { isLoopback } from '../network/reach.js';
 
 /**
- * Returns the addresses at which managers serve the Docker API or the web UI (`page`). A node's description has them as
- * "address:port", or "" if it serves none. The node `localNodeId` comes first, and only its address may be a loopback
- * address.
+ * Returns the addresses at which managers serve the Docker API (`docker_api`) or the web UI (`page`). A node's
+ * description has them as "address:port", or "" if it serves none. The node `localNodeId` comes first, and loopback
+ * addresses of all other nodes are left out, since the caller could not reach them.
  */
 export function listServedAddresses(
   nodes: Iterable<Node>,

@@ -1,15 +1,16 @@
 /**
- * Calls from a manager to a node about project volumes: the volumes into which a deploy merges the folders of a stack's
- * project directory (the folder with its stack files). A manifest is the list of such a folder's files, as JSON, and
- * its digest identifies that version of the files.
+ * Calls from a manager to a node about project volumes. A stack's "project" is the user's directory with its stack
+ * files. When a service mounts a folder of it, a deploy uploads the folder and merges its files into a volume, in which
+ * tasks may write too. A manifest is the list of such a folder's files, as JSON, and its digest identifies that version
+ * of the files.
  */
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 import type { MergeStep } from './merge.js';
 
 /**
- * A node's record of which files the project has put ("seeded") into a volume. It accompanies the volume in a move or a
- * backup.
+ * A node's record of which files deploys have put ("seeded") into a volume, in the form in which it accompanies the
+ * volume in a move or a backup.
  */
 export interface MovedSeed {
   digest: string;
@@ -17,8 +18,8 @@ export interface MovedSeed {
   /** Whether the last merge had no conflicts. */
   isSettled: boolean;
   /**
-   * Files that the project has too, but that a task wrote first. `pending` are the merge steps that are not done yet,
-   * such as conflicts. Older nodes send neither field.
+   * `taskPaths` are the files that the project has too, but that a task wrote first. `pending` are the merge steps that
+   * are not done yet, such as conflicts. Older nodes send neither field.
    */
   taskPaths?: string[];
   pending?: MergeStep[];

@@ -1,6 +1,6 @@
 /**
- * Packs and reads filesets. A fileset is one mounted file or folder of a stack's project directory, in the form in
- * which it is uploaded and stored by managers. It is a gzip stream of the manifest (the list of its files, in JSON), a
+ * Packs and reads filesets. A fileset is a local file or folder that a stack file mounts, in the form in which a deploy
+ * uploads it and the managers store it. It is a gzip stream of the manifest (the list of its files, in JSON), a
  * newline, and the content of each file in the manifest's order.
  */
 import { createHash } from 'node:crypto';
@@ -19,7 +19,7 @@ import {
 
 type ByteStream = AsyncIterable<Buffer>;
 
-/** Errors of both streams reach the reader of the result. */
+/** Pipes `source` through a transform. An error of either stream is thrown to whoever reads the result. */
 const pipeThrough = (source: ByteStream, through: NodeJS.ReadWriteStream): ByteStream =>
   pipeline(Readable.from(source, { objectMode: false }), through, () => undefined) as ByteStream;
 
@@ -35,7 +35,10 @@ export function packFileset(
   return pipeThrough(generateParts(), createGzip());
 }
 
-/** Packs a fileset from the files in other filesets, which list them in the same order. Throws FILESET_DAMAGED. */
+/**
+ * Packs a fileset whose files are taken from other filesets (`parts`). Each part is read only once, so it must list its
+ * files in the same order as the new manifest. Throws FILESET_DAMAGED.
+ */
 export function assembleFileset(manifestJson: string, parts: readonly Fileset[]): ByteStream {
   const sources = parts.map(({ manifest, files }) => ({ manifest, files: files[Symbol.asyncIterator]() }));
   return packFileset(manifestJson, async (path, entry) => {

@@ -9,7 +9,8 @@ import { listFolderMounts } from './mounts.js';
 
 /**
  * Returns a version for each folder that the services mount. If services disagree, the first one wins. `since` becomes
- * the time of the files. The last three fields matter only for rollbacks, and get their defaults.
+ * the modification time of the files. `is_data` marks a folder whose content only tasks write. The last three fields
+ * matter only for rollbacks, and get their defaults.
  */
 export function deriveFolderVersions(specs: readonly ServiceSpec[], since: string): FolderVersion[] {
   const mounts = specs.flatMap(({ task_template }) => listFolderMounts(task_template));
@@ -27,8 +28,9 @@ export function deriveFolderVersions(specs: readonly ServiceSpec[], since: strin
 }
 
 /**
- * Older managers did not store `folders`, so they are derived from the services. That works because a revision lists
- * the deployed services before those that the deploy left unchanged.
+ * Returns the revision's folder versions. Older managers did not store `folders`, so they are then derived from the
+ * services. The first service has the right version, because a revision lists the deployed services before those that
+ * the deploy left unchanged.
  */
 export const getFolderVersions = ({ folders, services, created_at }: StackRevision): FolderVersion[] =>
   folders.length > 0 ? folders : deriveFolderVersions(services, created_at);

@@ -1,6 +1,6 @@
 /**
- * The manifest of a fileset: the list of files, folders and links in one mounted file or folder of a stack's project
- * directory. Pure.
+ * A "fileset" is a file or folder that a stack file bind-mounts, and that a deploy uploads to the cluster. Its manifest
+ * lists the files, folders and symbolic links in it. Pure.
  */
 import { createHash } from 'node:crypto';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -22,10 +22,7 @@ export type ManifestEntry = FileEntry | { kind: 'folder'; mode: number } | { kin
  */
 export type FilesetManifest = ReadonlyMap<string, ManifestEntry>;
 
-/**
- * The mode bits that a folder may have. A file only has permission bits, so that it never runs with the rights of its
- * owner.
- */
+/** The mode bits that a folder may have. A file only has permission bits, so that it is never setuid or setgid. */
 export const FOLDER_MODE_MASK = 0o3777;
 export const FILE_MODE_MASK = 0o777;
 

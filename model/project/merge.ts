@@ -87,8 +87,8 @@ export function planMerge({
   dataFolders,
   replaced = [],
 }: MergeInput): MergePlan {
-  // Paths that return to their content from before the last merge. That is allowed even in data folders, or one upload
-  // would block a rollback.
+  // Paths that the project returns to their content from before the last merge. Such a change is applied even in
+  // `dataFolders`. Otherwise, a single file that a task has stored there would block a rollback.
   const revertedPaths = new Set(
     replaced.flatMap(([path, entry]) => (hasSameContent(desired.get(path), entry ?? undefined) ? path : [])),
   );

@@ -1,8 +1,10 @@
 /**
- * The project files that a specification mounts: local files and folders that a deploy uploads. Each upload is a
- * "fileset", identified by its `digest`. A read-only mount gets a copy of the files, and its `volume` is "". A writable
- * mount (a "folder") is merged into that volume. `is_data` marks a folder that began without files of the project.
- * Pure.
+ * Reads and changes the mounts of project files in a specification. Project files are local files and folders that a
+ * deploy uploads; each upload (a "fileset") is identified by its `digest`.
+ *
+ * A read-only mount gets a copy of the files, and its `volume` is "". A writable mount, called a folder here, is backed
+ * by the volume in `volume`, into which each deploy merges the files. `is_data` means that this volume began without
+ * any uploaded files. Pure.
  */
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
@@ -42,8 +44,8 @@ export const mayBeReproducible = ({ volume, is_data, is_bound }: ProjectMount): 
 
 /**
  * Whether the volume only counts as data once a task has written to it. Until then, any node can create an identical
- * copy from the project's files, so the store does not track the volume, and it ties no task to a node. `spec` is the
- * current spec of the task's service.
+ * copy from the project's files, so the cluster store does not track the volume, and it ties no task to a node. `spec`
+ * is the current spec of the task's service; a volume for which it has a policy always counts as data.
  */
 export function isReproducibleVolume(
   task: Pick<Task, 'spec'>,

@@ -4,9 +4,10 @@ const SEPARATOR = '--';
 const LENGTH_MAX = 80;
 
 /**
- * Returns the name of the volume that holds a folder of the stack's project directory, which a deploy uploads:
- * "shop_project.db--data" for "./db/data". Data is found by this name, so the format must never change. If the name
- * cannot represent the path exactly, a hash is appended.
+ * Returns the name of the volume that holds an uploaded folder. A deploy uploads the folders that services mount from
+ * the project directory (the one with the stack file). For example, "./db/data" of the stack "shop" becomes
+ * "shop_project.db--data". Data is found by this name, so the format must never change. If the name cannot represent
+ * the path exactly, a hash is appended.
  */
 export function formatProjectVolumeName(stack: string, path: string): string {
   if (path === '.') return `${stack}_project`;

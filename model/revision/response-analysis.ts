@@ -56,9 +56,9 @@ export interface ReleaseComparison {
 }
 
 /**
- * Returns the baseline: the window with the worst error rate that ends at `until`. The worst is used so that a fix is
- * not blamed for a failure that began just before it. Errors that had already stopped are excluded, since they would
- * excuse a release that breaks a recovered site.
+ * Returns the baseline: the window with the worst error rate that ends at `until`. The worst is used so that a release
+ * is not blamed for a failure that began just before it, and that it may be meant to fix. Errors that had already
+ * stopped are excluded, since they would excuse a release that breaks a recovered site.
  */
 export function computeBaseline(periods: readonly TimedPeriod[], from: Millis, until: Millis): RequestTally {
   const inRange = listNonEmptyTallies(periods.filter((period) => period.from >= from && period.until <= until));
@@ -94,8 +94,9 @@ export function evaluateReleaseResponses(
 }
 
 /**
- * Whether to wait for more responses, given requests that the new release has served only in part (`mixedTally`). Its
- * part may be tiny, as after a rush of visitors or a slow start. So the number of errors counts too, not only the rate.
+ * Whether to wait for more responses, given requests that the new release has served only in part (`mixedTally`). The
+ * release's share of these requests may be tiny, as after a rush of visitors or a slow start. So the number of errors
+ * counts too, not only the rate.
  */
 export function shouldWaitForMoreResponses(mixedTally: RequestTally, before: RequestTally | undefined): boolean {
   const baselineRate = getBaselineRate(before);
@@ -112,8 +113,9 @@ export function areResponsesHealthy(periods: readonly RequestPeriod[], before: R
 }
 
 /**
- * `computeErrorProbability` returns how likely chance alone is to give the second tally (`canary`) that many more
- * errors than the first.
+ * Whether the error rate in the window is significantly above the baseline. `computeErrorProbability` returns how
+ * likely chance alone is to give the second tally that many more errors than the first. It also serves canary deploys,
+ * hence the names `stable` and `canary`.
  */
 function isWorse(window: readonly RequestTally[], before: RequestTally): boolean {
   // If a working site now mostly fails, no statistical test is needed. A site without requests is assumed to have

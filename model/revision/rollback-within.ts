@@ -10,7 +10,7 @@ import { FAULTS_LEVEL } from '../features/table.js';
 
 const FLAG = '--rollback-within';
 
-/** Throws INVALID_FIELD. */
+/** Returns `span` if it is within the limits. Throws INVALID_FIELD otherwise. */
 export function validateRollbackWithin(span: Nanos): Nanos {
   const max = millisToNanos(limits.rollback_within_ms_max);
   if (span >= 0 && span <= max) return span;

@@ -58,8 +58,9 @@ export function hasBeenTried(history: ServiceHistory): boolean {
 }
 
 /**
- * Whether rollbacks have returned the service to an older version than it had at the raft index `since`. Another
- * service that was changed at that index may need that version, or a later one.
+ * Whether rollbacks have returned the service to an older version than it had at the raft index `since`. This matters
+ * to another service that was changed at that index: it may depend on the version that this service had then, or on a
+ * later one.
  */
 export function wasRolledBackPast(history: ServiceHistory, since: number): boolean {
   const current = history.at(-1);

@@ -8,8 +8,8 @@ import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../proto/types.js';
 
 /**
- * Returns the sources of `revision`. A rollback inherits them from its target (`restores`), and any other revision
- * without sources from the previous revision.
+ * Returns the sources of `revision`. A rollback inherits them from the revision that it returns to, whose number is in
+ * `restores`. Any other revision without sources inherits them from the previous revision.
  */
 export function findDeploySources(history: readonly StackRevision[], revision = history.at(-1)): DeploySources | null {
   if (!revision || revision.sources) return revision?.sources ?? null;

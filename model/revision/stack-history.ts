@@ -1,9 +1,11 @@
 /**
  * Queries on the revision history of one stack, which is sorted oldest first. Each deploy, rollback or removal of the
- * stack is a revision. The leader carries it out in `steps`, one for each service (state `applying`), and then waits
- * for the tasks (`converging`). It is `superseded` if another change interrupts it. A revision with the cause `found`
- * records changes that were made outside of deploys. A `fault` is a failure that was noticed after the revision had
- * succeeded.
+ * stack is a revision.
+ *
+ * The leader carries a revision out in `steps`, one for each service (state `applying`), and then waits for the tasks
+ * (`converging`). The revision ends as `succeeded` or `failed`, or as `superseded` if another change interrupts it. If
+ * a problem shows up only after it has succeeded, that is recorded in its `fault`. A revision with the cause `found`
+ * records changes that were made outside of deploys.
  */
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { isSameTaskTemplate, isSameVersion } from './version.js';
@@ -25,9 +27,9 @@ export const hasProgressDeadline = ({ timeout, rollback_on_failure, cause }: Sta
   timeout === 0 && (rollback_on_failure || cause === 'rolled_back');
 
 /**
- * Whether quick checks (health checks that run ahead of their interval) may finish the revision early. They may not
- * with `--rollback-on-failure`, where the result decides whether the new version stays, nor while steps are being
- * applied: a step that takes over a port needs the previous update to be complete.
+ * Whether the revision may finish on the strength of health checks that nodes run early, ahead of their interval. Not
+ * with `--rollback-on-failure`, where the result decides whether the new version stays. And not while steps are still
+ * being applied, since a step that takes over a port needs the previous update to be complete.
  */
 export const canFinishEarly = ({ state, rollback_on_failure }: StackRevision): boolean =>
   !rollback_on_failure && state !== 'applying';
@@ -130,8 +132,9 @@ export const hasVersionSucceeded = (spec: ServiceSpec, target: StackRevision, hi
   history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, spec));
 
 /**
- * Whether `dependency` was rolled back to a task template from before the deploy that introduced the task template of
- * `dependent`. With `together`, that counts only if this deploy changed the dependency too.
+ * Whether a service (`dependency`) is too old for a service that depends on it (`dependent`). That is so if
+ * `dependency` was rolled back to a task template from before the deploy that introduced the current task template of
+ * `dependent`. With `together`, it counts only if that deploy changed both services.
  */
 export function isDependencyBehind(
   history: StackHistory,

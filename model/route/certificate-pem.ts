@@ -1,4 +1,4 @@
-/** Reads a site's certificates and key from PEM, in the forms in which authorities and tools hand them out. */
+/** Reads a website's TLS certificates and key from PEM, in the forms in which authorities and tools hand them out. */
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { decodeText } from '../../lib/decode-text.js';
@@ -82,7 +82,8 @@ function describeSubjectAltNames(certificate: X509Certificate): string {
 
 function parseSitePem(data: Uint8Array): SitePem | PemFault {
   const decoded = decodeText(data);
-  // Only comments may be in another encoding. Concatenated files may have a byte-order mark in the middle.
+  // A file that cannot be decoded is read as Latin-1. PEM blocks are ASCII, so only the text between them can be at
+  // fault, such as a comment or the byte-order mark of a concatenated file.
   const text = 'text' in decoded ? decoded.text : Buffer.from(data).toString('latin1');
   const blocks = Array.from(text.matchAll(PEM_BLOCK_PATTERN), ([, label = '', body = '']) => ({ label, body }));
   const beginCount = text.split('-----BEGIN ').length - 1;

@@ -1,7 +1,7 @@
 /**
- * Reports the state of the TLS certificate of an HTTP route, for lists, alerts and metrics. The certificate comes from
- * a user's secret, or the leader manages it: it gets it from an issuer, which is an ACME account or the cluster's
- * internal CA. A valid certificate is `overdue` if it should have been renewed by now.
+ * Reports the state of the TLS certificate of an HTTP route, for lists, alerts and metrics. The certificate either
+ * comes from a user's secret, or the leader obtains it from an issuer: an ACME account or the cluster's internal CA. A
+ * valid certificate is `overdue` if it should have been renewed by now.
  */
 import type { X509Certificate } from 'node:crypto';
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
@@ -74,9 +74,10 @@ function getSignerName(certificate: X509Certificate): string {
 }
 
 /**
- * A `setback` records failed attempts, of one host or of a whole issuer. An `obstacle` is what the leader's own check
- * has found wrong with DNS or the proxies. An `issuer_id` of "" marks a certificate that the user provided before. A
- * certificate is never replaced by one from an ACME staging directory, which browsers do not trust.
+ * Reports a certificate that the leader obtains and renews. A stored `setback` records failed attempts, for one host or
+ * for a whole issuer. `obstacle` is what the leader's check before an order has found wrong with DNS or the proxies. An
+ * `issuer_id` of "" marks a certificate that came from a user's secret earlier. A certificate is never replaced by one
+ * from an ACME staging directory, which browsers do not trust.
  */
 function reportManagedCertificate(route: Route, view: CertificateView, now: Millis): CertificateReport {
   const storedCertificate = view.certificates.byHost(route.host);

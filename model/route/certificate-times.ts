@@ -1,4 +1,4 @@
-/** When a certificate is renewed, and when its renewal is overdue. */
+/** When the TLS certificate of an HTTP route is renewed, and when its renewal is overdue. */
 import { DAY, parseTime, type Millis } from '../../lib/clock.js';
 import type { IssuedCertificate } from '../../proto/types.js';
 
@@ -28,8 +28,8 @@ export const computeOverdueTime = (issued: IssuedCertificate): Millis =>
   parseTime(issued.renew_at) + getLifetime(parseValidity(issued)) / 30;
 
 /**
- * The same for a certificate that the user provides. The result is later than the time at which common tools renew
- * certificates.
+ * Returns when the renewal of a certificate that the user provides is overdue. That is later than common tools would
+ * have renewed it.
  */
 export const computeUserCertificateOverdueTime = (validity: CertificateValidity): Millis =>
   validity.notAfter - Math.min(getLifetime(validity) / 5, 21 * DAY);

@@ -17,7 +17,7 @@ const DNS_LABEL_PATTERN = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 const PATH_LENGTH_MAX = 255;
 /** The unreserved characters of RFC 3986. */
 const PATH_SEGMENT_PATTERN = /^[\w.~-]+$/;
-/** The proxy answers these paths itself. */
+/** The proxy answers these URL paths itself. */
 const RESERVED_PATH = /^\/\.well-known\/(acme-challenge|swarm-ts)(\/|$)/;
 
 export const PROTOCOLS = ['http', 'h2c'] as const satisfies readonly Route['protocol'][];
@@ -92,6 +92,10 @@ export const findTimeoutProblem = (timeout: number): string | undefined =>
     ? undefined
     : `"timeout" is a time in whole seconds from 1s to ${limits.route_timeout_ms_max / 3_600_000}h, such as 90s or 15m`;
 
+/**
+ * Validates where the route leads: to a service's port, or to a redirect URL. An `idle_timeout` of 0 and a `redirect`
+ * of "" mean that they are not set.
+ */
 function findTargetProblem({ port, protocol, redirect, idle_timeout: timeout }: Route): string | undefined {
   if (!PROTOCOLS.includes(protocol)) return `the protocol is one of ${PROTOCOLS.join(', ')}`;
   if (redirect === '') return findPortProblem(port) ?? (timeout === 0 ? undefined : findTimeoutProblem(timeout));

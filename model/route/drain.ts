@@ -14,8 +14,8 @@ export const getServiceDrainTimeout = ({ task_template }: ServiceSpec): Millis =
   computeDrainTimeout(getMaxStopGracePeriod([task_template]));
 
 /**
- * Reads the drain timeout from the record that a manager sends to a proxy's node. Versions before 0.17.0 omit the
- * field, which gives the default.
+ * Reads the drain timeout from the route record that a manager sends to a node's proxy. Managers before 0.17.0 omit the
+ * field. It then reads as 0, which results in the default timeout.
  */
 export const decodeDrainTimeout = ({ drain }: { drain: Nanos }): Millis => computeDrainTimeout(nanosToMillis(drain));
 

@@ -18,8 +18,9 @@ export function readSitePemFromSecret(secretId: string, { secrets }: Pick<StoreV
 }
 
 /**
- * The former certificate can only be found until the service's next change, so the leader copies it into the stored
- * certificate record of that host name.
+ * Returns the former certificate with its key (a `SitePem`), from the previous specification of a service with a route
+ * for `host`. The service's next change replaces that specification, so the leader copies the certificate into the
+ * stored certificate record of that host name.
  */
 export function findFormerSitePem(host: string, view: StoreView): SitePem | undefined {
   const routes = [...view.services.byRouteHost(host)].flatMap(({ previous_spec }) => previous_spec?.routes ?? []);

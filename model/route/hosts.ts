@@ -42,8 +42,8 @@ export const listClaimedHosts = ({ spec, previous_spec: previous, former_routes:
 const TLS_PRECEDENCE: readonly Route['tls'][] = ['secret', 'acme', 'internal', 'none'];
 
 /**
- * Returns the routes that are served for the host. The first one determines the host's certificate. They only disagree
- * about TLS while users change that setting one service at a time.
+ * Returns the routes that are served for the host. They are sorted by their TLS setting, and the first one determines
+ * the host's certificate. Their settings differ only while users change that setting one service at a time.
  */
 export const listHostRoutes = (host: string, services: { byRouteHost(host: string): Iterable<Service> }): Route[] =>
   [...services.byRouteHost(host)]

@@ -1,4 +1,7 @@
-/** Finds redirect loops among routes. Pure. */
+/**
+ * Finds redirect loops among HTTP routes. A route is a host name and a path, whose requests go to a service or are
+ * redirected. Pure.
+ */
 import type { Route } from '../../proto/types.js';
 import { parseRedirectTarget } from './check.js';
 import { matchRoute, getRouteKey } from './hosts.js';

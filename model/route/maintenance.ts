@@ -16,8 +16,9 @@ export function listMaintenanceChanges(before: Cluster | undefined, after: Clust
 }
 
 /**
- * Whether these routes need a proxy that supports access rules and maintenance pages. An older proxy would ignore
- * those, and leave the route open, so it must answer 503 for the service.
+ * Whether these routes need a proxy that supports access rules (limits on who may use a route) and maintenance pages.
+ * The proxy of a node with an older version would ignore those and leave the route open, so that node must answer 503
+ * for the service instead.
  */
 export const needsRuleSupport = (routes: readonly Route[], inMaintenance: ReadonlySet<string>): boolean =>
   routes.some((route) => hasRouteRules(route) || inMaintenance.has(route.host));

@@ -26,9 +26,9 @@ export const listRoutePorts = ({ routes }: RoutedSpec): number[] =>
   [...new Set(routes.filter(leadsToTasks).map(({ port }) => port))].sort((a, b) => a - b);
 
 /**
- * Returns the task's routed port if the service has changed its only routed port since the task was created. The task
- * is then replaced, and gets its requests at the old port until then. With several ports, it is unknown which old port
- * corresponds to which new one.
+ * Handles a service that has changed the single port to which its routes lead. Returns the old port for a task from
+ * before that change, which gets its requests there until it is replaced. Returns undefined otherwise, and also with
+ * several ports, where it is unknown which old port corresponds to which new one.
  */
 export function findFormerRoutePort(
   { route_ports: taskPorts }: Pick<Task, 'route_ports'>,

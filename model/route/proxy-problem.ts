@@ -16,7 +16,7 @@ export interface ProxyProblem {
 
 export const BLOCKED_SUMMARY = 'is closed to visitors';
 
-/** A node that is down has no problem, since its report is outdated. */
+/** Returns undefined for a node that is down, since its last report is outdated. */
 export const findProxyProblem = ({ description, status }: Node): ProxyProblem | undefined =>
   description?.proxy && status.state !== 'down' ? toProxyProblem(description.proxy) : undefined;
 

@@ -20,8 +20,8 @@ export const listReservations = (revisions: RevisionTable): RouteReservation[] =
   );
 
 /**
- * Returns the reservations that block the caller. Excludes those of the caller's own stacks, and other reservations for
- * the same routes, since each of these stacks may come back.
+ * Returns the reservations that block the caller. A route that one of the caller's own stacks has reserved does not
+ * block the caller, even if another stack has reserved it too: either stack may be brought back.
  */
 export function listForeignReservations(
   revisions: RevisionTable,
@@ -37,7 +37,7 @@ export function createRouteReservedError(
   { route, stack, hoursLeft, isDeployedAgain }: RouteReservation,
   host: string,
 ): SwarmError {
-  // If the stack was deployed again, a purge (a removal for good) would also remove what runs under that name now.
+  // Do not suggest `--purge` if the stack was deployed again: a purge would also remove what runs under that name now.
   const purge = isDeployedAgain ? '' : `, or end the reservation by "swarm stack rm --purge ${shellQuote(stack)}"`;
   const remedy = `${adviseOnSharingResource('host', host)}${purge}`;
   return swarmError('ROUTE_RESERVED', {

@@ -1,6 +1,6 @@
 /**
- * The optional rules of an HTTP route, which the reverse proxy applies: allowed networks (`allow`), basic
- * authentication (`users`), the rate limit, and the stripping of the route's path from requests. Pure.
+ * The optional rules of an HTTP route, which the reverse proxy applies: allowed client IP ranges (`allow`), basic
+ * authentication (`users`), the rate limit, and the stripping of the route's URL path prefix from requests. Pure.
  */
 import type { RateLimit } from '../../proto/gen/swarm/v1/RateLimit.js';
 import type { Route } from '../../proto/types.js';
@@ -14,7 +14,7 @@ export const isGuardedRoute = (route: Route): boolean => isPrivateRoute(route) |
 /** Whether an older proxy without support for rules would serve the route wrongly. */
 export const hasRouteRules = (route: Route): boolean => isGuardedRoute(route) || route.strip_path;
 
-/** Returns the path below which the tasks get the route's requests. */
+/** Returns the URL path below which the tasks get the route's requests. */
 export const getBackendPath = ({ path, strip_path }: Route): string => (strip_path ? '' : path);
 
 export const RATE_UNITS = { s: 1, m: 60, h: 3_600 } as const;

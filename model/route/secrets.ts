@@ -1,6 +1,6 @@
 /**
- * The secrets of a service: those that its tasks get as files or variables, and those with the TLS certificates and the
- * basic authentication users of its HTTP routes.
+ * The secrets of a service: those that its tasks get as files or as the values of variables, and those with the TLS
+ * certificates and the basic authentication users of its HTTP routes.
  */
 import type { Route, SecretReference, ServiceSpec } from '../../proto/types.js';
 
@@ -12,7 +12,10 @@ export type SecretUser = Pick<ServiceSpec, 'task_template'> & Partial<Pick<Servi
 
 export const hasOwnCertificate = ({ tls }: Route): boolean => tls === 'secret';
 
-/** A route with its own certificate has the fields `secret_id` and `secret_name` itself. */
+/**
+ * Returns the secrets of a route's certificate and of its `users`. The certificate's `secret_id` and `secret_name` are
+ * fields of the route itself.
+ */
 export const listRouteSecrets = (route: Route): SecretIdentity[] => [
   ...(hasOwnCertificate(route) ? [route] : []),
   ...(route.users ? [route.users] : []),

@@ -25,8 +25,9 @@ export function withAllRoutes(spec: ServiceSpec): ServiceSpec {
 }
 
 /**
- * Replaces the routes from the label with those in its current value, fills in ports, and sorts. `targetPorts` are the
- * ports at which the tasks are known to listen. Throws INVALID_ROUTE for an invalid label.
+ * Returns the routes, with those that came from the route label replaced by the routes in the label's current value.
+ * Also fills in missing ports, and sorts. `targetPorts` are the ports at which the tasks are known to listen. Throws
+ * INVALID_ROUTE for an invalid label.
  */
 export function mergeRoutes(
   routes: readonly Route[],
@@ -39,7 +40,7 @@ export function mergeRoutes(
     from_label: true,
   }));
   const all = withInferredPort([...routes.filter(({ from_label }) => !from_label), ...labelRoutes], targetPorts);
-  // A stack file that is written for both Docker and swarm-ts may have a route twice.
+  // Drop duplicates. A stack file that is written for both Docker and swarm-ts may have a route twice.
   const duplicates = groupBy(all, (route) =>
     formatRoute(mapRouteSecrets(route, (secret) => ({ secret_name: getSecretBaseName(secret) }))),
   );
@@ -50,8 +51,8 @@ export const compareByHostAndPath = (a: Route, b: Route): number =>
   a.host === b.host ? Number(a.path > b.path) - Number(a.path < b.path) : a.host < b.host ? -1 : 1;
 
 /**
- * Copies secret references from the label's previous routes. The label has only a secret's name, while a deploy has
- * chosen its version, and the managers have looked up its id.
+ * Returns the route with the ids and versions of its secrets, copied from the label's previous routes. The label itself
+ * has only a secret's name. The version was chosen by a deploy, and the id was looked up by the managers.
  */
 function withKnownSecrets(previousLabelRoutes: readonly Route[], route: Route): Route {
   const known = previousLabelRoutes.filter(({ host }) => host === route.host).flatMap(listRouteSecrets);
@@ -129,7 +130,10 @@ function findServiceProblem(route: Route, { isJob, engineNetwork }: RoutedServic
     : undefined;
 }
 
-/** `where` names the owner of `other`, for the message. */
+/**
+ * Returns a message if the two routes ask for different certificates. `where` says in the message where `other` is
+ * defined.
+ */
 export const findTlsMismatch = (route: Route, other: Route, where: string): string | undefined =>
   isSameTls(route, other) ? undefined : describeTlsMismatch(other, where);
 

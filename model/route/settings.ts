@@ -5,12 +5,12 @@
 import type { Cluster, Issuer, Node } from '../../proto/types.js';
 import { ROUTES_LEVEL } from '../features/table.js';
 
-/** A branch with long-term support. */
+/** A version of HAProxy with long-term support. */
 export const DEFAULT_PROXY_IMAGE = 'haproxy:3.2';
 export const DEFAULT_ACME_DIRECTORY = 'https://acme-v02.api.letsencrypt.org/directory';
 /** A node with this label set to "false" runs no proxy, and gets no private keys of certificates. */
 export const PROXY_LABEL = 'swarm-ts.proxy';
-/** Every proxy answers 200 here, for any host name, over HTTP and HTTPS. */
+/** Every proxy answers requests for this URL path with 200, for any host name, over HTTP and HTTPS. */
 export const HEALTH_PATH = '/.well-known/swarm-ts/health';
 
 export const getProxyImage = (cluster: Cluster | undefined): string =>

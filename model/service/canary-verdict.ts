@@ -45,8 +45,8 @@ export function evaluateCanaries(periods: readonly TalliesByVersion[]): CanaryVe
 
 /** Returns the error counts as text if the canaries fail significantly more often than the stable tasks. */
 function describeExcessErrors(periods: readonly TalliesByVersion[]): string | undefined {
-  // Simultaneous errors often have one cause, such as a lost connection. So the test must also hold without the worst
-  // period.
+  // Simultaneous errors often have one cause, such as a lost connection. So the difference must stay significant
+  // without the worst period.
   const withoutWorst = periods.toSorted((a, b) => computeExcessErrors(b) - computeExcessErrors(a)).slice(1);
   if (![periods, withoutWorst].every((part) => computeErrorProbability(part) <= FALSE_POSITIVE_RISK.abort))
     return undefined;

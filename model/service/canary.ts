@@ -12,7 +12,10 @@ type ServiceWithUpdate = Pick<Service, 'spec' | 'update_status'>;
 export const getCanaryPhase = ({ update_status: status }: ServiceWithUpdate): CanaryStatus['phase'] | undefined =>
   status?.state === 'updating' ? status.canary?.phase : undefined;
 
-/** Whether the stable version keeps all slots, because the new version still runs as a canary, or has failed as one. */
+/**
+ * Whether the old (stable) version keeps all of the service's slots, because the new version still runs only as a
+ * canary, or has failed as one.
+ */
 export const keepsStableVersion = ({ update_status: status }: ServiceWithUpdate): boolean =>
   Boolean(status?.canary) && status?.canary?.phase !== 'promoted';
 
@@ -44,8 +47,8 @@ export const getDockerUpdateState = (service: ServiceWithUpdate): UpdateStatus['
   needsManualPromotion(service) ? 'paused' : service.update_status?.state;
 
 /**
- * Whether the task can take connections: it is running and ready, not withdrawn as unhealthy, and its node is not down
- * (`unheard`).
+ * Whether the task can take connections: it is running and ready, it was not taken out of load balancing as unhealthy
+ * (`status.withdrawn`), and its node is not down (`status.unheard`).
  */
 export const isTaskUp = ({ status }: Task): boolean =>
   isRunningAndReady({ status }) && !status.withdrawn && !status.unheard;

@@ -7,9 +7,13 @@ import { hasCustomMonitor, getHealthCheckTiming } from './monitor.js';
 /** The timing of the image's own HEALTHCHECK. An interval of 0 means that it has none. */
 export type ImageCheck = Pick<ImageVolumes, 'check_interval' | 'check_start_period'>;
 
-/** Whether a node may run a task's health check before its engine does. `config` is the update or rollback config. */
+/**
+ * Whether a node may run a new task's health check itself, earlier than the engine would (a "quick check"). Not if the
+ * user has set a monitor period in `config`, the update or rollback config.
+ */
 export function allowsQuickChecks({ container_spec: { labels } }: TaskSpec, config: UpdateConfig | null): boolean {
-  // Traefik sends no requests to a container whose health is `starting`.
+  // A service with Traefik labels must wait for the engine's check, because Traefik sends no requests to a container
+  // whose health is still `starting`.
   return !hasCustomMonitor(config) && !Object.keys(labels).some((key) => key.startsWith('traefik.'));
 }
 

@@ -24,8 +24,8 @@ export interface MonitorPeriods {
 }
 
 /**
- * The longest time that a successful update waits for a check to detect a failure. It is shorter without a rollback:
- * all old tasks are gone by then, so a late failure would only change the reported result.
+ * A check whose retries take longer than this does not extend the monitor period. The limit is lower for an update that
+ * does not roll back: all old tasks are gone by then, so a late failure would only change the reported result.
  */
 const MAX_CHECK_WAIT_NANOS = { rollback: 120e9, otherwise: 30e9 };
 

@@ -4,8 +4,9 @@
  *
  * Daylight saving changes are handled as in Vixie cron. A schedule whose hour is "*", or whose minute begins with "*",
  * is an interval: it is due whenever the local time matches. Any other schedule has fixed times, each of which is due
- * once: when the local time first reaches it, or jumps over it. The cron library is only used for the calendar, since
- * its own rule treats some fixed times as intervals.
+ * once: when the local time first reaches it, or jumps over it. The cron library only finds matching dates and times,
+ * since its own daylight saving rule treats some fixed times as intervals. A `TimeZone` is a function that returns the
+ * zone's UTC offset at an instant.
  */
 import { Cron } from 'croner';
 import { DAY, parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
@@ -47,7 +48,10 @@ const NEVER = /^\s*@never\s*$/i;
 /** After this time, the days of the week fall on the same dates again. */
 const CALENDAR_CYCLE: Millis = 28 * 366 * DAY;
 
-/** Returns the next time of a schedule. The argument and the result are local times, encoded as if they were UTC. */
+/**
+ * Returns the next time of a schedule, regardless of time zones. The argument and the result are local times, encoded
+ * as if they were UTC.
+ */
 type Calendar = (after: Millis) => Millis;
 
 /**

@@ -1,3 +1,4 @@
+/** Predicates for the state of a service's rolling update or rollback. */
 import type { Service } from '../../proto/types.js';
 import { getUpdateReason } from '../reasons.js';
 
@@ -24,8 +25,8 @@ export const isUpdateOnlyMonitoring = ({ update_status: status }: ServiceWithUpd
   status?.state === 'updating' && getUpdateReason(status) === 'watching';
 
 /**
- * Whether a user has allowed the current update to stop members of a clustered store (such as etcd) while other members
- * are unavailable.
+ * Whether a user has allowed the current update to stop members of a clustered database (such as etcd) while other
+ * members are unavailable.
  */
 export const updateIgnoresQuorum = (service: ServiceWithUpdate): boolean =>
   isUpdating(service) && service.update_status?.ignores_quorum === true;

@@ -19,8 +19,8 @@ export interface StackDataLocation {
   /** The name of a volume, or the path of a folder. */
   name: string;
   /**
-   * The backup method. That of a whole stack is `stop`, which briefly stops the tasks. Undefined if the data is not
-   * backed up.
+   * The backup method. Data that is backed up with its whole stack has the method `stop`, which briefly stops the
+   * tasks. Undefined if the data is not backed up.
    */
   method?: string | undefined;
   /** Why `x-backup` cannot cover the data. */
@@ -29,8 +29,8 @@ export interface StackDataLocation {
 
 /**
  * Lists the data of all stacks, except volumes that have opted out of backups, and stacks that were restored as a copy
- * under another name. A project folder without a record in `volumes` has no data yet, and is left out too. `specs` must
- * include all services, since stacks may share a volume.
+ * under another name. A project folder that the managers have no record of (in `volumes`) has no data yet, and is left
+ * out too. `specs` must include all services, since stacks may share a volume.
  */
 export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackDataLocation[] {
   const volumeRecords = groupBy(volumes, ({ name }) => name);
@@ -69,14 +69,17 @@ function mayHoldData({ type, source, read_only, volume_options }: Mount): boolea
   return type === 'volume' && volume_options?.driver_config?.options['type'] !== 'tmpfs';
 }
 
-/** A user who backs up a whole stack expects it to start on a new host, which also lacks bind-mounted settings. */
+/**
+ * Whether this is a bind mount of the user's own files in a stack that is backed up as a whole. Even a read-only one
+ * counts: the user expects to restore the stack on a new host, which would lack those files.
+ */
 const isNeededFromHost = ({ stack_backup }: ServiceSpec, { type, source }: Mount): boolean =>
   stack_backup !== null && type === 'bind' && isUserPath(source);
 
 /**
  * Returns why the mount cannot be backed up. The managers do not track volumes that have a driver, or whose name is a
- * template that depends on the node or task. For an external volume, only its record in the store shows whether it has
- * a driver.
+ * template that depends on the node or task. For an external volume, only the managers' record of it shows whether it
+ * has a driver.
  */
 function findBackupObstacle(
   spec: ServiceSpec,

@@ -1,7 +1,7 @@
 /**
- * Finds problems with the backups of a stack that need a user's attention. A backup of a whole stack is called a set. A
- * set is "suspect" if its data has shrunk so much that it does not count as good. A test restores a set only to check
- * it. Pure.
+ * Finds problems with the backups of a stack that need a user's attention. A backup of a whole stack is called a backup
+ * set. It is "suspect" if its data has shrunk so much that it does not count as a good backup. A "test" restores a
+ * backup set only to check that it is usable. Pure.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -12,7 +12,10 @@ import { truncateToSecond } from '../volume/spans.js';
 import { formatSuspectSetAdvice } from './operation-text.js';
 import { findStackBackupPolicy } from './backup.js';
 
-/** `services` are the stack's services. A stopped stack does not change, so its backups are never overdue. */
+/**
+ * `services` are the stack's services. A stopped stack does not change, so its backups are never overdue. Neither are
+ * they while a backup or restore (`operation`) is running.
+ */
 export function listStackBackupProblems(
   { id, status, operation, history }: StackBackup,
   services: readonly Service[],

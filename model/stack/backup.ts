@@ -13,7 +13,10 @@ import type {
   VolumePolicy,
 } from '../../proto/types.js';
 
-/** Shorter than the default retention of a volume, since a database's WAL is kept as long as the oldest set. */
+/**
+ * The default retention of backup sets. It is shorter than that of a volume's own backups, since a database's WAL must
+ * be kept for as long as the oldest backup set.
+ */
 const DEFAULT_RETENTION = makeBackupRetention({ last: 3, daily: 7, weekly: 4 });
 
 export const ADD_STACK_BACKUP_ADVICE = 'add "x-backup: {to: TARGET}" at the top of the stack file';
@@ -22,8 +25,8 @@ export const getSetRetention = ({ keep }: Pick<StackBackupPolicy, 'keep'>): Back
   keep ?? DEFAULT_RETENTION;
 
 /**
- * Returns the backup policy of a stack, given its services. Each service stores a copy. The copies differ if a deploy
- * has left out a service, so the most recently changed service wins.
+ * Returns the backup policy of a stack, given its services. Each service's spec stores a copy of the policy. These
+ * copies differ if a deploy has left out a service, so the most recently changed service wins.
  */
 export const findStackBackupPolicy = (services: Iterable<Service>): StackBackupPolicy | undefined =>
   [...services]

@@ -2,7 +2,10 @@ import { swarmError } from '../../lib/errors.js';
 import type { Network } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 
-/** Throws USAGE or STACK_NAME_TAKEN unless the network belongs to the stack. */
+/**
+ * Checks that an existing network belongs to the stack that declares it. Throws USAGE if it belongs to no stack, and
+ * STACK_NAME_TAKEN if it belongs to another.
+ */
 export function ensureStackOwnsNetwork({ spec: { name, labels } }: Network, stack: string): void {
   const owner = labels[STACK_LABEL];
   if (owner === undefined) {

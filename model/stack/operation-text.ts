@@ -32,7 +32,10 @@ export function describeStackOperationOutcome(stack: string, { kind, state, mess
   return `the ${kind} of ${stack} has ${state === 'failed' ? 'failed' : 'not finished'}: ${result}`;
 }
 
-/** Returns advice for a suspect backup set: a backup of a whole stack that is empty, or much smaller than the last. */
+/**
+ * Returns advice for a backup of a whole stack (a "set") that is suspect: it is empty, or much smaller than the last
+ * good one.
+ */
 export const formatSuspectSetAdvice = (stack: string): string =>
   `If that is right, accept it with "swarm stack backup --accept ${shellQuote(stack)}". ` +
   `Otherwise "swarm stack restore ${shellQuote(stack)}" brings back the last good set. ` +

@@ -21,7 +21,7 @@ export interface VolumeOwnershipInput {
   live: readonly ServiceSpec[];
   /** The volumes that exist on the nodes' engines, each with the stack in its label. */
   found: readonly (VolumeLocation & { stack: string | undefined })[];
-  /** The store's records of volumes. */
+  /** The managers' records of volumes, which list the known copies of each. */
   records: readonly Volume[];
   /** By volume name: another removed stack that needs the volume in case its removal is undone. */
   held: ReadonlyMap<string, string>;
@@ -43,7 +43,7 @@ export function planStackVolumeRemoval(
 ): StackVolumeRemovalPlan {
   const stackByVolume = new Map([
     ...found.filter((entry) => entry.stack === stack).map(({ name }) => [name, stack] as const),
-    // A volume that has become external keeps its label.
+    // The specs override the labels, because a volume that has become external keeps the stack's label.
     ...specs.flatMap(listMountedVolumes),
   ]);
   /** The standby server of a database names its stack in a label of its own. */
@@ -84,7 +84,8 @@ export function planStackVolumeRemoval(
 
 /**
  * Returns the name of each volume that the service mounts, with the stack whose file defines the volume. The stack is
- * undefined for an external volume.
+ * undefined for an external volume. A name may be a template that depends on the slot, so it is resolved for each
+ * replica.
  */
 export function listMountedVolumes(spec: ServiceSpec): (readonly [name: string, stack: string | undefined])[] {
   const first = buildFirstSlotTask(spec);

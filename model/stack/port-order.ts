@@ -15,9 +15,10 @@ export interface ServiceSpecChange {
 }
 
 /**
- * Sorts each service after the services whose ports it takes over, and otherwise keeps the order. A service that moves
- * forward takes its dependencies with it: its update waits for them, and the service that gets the port may wait for
- * that update. Throws PORTS_SWAPPED, ROUTES_SWAPPED.
+ * Sorts each service after the services whose ports it takes over, and otherwise keeps the order. If a releasing
+ * service moves to an earlier position, the services that it depends on move with it. That is because its update waits
+ * for them, and the service that gets the port may in turn wait for that update. Throws PORTS_SWAPPED or ROUTES_SWAPPED
+ * if services exchange ports or routes in a cycle.
  */
 export function sortPortReleasersFirst<T extends ServiceSpecChange>(changes: readonly T[]): T[] {
   const releasers = changes.filter(releasesPortOrRoute);
@@ -32,7 +33,10 @@ export function sortPortReleasersFirst<T extends ServiceSpecChange>(changes: rea
       .filter((index) => index < ownIndex);
     return earlier.sort((a, b) => a - b).flatMap((index) => changes[index] ?? []);
   };
-  /** Whether `change` must follow a service in `path` because of a port. */
+  /**
+   * Whether `change` takes over a port, directly or indirectly, from one of the services in `visiting`, or is one of
+   * them.
+   */
   const comesAfter = (change: T, path: readonly T[], seen = new Set<T>()): boolean => {
     if (path.includes(change)) return true;
     if (seen.has(change)) return false;

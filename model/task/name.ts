@@ -4,7 +4,7 @@ type TaskNameFields = Pick<Task, 'service_name' | 'slot' | 'node_id'> & Partial<
 
 /**
  * Returns `web.2`, or `agent.<node id>` for a global service: Docker's task names, without the task id. A one-off task
- * of `swarm run` is named `web.run`.
+ * of `swarm run`, which has the field `run`, is named `web.run`.
  */
 export function formatTaskName({ service_name, slot, node_id, run }: TaskNameFields): string {
   if (run) return `${service_name}.run`;

@@ -20,13 +20,13 @@ export const isRunningButNotReady = ({ status }: TaskWithStatus): boolean =>
 export const isWaitingForPort = ({ status }: TaskWithStatus): boolean =>
   status.state === 'starting' && status.awaits_port;
 
-/** Whether the task has waited so long for its port to open that nothing waits for the task any more. */
+/** Whether the task has taken so long to open its port that other operations have stopped waiting for the task. */
 export const isPortOverdue = (task: TaskWithStatus): boolean =>
   isWaitingForPort(task) && getTaskReason(task.status) === 'port_overdue';
 
 /**
- * Whether the task counts as running for everything except its routes. That includes a task that is waiting for its
- * port, since a program may need to reach its peers before it opens the port.
+ * Whether the task counts as running for other tasks (its peers), and for everything else except its HTTP routes. That
+ * includes a task that is waiting for its port, since a program may need to reach its peers before it opens the port.
  */
 export const isRunningForPeers = (task: TaskWithStatus): boolean =>
   task.status.state === 'running' || isWaitingForPort(task);

@@ -35,17 +35,18 @@ export const hasCurrentContainerSpec = (task: Task, service: Service): boolean =
 type SpecDifference = 'none' | 'placement' | 'container';
 
 /**
- * All tasks with the same `spec_version` have the same spec and ports, so the result is cached for each version. A
- * task's `route_ports` (the ports to which HTTP routes lead) cannot be cached: they are updated from the service as
- * long as a task is desired to run.
+ * Caches the result of `compareSpecs` by `spec_version`, since all tasks of one version have the same spec and ports.
+ * The check of a task's `route_ports` (the ports to which HTTP routes lead) is not cached, because that field keeps
+ * being updated from the service while the task is desired to run.
  */
 const differenceCache = new WeakMap<Service, Map<number, SpecDifference>>();
 
 function computeDifference(task: Task, service: Service): SpecDifference {
   const version = task.spec_version.index;
   if (version === service.spec_version.index) return 'none';
-  // Ingress ports and HTTP routes are not part of the container. It only needs an attachment to the ingress network
-  // (the routing mesh), and is replaced if its only routed port has changed.
+  // Ingress ports and HTTP routes are not part of the container, so most changes to them need no new task. There are
+  // two exceptions: the task must join or leave the ingress network (the routing mesh), or the only port to which its
+  // routes lead has changed.
   if (isInMesh(task) !== usesMesh(service.spec) || findFormerRoutePort(task, service.spec) !== undefined)
     return 'container';
   const byVersion = differenceCache.get(service) ?? new Map<number, SpecDifference>();

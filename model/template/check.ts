@@ -10,7 +10,7 @@ export interface FieldSchema {
   readonly [field: string]: FieldSchema | undefined;
 }
 
-/** The fields of `TemplateContext`. */
+/** The fields that templates in a service's spec can use (`TemplateContext`). */
 export const CONTEXT_SCHEMA: FieldSchema = {
   Service: { ID: {}, Name: {}, Labels: undefined },
   Node: { ID: {}, Hostname: {}, Platform: { Architecture: {}, OS: {} } },
@@ -18,8 +18,8 @@ export const CONTEXT_SCHEMA: FieldSchema = {
 };
 
 /**
- * `root` has the fields of `$` (the variable with the name ""), and `dot` those of `.`, or is undefined if they are
- * unknown. Throws TemplateError.
+ * Throws TemplateError if the template refers to an unknown field. `root` has the fields of `$`, which the parser
+ * represents as a variable with the name "". `dot` has the fields of `.`, or is undefined if they are unknown.
  */
 export function checkFields(nodes: readonly TemplateAstNode[], root: FieldSchema, dot: FieldSchema | undefined): void {
   const checkPipeline = ({ commands }: Pipeline): void => {

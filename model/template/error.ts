@@ -1,6 +1,6 @@
 /**
- * An error in a template, with its position. The template's text may be a secret, so the message quotes at most a name
- * from it.
+ * An error in a Go template, with its position. The template's text may be a secret, so the message quotes at most one
+ * identifier from it.
  */
 export class TemplateError extends Error {
   override readonly name = 'TemplateError';

@@ -1,6 +1,7 @@
 /**
- * Evaluates a parsed Go template. Pure: it only sees the context and the functions that it is given. Parameters named
- * `at` are offsets in the template's source, for error messages.
+ * Evaluates a parsed Go template. Pure: it only sees the context and the functions that it is given. The `at` of a
+ * syntax node is its offset in the template's source, for error messages. `dot` is the current value, which templates
+ * write as ".".
  */
 import { limits } from '../../lib/limits.js';
 import { TemplateError } from './error.js';

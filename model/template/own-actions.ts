@@ -36,7 +36,10 @@ export function findOwnActions(text: string, functions: ReadonlySet<string>): re
 
   const ownPositions: number[] = [];
   const declared = new Set<string>();
-  /** The blocks that are open. Our `with` and `range` give the dot a meaning of their own. */
+  /**
+   * The blocks that are open. Inside one of our `with` or `range` blocks (`hasOwnDot`), the dot stands for one of our
+   * values, so every action that uses the dot is ours.
+   */
   const openBlocks: { isOwn: boolean; hasOwnDot: boolean }[] = [];
   for (const { at, inside, code } of actions) {
     const keyword = KEYWORD.exec(code)?.[1];

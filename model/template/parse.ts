@@ -1,6 +1,7 @@
 /**
  * Parses a template into a syntax tree. The grammar is that of Go's text/template, without `define`, `template` and
- * `block`. Fields named `at` are offsets in the template's source, for error messages.
+ * `block`. Fields named `at` are offsets in the template's source, for error messages. An operand's `path` lists the
+ * fields that follow it, as in `$x.Spec.Name`. A token of the kind `sign` is punctuation, such as `|` or `:=`.
  */
 import { limits } from '../../lib/limits.js';
 import { TemplateError } from './error.js';

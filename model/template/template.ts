@@ -42,8 +42,8 @@ const FUNCTION_NAMES: Record<TemplateKind, ReadonlySet<string>> = {
 };
 
 /**
- * In a specification, actions that are meant for other programs, such as "{{ year }}", stay literal text. A secret or
- * config is parsed strictly, since it has opted in to templating.
+ * In a specification, actions (Go's term for `{{…}}`) that are meant for other programs, such as "{{ year }}", stay
+ * literal text. A secret or config is parsed strictly, since it has opted in to templating.
  */
 const parseSpecValue = (text: string): readonly TemplateAstNode[] =>
   parseTemplateAst(text, FUNCTION_NAMES.spec, findOwnActions(text, FUNCTION_NAMES.spec));

@@ -11,10 +11,10 @@ export function selectCrashLines(lines: readonly string[], maxLines: number): { 
   const tailStart = Math.max(0, lines.length - maxLines);
   const isTraceLine = (line: string): boolean => STACK_FRAME_PATTERN.test(line) || /^(\s|$)/.test(line);
   const lastFrame = lines.findLastIndex((line) => STACK_FRAME_PATTERN.test(line));
-  // Node.js prints the fields of the error and its own version below the trace.
+  // Allow two other lines after the last frame: Node.js prints the error's fields and its own version below the trace.
   const endsWithTrace = lastFrame >= 0 && lines.slice(lastFrame + 1).filter((line) => !isTraceLine(line)).length <= 2;
   const errorLine = endsWithTrace ? lines.findLastIndex((line, index) => index < lastFrame && !isTraceLine(line)) : -1;
-  // Python prints its error last.
+  // A Python traceback has its error message at the end, so the last lines are the right ones for it.
   const from =
     errorLine >= 0 && errorLine < tailStart && !lines[errorLine]?.startsWith('Traceback') ? errorLine : tailStart;
   return { from, to: Math.min(lines.length, from + maxLines) };

@@ -8,7 +8,10 @@ import { getRetentionBudget, type EntryType } from './types.js';
 export const ENTRY_KINDS = ['changes', 'nodes', 'tasks', 'alerts'] as const;
 export type TimelineEntryKind = (typeof ENTRY_KINDS)[number];
 
-/** Keyed by the entry type, or by its part before the dot. All other types have the kind `changes`. */
+/**
+ * Keyed by the entry type, or by its part before the dot. All other types have the kind `changes`. `run` stands for the
+ * one-off tasks of `swarm run`.
+ */
 const KIND_BY_TYPE: ReadonlyMap<string, TimelineEntryKind> = new Map([
   ['node', 'nodes'],
   ['manager', 'nodes'],
@@ -37,8 +40,9 @@ export const listEntryTypes = (kind: TimelineEntryKind): EntryType[] =>
 const ROUTINE_TYPE_PATTERN = /^((managers|stack)_backup\.|volume\.(?!relocated))/;
 
 /**
- * Returns the types of changes, without those that recur automatically, such as backups, certificates and autoscaling.
- * Most frequent types are stored in another retention class than `changes`.
+ * Returns the entry types of the kind `changes`, without those that recur automatically, such as backups, certificate
+ * renewals and autoscaling. Most of the recurring types are recognized by their storage quota (`getRetentionBudget`),
+ * which is not the one for `changes`.
  */
 export const listEditTypes = (): EntryType[] =>
   listEntryTypes('changes').filter(

@@ -37,7 +37,11 @@ export function buildFailureContext(
   };
 }
 
-/** The entry types that can make something fail. The other types only report progress or results. */
+/**
+ * The entry types that can make something fail. The other types only report progress or results. 'task.visited' means
+ * that a user has accessed a task's container, 'run.started' is a one-off task, and 'volume.started' is an operation on
+ * a volume, such as a move.
+ */
 export const POSSIBLE_CAUSE_TYPES: readonly EntryType[] = [
   'service.created',
   'service.updated',

@@ -22,7 +22,10 @@ export function describeEntry(entry: TimelineEntry): string {
 export type EntryTone = 'bad' | 'good' | 'plain';
 
 export function getEntryTone({ type, facts }: TimelineEntry): EntryTone {
-  /** A node that has left the swarm, or a rollback that a user has started. */
+  /**
+   * Some entries of a bad type are intentional: a node has left the swarm, or a user has started the rollback (its
+   * reason is then 'in_progress').
+   */
   const isIntentional =
     Boolean(facts['left']) || (type === 'update.rollback_started' && facts['reason'] === 'in_progress');
   if (BAD_TYPES.has(type) && !isIntentional) return 'bad';
@@ -324,7 +327,10 @@ function formatOperation(e: TimelineEntry): string {
     : what;
 }
 
-/** A gap stands for entries that this manager lacks. `only` names the class of entries that it affects. */
+/**
+ * A gap stands for entries that this manager lacks. Its fact `only` names the class of entries that it affects, and
+ * `beginning` is set if it lies before all known entries.
+ */
 function describeGap(e: TimelineEntry): string {
   const what = { activity: 'failures and runs of jobs', changes: 'changes' }[getFact(e, 'only')] ?? 'entries';
   return getFact(e, 'beginning')

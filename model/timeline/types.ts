@@ -88,7 +88,7 @@ type ChangeEntryType =
   | 'dns_zone.updated'
   | 'dns_zone.removed'
   | 'dns_zone.taken' // name; a user has let the leader replace existing DNS records
-  | 'grant.created' // role, stacks, credential
+  | 'grant.created' // role, stacks, credential; a grant is a user's access
   | 'grant.used' // role, stacks
   | 'grant.removed' // credential: link, sign_in or certificate
   | 'run.started' // command; started by `swarm run`

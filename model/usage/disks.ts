@@ -62,7 +62,7 @@ const FILLER_KINDS = {
 
 export type FillerKind = keyof typeof FILLER_KINDS;
 
-/** A newer node may report other kinds. */
+/** A map for lookups by any string, since a newer node may report kinds that this version does not know. */
 const textsByKind: ReadonlyMap<string, FillerTexts> = new Map(Object.entries(FILLER_KINDS));
 
 export const formatRoundedBytes = (bytes: number): string =>

@@ -1,7 +1,7 @@
 /**
- * A significance test: whether the canaries (or a new release) have so many more HTTP errors than the stable tasks that
- * chance does not explain it. A period is one reporting interval, with the counts of requests and errors of each
- * version.
+ * A significance test: whether the canaries (tasks of a new version), or a new release, have so many more HTTP errors
+ * than the stable tasks that chance does not explain it. A period is one reporting interval, with the counts of
+ * requests and errors of each version.
  */
 import { combineVersions, computeErrorRate, sumByVersion, type TalliesByVersion } from './requests.js';
 
@@ -28,7 +28,8 @@ export function computeErrorProbability(periods: readonly TalliesByVersion[]): n
     canaryRate * (1 - stableRate) >= MIN_DIFFERENCE.oddsRatio * stableRate * (1 - canaryRate);
   const excess = periods.reduce((sum, period) => sum + computeExcessErrors(period), 0);
   if (!isLarge || excess <= 0) return 1;
-  // The same excess shows in the successful responses of the stable tasks. The smaller side gives the tighter bound.
+  // The excess can be measured twice: as extra errors of the canaries, and as extra successful responses of the stable
+  // tasks. Both give a valid bound, so the tighter one is used.
   return Math.min(
     computeChernoffBound(excess, canary.errors, canary.requests),
     computeChernoffBound(excess, stable.requests - stable.errors, stable.requests),

@@ -1,6 +1,6 @@
 /**
- * The names used in the stored history of resource usage. A series is the data of one node, stack or service, and a
- * measure is one quantity in it. `MEASURES` are CPU, memory, and network and disk traffic.
+ * The kinds of series and the measures in the stored history of resource usage. A series is the data of one node, stack
+ * or service, and a measure is one quantity in it. `MEASURES` are CPU, memory, and network and disk traffic.
  */
 import { MEASURES } from './use.js';
 

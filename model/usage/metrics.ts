@@ -1,6 +1,7 @@
 /**
  * The Prometheus metrics of resource usage. The leader and the agents serve the same metrics under different prefixes.
- * A sample is one measurement of a task or a host, and its `use` has a value for each measure.
+ * A sample is one measurement of a task or a host, and its `use` has a value for each `Measure`: CPU, memory, network
+ * and disk traffic.
  */
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';

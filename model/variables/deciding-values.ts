@@ -32,8 +32,8 @@ export function describeDecisions({ image, command, args, env }: ContainerTexts)
 const SPECIAL_SYNTAX_PATTERN = /\{\{|\$\{stored:/;
 
 /**
- * Fills in only the plain values that change a decision. The other placeholders stay, so that their values can still be
- * changed without a stack file.
+ * Fills in only the plain values that change a result of `describeDecisions`. The other placeholders stay, so that
+ * their values can still be changed without a stack file.
  */
 export function fillDecidingValues(
   container: ContainerTexts,
@@ -63,7 +63,9 @@ export function fillDecidingValues(
   return fill(namesToFill);
 }
 
-/** Whether one of these decisions depends on this text in the command. */
+/**
+ * Whether a result of `describeDecisions` would change if `text` were hidden in the container's command and arguments.
+ */
 export function isDecidingInCommand(container: ContainerTexts, text: string): boolean {
   const hide = (words: readonly string[]) =>
     words.map((word) => word.replaceAll(text, () => formatPlaceholder('hidden')));
@@ -72,8 +74,8 @@ export function isDecidingInCommand(container: ContainerTexts, text: string): bo
 }
 
 /**
- * Returns the variables whose placeholders hide whether a database's image runs its server, or where a server has its
- * data.
+ * Returns the variables whose placeholders keep the managers from telling where a database server has its data, or
+ * whether a database's image runs the server at all.
  */
 export function findHidingVariables({ image, command, args, env }: ContainerTexts): string[] {
   const words = [...command, ...args];

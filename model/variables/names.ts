@@ -11,7 +11,10 @@ export const DEFAULT_ENV_FILE = '.env';
 const KEY_PATTERN = /^[\p{L}\p{N}_.[\]-]{1,200}$/u;
 const FILE_PATTERN = /^[\p{L}\p{N}_./@+ -]{1,200}$/u;
 
-/** A variable of any other env file has that file's path in its name: `db.env:PASSWORD`. */
+/**
+ * Returns a variable's full name. For a variable of `.env`, that is just its key. For any other env file, the file's
+ * path comes first: `db.env:PASSWORD`.
+ */
 export const formatVariableName = (file: string, key: string): string =>
   file === DEFAULT_ENV_FILE ? key : `${file}:${key}`;
 
@@ -40,7 +43,10 @@ export interface VariableVersionRef {
   version: number;
 }
 
-/** Users cannot give a secret a name with a slash, so they cannot forge a value. */
+/**
+ * Returns the name of the secret that holds a variable's value. It contains a slash, which users cannot put into the
+ * name of a secret, so they cannot forge a value.
+ */
 export const formatVariableSecretName = ({ stack, name, version }: VariableVersionRef): string =>
   `${stack}/${name}.v${version}`;
 

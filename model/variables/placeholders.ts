@@ -58,6 +58,9 @@ export function filterUsedReferences(
 export const listPayloadVariables = ({ labels }: { labels: Record<string, string> }): string[] =>
   labels[VARIABLES_LABEL]?.split(',') ?? [];
 
-/** Returns what the interpolation of a stack file must know about a secret value, which it cannot read. */
+/**
+ * Classifies a value as empty, one word or several words. The client that interpolates a stack file cannot read a
+ * secret value, and gets only this classification.
+ */
 export const getValueShape = (value: string): StoredVariable['shape'] =>
   value === '' ? 'empty' : /\s/.test(value) ? 'words' : 'word';

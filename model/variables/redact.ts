@@ -17,8 +17,8 @@ export const keepText: TextRedactor = (text) => text;
 export const CUT_MARK = '…';
 
 /**
- * A string to search for. `before` and `after` are the numbers of characters at its ends that are only context, and are
- * not redacted.
+ * A string to search for. `name` is the variable whose value it contains. `before` and `after` are the numbers of
+ * characters at its ends that are only context, and are not redacted.
  */
 interface Needle {
   name: string;
@@ -130,11 +130,12 @@ export interface SealedValues {
 }
 
 /**
- * Searches each possible decoding of the text (without escapes or quoting), and maps the matches back to the original.
+ * Returns the text with the sealed values redacted. Searches each possible decoding of the text (without escapes or
+ * quoting), and maps the matches back to the original.
  */
 export function redactValues(text: string, { values, plainNames, templates }: SealedValues): string {
   const sealed = [...values].filter(([name, value]) => !plainNames.has(name) && normalize(value) !== '');
-  // Of two values with a common fragment, the shorter one is more likely to be meant.
+  // Sort short values first: if two values share a fragment, it more likely comes from the shorter one.
   sealed.sort(([, a], [, b]) => a.length - b.length);
   const needles = sealed.flatMap(([name, value]) => listValueNeedles(name, value));
   const contextNeedles = sealed

@@ -9,7 +9,10 @@ export interface DecodedText {
   offsets: readonly number[];
 }
 
-/** An engine quotes a command in an error, which a runtime quotes again, in JSON that a program may quote. */
+/**
+ * Quoting can be nested: an engine quotes a command in an error, the container runtime quotes that again, the result is
+ * put into JSON, and a program may quote the JSON.
+ */
 const QUOTING_DEPTH_MAX = 4;
 
 const HEX = '[0-9a-fA-F]';

@@ -1,9 +1,10 @@
 /**
- * Derives what is currently being done with the data of a volume or a stack (its "activity") from the `operation` in
- * its stored record. A conflict table uses the result to decide which requests may run at the same time. The "true
- * copy" of a local volume is the one that its tasks use. A restore first "stages" the data beside the volume, and then
- * puts it in place ("adoption"). A backup set is the backup of a whole stack, and a test is a restore whose result is
- * discarded.
+ * Classifies the operation that is running on the data of a volume or a stack as an "activity". A conflict table
+ * elsewhere uses the activity to decide which other requests may run at the same time.
+ *
+ * Several nodes may have a copy of a local volume, and the "true copy" is the one that its tasks use. A restore first
+ * "stages" the data beside the volume, and then puts it in place ("adoption"). A test is a restore whose result is
+ * discarded. A backup set is the backup of a whole stack.
  */
 import type { StackBackup, Volume } from '../../proto/types.js';
 
@@ -67,7 +68,10 @@ export function getStackActivity(record: StackBackup | undefined): DataActivity 
 export const isBeingMoved = ({ operation }: Volume): boolean => operation?.kind === 'move';
 export const isBeingRestored = ({ operation }: Volume): boolean => operation?.kind === 'restore';
 export const isBeingBackedUp = ({ operation }: Volume): boolean => operation?.kind === 'backup';
-/** Whether an operation is about to make another copy the true copy. The operation fails if a task does that first. */
+/**
+ * Whether an operation is about to make another copy the true copy. The operation fails if a task changes the true copy
+ * first, by starting on another node.
+ */
 export const isRelocating = (volume: Volume): boolean => isBeingMoved(volume) || isBeingRestored(volume);
 /** Whether the volume's operation is a switchover or a failover to the database's standby. */
 export const isPromoting = ({ operation }: Volume): boolean => operation !== null && operation.promotion !== 'none';
@@ -75,7 +79,10 @@ export const isPromoting = ({ operation }: Volume): boolean => operation !== nul
 /** Whether a lagging standby is about to take over. */
 export const isForcingFailover = ({ operation }: Volume): boolean => operation?.forced ?? false;
 
-/** Whether the volume's move may stop a member of a clustered store even while another member is unavailable. */
+/**
+ * Whether the volume's move may stop a member of a clustered database (such as etcd) even while another member is
+ * unavailable.
+ */
 export const moveIgnoresQuorum = ({ operation }: Volume): boolean => operation?.ignores_quorum ?? false;
 
 /** Returns the node that will have the true copy after the running operation. */

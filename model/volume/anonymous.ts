@@ -1,12 +1,16 @@
 /**
- * Rules for anonymous volumes: which ones a service has, and which are retained after their tasks have exited. Pure.
+ * Rules for anonymous volumes: which ones a service has, and which ones a node retains for some days after their tasks
+ * have exited, so that users can rescue their data. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceSpec } from '../../proto/types.js';
 
-/** A label of a service or its containers: the comma-separated paths of anonymous volumes whose data may be lost. */
+/**
+ * A label of a service or its containers. It lists, with commas, the mount paths of anonymous volumes that are only
+ * caches, so that their data may be lost.
+ */
 export const CACHE_LABEL = 'swarm.cache-volumes';
 
 type Labels = Readonly<Record<string, string>>;

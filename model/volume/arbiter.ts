@@ -5,7 +5,8 @@
  *
  * A local volume may have copies on several nodes, and its "true copy" is the one that tasks use. A "test" is a restore
  * whose result is discarded, and a "survey" asks the nodes which of them have the volume. Switchover, promotion,
- * failover, slot and WAL concern PostgreSQL databases. `run` is `swarm run`, and `copy` is `swarm volume cp`.
+ * failover, (replication) slot and WAL concern PostgreSQL databases. An "adoption" is the step in which a restore puts
+ * its data in place. `run` is `swarm run`, and `copy` is `swarm volume cp`.
  */
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
@@ -30,8 +31,8 @@ const [_, W, R, P] = ['allow', 'wait', 'refuse', 'preempt'] as const;
 
 type TableRow<Columns> = { readonly [Column in keyof Columns]: ConflictDecision };
 
-// Only a recovery of the managers preempts a promotion or an adoption (the step in which a restore puts its data in
-// place), since a node may have replaced the data already.
+// A promotion or an adoption cannot be cancelled, since a node may have replaced the data already. Only a recovery of
+// the managers preempts them.
 // prettier-ignore
 const CONFLICT_TABLE = {
   //                            backup

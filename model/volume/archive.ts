@@ -1,8 +1,9 @@
 /**
  * The archive of a database's write-ahead log (WAL): where it is stored, and which parts a restore needs. Pure.
  *
- * A receiver service streams the WAL segments into a spool volume, which is stored as restic snapshots, called parts. A
- * chain is one unbroken history of the database. A restore replays the parts of one chain onto a base backup.
+ * A receiver service streams the WAL segments into its own volume (the spool). That volume is backed up as restic
+ * snapshots, which are called parts. A chain is one unbroken history of the database. A restore replays the parts of
+ * one chain onto a base backup.
  *
  * `first` and `last` are segment names, which sort in the order of writing. A part has all commits up to the time
  * `until` and the WAL `position`. Its `fingerprint` is a checksum of the WAL near its end, and fingerprints sort by
@@ -17,7 +18,10 @@ import { pickFurtherPosition, parseFingerprint } from './wal.js';
 /** Cannot collide with a volume, since no volume name begins with "_". */
 const REPOSITORY_PREFIX = '_archive.';
 
-/** Returns the repository for a volume's WAL. It is separate, so that the lock of a backup never delays archiving. */
+/**
+ * Returns the restic repository for a volume's WAL. It is separate from that of the volume's backups, so that the lock
+ * of a backup never delays archiving.
+ */
 export const toArchiveRepository = <Name extends RepositoryName>(repository: Name): Name => ({
   ...repository,
   volumeId: `${REPOSITORY_PREFIX}${repository.volumeId}`,
@@ -78,8 +82,8 @@ type PartExtent = Pick<Required<ArchivePart>, 'until' | 'position' | 'fingerprin
 
 /**
  * Returns the snapshot tags that say how far the WAL of a new part reaches. The part continues the `stored` parts of
- * its chain, whose tags may be ahead of what the leader has recorded. With lower tags than theirs, a restore would
- * prefer an earlier part with less WAL.
+ * its chain, whose tags may be ahead of what the leader has recorded. So the new part's tags are raised to theirs.
+ * Otherwise a restore would prefer an earlier part with less WAL.
  */
 export function computePartExtent(
   part: PartExtent & Pick<ArchivePart, 'first'>,

@@ -33,7 +33,8 @@ export interface BackupProblem {
 }
 
 /**
- * A volume that no service uses does not change, so it has no backup problems. `ref` is the volume's name in commands.
+ * A volume that no service uses does not change, so it has no backup problems. `ref` is how users name the volume in
+ * commands.
  */
 export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volume.id): BackupProblem[] {
   const { policy, in_use, has_data, backup_status: status } = volume;

@@ -1,9 +1,8 @@
 /**
  * Decides which tasks must run on the node that has the data of a local volume. Several nodes may have a volume of the
- * same name. The store's record of it (`Volume`) names the node with the authoritative copy, called the true copy. A
- * service whose tasks must run there is "bound" to the volume, and is listed in the record's `services`. The leader
- * finds the copies by a "survey", in which it asks all nodes. A project volume holds local files that a deploy has
- * uploaded.
+ * same name. The volume's record in the cluster store (`Volume`) names the node with the authoritative copy, called the
+ * true copy. A service whose tasks must run there is "bound" to the volume, and is listed in the record's `services`. A
+ * volume's name is "stable" if it depends neither on the node nor on the task id.
  */
 import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { VOLUMES_LEVEL } from '../features/table.js';
@@ -21,7 +20,10 @@ export interface VolumeLookup {
 /** A volume whose true copy a task needs. */
 export interface VolumeBinding {
   name: string;
-  /** Undefined if the leader has not created the record yet. The task must then wait, as it does during a survey. */
+  /**
+   * Undefined if the leader has not created the record yet. The task must then wait, as it does while the leader asks
+   * all nodes for their copies (the record's `survey`).
+   */
   volume: Volume | undefined;
 }
 
@@ -67,13 +69,17 @@ export function listBoundVolumeNames(task: MountingTask, spec: ServiceSpec): str
 }
 
 /**
- * Whether the store may be unaware of writes to a volume with project files, because the store was restored from a
- * backup. Until all nodes have been surveyed, an unassigned task treats such a volume like any other.
+ * Whether tasks may have written to a volume without the cluster store knowing, because the store was restored from a
+ * backup. Until the leader has asked all nodes for their volumes (`unsurveyed_nodes` is empty), an unassigned task must
+ * not assume that a volume contains only uploaded files.
  */
 export const mayMissWrites = (task: MountingTask & { node_id?: string }, view: VolumeLookup): boolean =>
   !task.node_id && (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0;
 
-/** Whether the volume only contains files that the deploy has sent, so that any node can create an identical copy. */
+/**
+ * Whether the volume only contains local files that a deploy has uploaded (a "project volume"), so that any node can
+ * create an identical copy.
+ */
 export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: string, view: VolumeLookup): boolean =>
   isReproducibleVolume(task, spec, name) &&
   !task.status.written_volumes.includes(name) &&
@@ -109,9 +115,9 @@ export function listVolumesUsedByTask(task: Task, view: Pick<VolumeLookup, 'volu
 
 /**
  * Returns the effective policy for a task that cannot run on the node with its volume: `wait` for that node, `restore`
- * a backup on another node, or start there with an `empty` volume. A volume with backups defaults to `wait`, since its
- * data evidently matters. A shared volume never gets `empty`: a task that left it would no longer see what the other
- * tasks write.
+ * a backup on another node, or start there with an `empty` volume. `inherit` means that the volume sets no policy. A
+ * volume with backups then defaults to `wait`, since its data evidently matters. A shared volume never gets `empty`: a
+ * task that left it would no longer see what the other tasks write.
  */
 export function resolveOnLossPolicy(
   { policy }: Pick<Volume, 'policy'>,

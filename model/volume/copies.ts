@@ -23,7 +23,10 @@ export const hasSplitCopy = ({ copies }: Volume): boolean => copies.some(({ stat
 export const mayLackData = ({ copies }: Volume): boolean =>
   copies.some(({ state, cause }) => state === 'split' && cause !== 'failed_over');
 
-/** Whether some service is bound to the true copy, or will be again once it runs a single task. */
+/**
+ * Whether some service is bound to the true copy (`services`), or will be again once it is scaled back to a single task
+ * (`spread_services`).
+ */
 export const hasBoundServices = ({ services, spread_services }: Volume): boolean =>
   services.length + spread_services.length > 0;
 
@@ -56,7 +59,10 @@ export const isReturnedTrueCopy = (volume: Volume, { mark }: VolumeCopy): boolea
 /** The state that a copy gets when it is not, or no longer, the true copy. */
 export type CopyDisposition = { state: 'stale'; settled_at: string } | { state: 'split'; cause: VolumeCopy['cause'] };
 
-/** The copy's writes up to `until` (RFC 3339) are in the true copy, or a user has discarded them. */
+/**
+ * Returns the state of a stale copy: its writes up to `until` (RFC 3339) are in the true copy, or a user has discarded
+ * them.
+ */
 export const markStale = (until: string): CopyDisposition => ({ state: 'stale', settled_at: until });
 export const markSplit = (cause: VolumeCopy['cause']): CopyDisposition => ({ state: 'split', cause });
 
@@ -88,8 +94,8 @@ export type CloneDisposition = CopyDisposition | 'redundant';
 
 /**
  * Must be called for every change of the true copy, and every replacement of its data. The standby is dropped at once,
- * since it has replicated other data. The `generation` counts these changes. A new one begins a new history in the
- * database's WAL archive, and makes work that began earlier fail.
+ * since it has replicated other data. `generation` counts these changes. When it rises, the database's WAL archive
+ * begins a new history, and operations that began earlier fail.
  */
 export function withNextGeneration(volume: Volume, clones: CloneDisposition, now: string): Volume {
   return { ...withoutStandby(volume, clones, now), generation: volume.generation + 1 };
@@ -115,8 +121,9 @@ export function withoutStandby(volume: Volume, disposition: CloneDisposition, no
 }
 
 /**
- * The copy is `undated`, since `since` says nothing about the age of its data. `settled_at` stays empty, so that what
- * the standby's server writes while it stops does not turn a stale copy into a split one.
+ * Returns the entry that lists a standby's volume as an ordinary copy. It is `undated`, since `since` says nothing
+ * about the age of its data. A write after `settled_at` would turn a stale copy into a split one. So that field stays
+ * empty, because the standby's server still writes while it stops.
  */
 export const convertCloneToCopy = (
   id: string,
@@ -197,8 +204,9 @@ export function withoutTrueCopy(volume: Volume, now: string): Volume {
 }
 
 /**
- * Returns a per-node record after its copy was removed. The record keeps its node: otherwise the volume tracker would
- * create a new record, with data, for as long as a task of that node is in the task history.
+ * Returns the record of a per-node volume (see `isPerNodeVolume`) after its copy was removed. The record keeps its
+ * `node_id`. Otherwise the leader would create a new record that claims to have data, for as long as the task history
+ * has a task of that node.
  */
 export const withEmptiedData = (volume: Volume): Volume => ({
   ...volume,

@@ -1,8 +1,7 @@
 /**
  * Describes "doubts" about a local volume, and what a user can do about each. Several nodes may have a copy of the
  * volume, and tasks use the authoritative one (the "true copy") on `node_id`. A doubt is a reason why that copy may not
- * have the right data. A fallback is what could replace it: a backup, another copy, or a database's standby, whose own
- * volume is called a clone. A clustered store is a service such as etcd, whose members each have a volume. `swarm
+ * have the right data. A fallback is what could replace it: a backup, another copy, or a database's standby. `swarm
  * status`, alerts, lists, the web UI and the messages of waiting tasks all get their texts here. Pure.
  */
 import { formatRfc3339, type Millis } from '../../lib/clock.js';
@@ -28,7 +27,7 @@ import { createNodeNameLookup, formatVolumeRef } from './refs.js';
 import { truncateToSecond } from './spans.js';
 import { isClone } from './standby.js';
 
-/** The parts of the store that the texts depend on. */
+/** The parts of the cluster's state that the texts depend on. */
 export interface DoubtView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   volumes: { byName(name: string): Iterable<Volume> };
@@ -88,8 +87,9 @@ export const formatDoubt = ({ text, advice }: VolumeDoubt): string => `The ${tex
 
 /**
  * Returns the options for running tasks without the true copy. Options that lose the least data come first, and the
- * last one discards all data. For a known member of a clustered store, no option returns only this volume to older
- * data. Without `now`, the texts have timestamps instead of ages, which a stored text needs.
+ * last one discards all data. If the volume is known to belong to a member of a clustered store (a database such as
+ * etcd), no option returns only this volume to older data. Without `now`, the texts have timestamps instead of ages,
+ * which a stored text needs.
  */
 export const listRecoveryOptions = (volume: Volume, view: DoubtView, now?: Millis): string[] =>
   new VolumeAdviceFormatter(volume, view, now).listRecoveryOptions();
@@ -120,8 +120,9 @@ const SPLIT_CAUSE_TEXTS: Record<VolumeCopy['cause'], string> = {
 };
 
 /**
- * `awaited_nodes` are the nodes that have not reported, and `last_clone` is the volume of the last standby that has
- * replicated. A "returned" copy is the true copy itself, on a host that has rejoined under a new node id.
+ * `awaited_nodes` are the nodes that have not reported, and a "clone" is a standby's own volume: `last_clone` is that
+ * of the last standby that has replicated. A "returned" copy is the true copy itself, on a host that has rejoined under
+ * a new node id.
  */
 const DOUBT_DESCRIBERS: Record<
   DoubtKind,
@@ -250,7 +251,10 @@ class VolumeAdviceFormatter {
     ];
   }
 
-  /** If the membership is only guessed, just the user knows whether it is real, so the options cover both cases. */
+  /**
+   * Returns the options for a member of a clustered store. If the membership is only guessed, only the user knows
+   * whether it is real, so the options cover both cases.
+   */
   #listMemberOptions(membership: StoreMembership): string[] {
     const recovery = this.#describeMemberRecovery(membership);
     if (!membership.isGuessed) return [recovery];

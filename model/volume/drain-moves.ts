@@ -39,7 +39,7 @@ export interface DrainMoves<Response> {
   refusal: Error | undefined;
 }
 
-/** Returns the store's records of all volumes. Throws USAGE if the managers are too old to have any. */
+/** Returns the managers' records of all volumes. Throws USAGE if the managers are too old to have any. */
 export async function fetchMovableVolumes(access: VolumeRecordAccess): Promise<VolumeRecords> {
   const records = await fetchVolumeRecords(access);
   if (tracksVolumes(records.cluster)) return records;
@@ -66,6 +66,9 @@ export async function ensureReplicasFollowMoves(
   );
   for (const { name, services } of volumesWithData) {
     const mountingTasks = tasks.filter((task) => listStableVolumeNames(task).includes(name));
+    /**
+     * The tasks of replicated services. Tasks of global services (slot 0), of jobs, and of `swarm run` are left out.
+     */
     const replicas = mountingTasks.filter(({ slot, job_iteration, run }) => slot > 0 && job_iteration === null && !run);
     const [strandedService] =
       [...groupBy(replicas, ({ service_name }) => service_name)].find(
@@ -175,8 +178,8 @@ async function requestMoves<Response>(
 }
 
 /**
- * The drain may leave a volume behind only if its tasks wait for the volume. Other tasks would start empty on another
- * node.
+ * Returns the error that refuses the whole drain, if any. The drain may leave a volume behind only if its tasks wait
+ * for the volume. Other tasks would start empty on another node.
  */
 function findRefusal(
   node: Node,

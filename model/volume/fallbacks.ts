@@ -1,7 +1,6 @@
 /**
- * Ranks the fallbacks that can replace the data of a local volume when the authoritative copy (the "true copy") is
- * lost: the database's standby, a backup, or an older copy on another node. A "clone" is the volume of a standby.
- * Copies with a `name` were set aside under that name, so only former clones among them count. The leader and all
+ * When the authoritative copy of a local volume (the "true copy") is lost, other data can take its place: the
+ * database's standby, a backup, or an older copy on another node. This file ranks these fallbacks. The leader and all
  * advice for users follow this one ranking. Pure.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
@@ -31,7 +30,11 @@ interface NodeView {
 export const isTrueCopyLost = ({ node_id, missing }: Volume, { nodes }: NodeView): boolean =>
   (nodes.get(node_id)?.status.state ?? 'down') === 'down' || missing !== 'present';
 
-/** Returns the fallbacks that can be used now, the newest data first. */
+/**
+ * Returns the fallbacks that can be used now, the newest data first. A copy with an empty `name` still has the volume's
+ * own name. Other copies were set aside under their `name`, and count only if they are a "clone": the volume of a
+ * former standby.
+ */
 export function listFallbacks(volume: Volume, { nodes }: NodeView): VolumeFallback[] {
   const copies = volume.copies
     .filter(({ name }) => name === '')
@@ -62,8 +65,8 @@ export function findStandbyFallback(volume: Volume): (VolumeFallback & { nodeId:
 }
 
 /**
- * `restored` is the backup from which the data was restored, until there is a later one. With a WAL archive, the data
- * reaches beyond the last good backup.
+ * Returns the backup as a fallback. `restored` is set if the volume was restored from a backup, and has not been backed
+ * up since. With a WAL archive, the restorable data reaches beyond the last good backup.
  */
 function findBackupFallback({ backup_status: status }: Volume): VolumeFallback | undefined {
   const { restored, last_good_at, last_snapshot } = status;

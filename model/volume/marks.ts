@@ -1,6 +1,7 @@
 /**
  * A mark is a random id that distinguishes one copy of a volume from any other volume with the same name. The leader
- * chooses it, and the node keeps it beside the files. Removing the volume also removes the mark.
+ * chooses it, and the node keeps it beside the files. Removing the volume also removes the mark, so a volume that was
+ * deleted and created again is not mistaken for the one with the data.
  */
 import type { VolumeFinding } from './calls/survey.js';
 

@@ -1,7 +1,8 @@
 /**
- * Finds the volumes that hold the data of one member of a clustered store, such as etcd. A member's data is only valid
- * together with the data of its peers. Users declare a store by giving its services one `quorum.group`, or by the
- * backup option `same_dump`. Otherwise it is guessed from replicas that each have a volume of their own. Pure.
+ * Finds the volumes that hold the data of one member of a clustered data store that a user runs, such as etcd. A
+ * member's data is only valid together with the data of its peers, so it should not be restored alone. Users declare
+ * such a data store by giving its services one `quorum.group`, or by the backup option `same_dump`. Otherwise it is
+ * guessed from replicas that each have a volume of their own. Pure.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
@@ -18,19 +19,19 @@ export interface ServiceLookup {
 export interface StoreMembership {
   /** The service whose task writes to the volume. */
   service: Service;
-  /** All services of the store. */
+  /** All services of the data store. */
   services: Service[];
   /** A task for each member. */
   members: MountingTask[];
-  /** Only the names of the volumes suggest a store. The replicas may be independent shards. */
+  /** Only the names of the volumes suggest a clustered data store. The replicas may be independent shards. */
   isGuessed: boolean;
 }
 
-/** Returns the store's name, which is the same for all services of a stack that form one store. */
+/** Returns the data store's name, which is the same for all services of a stack that form it. */
 export const getStoreName = ({ quorum, name }: ServiceSpec): string => quorum?.group || name;
 
 /**
- * Returns undefined if no member writes to the volume, or if several members share it. Guesses a store even if the
+ * Returns undefined if no member writes to the volume, or if several members share it. Guesses a data store even if the
  * cluster's settings do not enable that guess.
  */
 export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMembership | undefined {
@@ -57,7 +58,7 @@ export const isMemberRestoreRefused = (
   cluster: Cluster | undefined,
 ): boolean => !isGuessed || findQuorumGroup(service.spec, cluster) !== undefined;
 
-/** Returns a clause with the commands that restore the whole store. */
+/** Returns a clause with the commands that restore the whole data store. */
 export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: StoreMembership): string {
   const all = `all members of ${getStoreName(service.spec)}`;
   const hasStackBackups = services.every(({ spec }) => spec.stack_backup);

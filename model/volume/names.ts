@@ -1,6 +1,6 @@
 /**
- * Resolves the names of the local volumes that the store tracks. A mount's source may be a template. Its name is
- * "stable" if it is the same on every node, and for every task of a slot.
+ * Resolves the names of the local volumes that the managers track. A mount's source may be a template. The volume name
+ * that it expands to is "stable" if it is the same on every node, and for every task of a slot.
  */
 import { SwarmError } from '../../lib/errors.js';
 import type { Task, Volume } from '../../proto/types.js';
@@ -8,7 +8,10 @@ import { listLocalVolumes } from '../service/local-volumes.js';
 import { buildTemplateContext } from '../template/context.js';
 import { expandTemplate } from '../template/template.js';
 
-/** Returns a reference for requests that selects exactly this record, even if other records have the same name. */
+/**
+ * Returns a reference for API requests that selects exactly this volume record, even if the records of other nodes'
+ * volumes have the same name.
+ */
 export const formatExactVolumeRef = ({ id }: Pick<Volume, 'id'>): string => `:${id}`;
 
 /** The fields of a task that a volume's name may depend on. */
@@ -42,7 +45,10 @@ export function isNamedBySlot(source: string, task: MountingTask): boolean {
   return first !== undefined && second !== undefined && first !== second;
 }
 
-/** `id` is used for every value that differs between nodes, or between the tasks of a slot. */
+/**
+ * Expands the template, or returns undefined if it is invalid. `id` stands in for every value that differs between
+ * nodes, or between the tasks of a slot. If two ids give different results, the name depends on such a value.
+ */
 function tryExpandSource(source: string, task: MountingTask, id: string): string | undefined {
   try {
     return expandTemplate(

@@ -1,7 +1,7 @@
 /**
- * Texts for users about an operation on a volume, such as a move, a backup or a restore. A move with a `promotion`
- * copies nothing, but promotes a database's standby. A pause is the time for which the operation stops the volume's
- * tasks. Pure.
+ * Texts for users about an operation on a volume, such as a move, a backup or a restore. A move whose `promotion` is a
+ * switchover or a failover copies nothing, but promotes a database's standby. A pause is the time for which the
+ * operation stops the volume's tasks. Pure.
  */
 import { nanosToMillis, type Nanos } from '../../lib/clock.js';
 import type { Volume, VolumeOperation, VolumeProgress } from '../../proto/types.js';
@@ -28,7 +28,8 @@ export function describeOperationProgress(
 
 /** Describes the result of a finished operation. */
 export const describeOperationResult = ({ message, paused, promotion }: VolumeOperation): string =>
-  // In a failover, the outage began before the tasks were stopped, so `paused` would understate it.
+  // `paused` is how long the tasks were stopped. It is left out for a failover, whose outage began before the tasks
+  // were stopped, and so was longer.
   message +
   (paused > 0 && promotion !== 'failover' ? `. Its tasks were stopped for ${formatPauseDuration(paused)}` : '');
 

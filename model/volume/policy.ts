@@ -1,7 +1,8 @@
 /**
- * Helpers for a service's volume policies (`ServiceSpec.volumes`): backups, whether all tasks share one copy, a standby
- * for a database, and `on_loss`. That says what a task does when the volume's node is lost: `wait`, `restore` a backup,
- * start `empty`, or `inherit` the cluster's setting. `stack_backup` is the policy for backups of the whole stack.
+ * Helpers for a service's volume policies (`ServiceSpec.volumes`). A policy sets a volume's backups, whether all tasks
+ * share one copy of it, whether its database has a standby, and `on_loss`. `on_loss` says what a task does when the
+ * volume's node is lost: `wait`, `restore` a backup, start `empty`, or `inherit` the cluster's setting. `stack_backup`
+ * is the policy for backups of the whole stack.
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
@@ -14,8 +15,8 @@ export function listNamedVolumeSources({ container_spec: { mounts } }: TaskSpec)
 }
 
 /**
- * Returns the sources of the mounts whose WAL is archived from the service's database. An empty `backup.service` means
- * this service.
+ * Returns the volumes of the service's PostgreSQL database whose write-ahead log (WAL) is archived continuously. An
+ * empty `backup.service` means this service.
  */
 export const listArchivedVolumes = ({ name, volumes, task_template }: ServiceSpec): string[] =>
   filterMountedPolicies(volumes, task_template)
@@ -77,7 +78,7 @@ export const UNTRACKED_REASONS = {
   name: "its name contains the node or the task's id, so the next task may get another volume",
 } as const;
 
-/** Returns why the store has no record of a volume that the service mounts. */
+/** Returns why the cluster does not track on which node a mounted volume has its data, or undefined if it does. */
 export function findUntrackedReason(spec: ServiceSpec, source: string): string | undefined {
   if (!listLocalVolumes(spec.task_template).includes(source)) return UNTRACKED_REASONS.driver;
   return resolveStableVolumeName(source, buildFirstSlotTask(spec)) === undefined ? UNTRACKED_REASONS.name : undefined;

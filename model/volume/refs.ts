@@ -1,7 +1,7 @@
 /**
  * How users and commands refer to a local volume and its copies: the volumes of that name on different nodes. Tasks use
- * the authoritative one, the "true copy". Several records in the store may have the same volume name, so a reference
- * may include the node: NODE:VOLUME.
+ * the authoritative one, the "true copy". Several volume records in the cluster store may have the same volume name, so
+ * a reference may include the node: NODE:VOLUME.
  */
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
@@ -17,7 +17,7 @@ export const createNodeNameLookup = ({ nodes }: { nodes: Pick<ReadonlyMap<string
   },
 });
 
-/** A volume on some node's engine that is listed in a record of the store. */
+/** A volume on some node's engine that is listed in a record of the cluster store. */
 export interface KnownCopy {
   volume: Volume;
   nodeId: string;
@@ -44,9 +44,9 @@ export const formatCopyRef = ({ nodeId, name }: KnownCopy, names: NodeNameLookup
   `${names.get(nodeId) ?? nodeId}:${name}`;
 
 /**
- * Of several records with one name, returns those that a user most likely means. For example, the tasks of a global
- * service may mount a volume with the name of a database's volume, and extra replicas have their own copies. The user
- * means the database's volume: the one that a service is bound to (must run beside).
+ * Of several records with the same volume name, returns those that a user most likely means. For example, a database's
+ * volume may share its name with the volumes of a global service, or with those of extra replicas. So this prefers
+ * volumes that tie a service to their node (`hasBoundServices`), and then volumes with data.
  */
 export function selectIntendedVolumes(sameName: readonly Volume[]): readonly Volume[] {
   if (sameName.some(hasBoundServices)) return sameName.filter(hasBoundServices);

@@ -11,8 +11,8 @@ export const DEFAULT_RESTIC_IMAGE = 'restic/restic:0.18.1';
 export const MANAGERS_VOLUME_ID = '_managers';
 
 /**
- * The folder of the index: a repository with one snapshot for each other repository, since restic cannot list
- * repositories.
+ * The folder of the index. Since restic cannot list the repositories of a target, the index is an extra repository with
+ * one snapshot for each of them.
  */
 export const INDEX_FOLDER = '_index';
 

@@ -1,7 +1,7 @@
 /**
  * Evaluates the restore tests of a volume: trial restores that check a backup, and then discard the data. In a volume's
- * backup status, `test_turn` is when the last scheduled test began, and `untested_since` is the first scheduled test
- * since the last one that passed.
+ * backup status, `test_turn` is when the last scheduled test began, and `untested_since` is the time of the first
+ * scheduled test since the last one that passed. Both are "" if there is no such test.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';

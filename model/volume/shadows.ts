@@ -1,7 +1,7 @@
 /**
- * The engine mounts an anonymous volume at each VOLUME of an image, unless a mount has exactly that target. Below the
- * mount of a named volume, the anonymous volume shadows that folder: what the task writes there never reaches the named
- * volume. Pure.
+ * The engine mounts an anonymous volume at each VOLUME of an image, unless a mount has exactly that target. If the
+ * VOLUME lies inside the mount of a named volume, the anonymous volume shadows that folder: what the task writes there
+ * never reaches the named volume. Pure.
  */
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Mount } from '../../proto/types.js';
@@ -23,6 +23,7 @@ export function findShadowedMount(mounts: readonly Mount[], path: string): Mount
   return normalizeMountTarget(innermost.target) === normalizeMountTarget(path) ? undefined : innermost;
 }
 
+/** Whether a label marks the container path as a cache, whose data may be lost. */
 export const isTaskCachePath = ({ service_labels, spec }: MountingTask, path: string): boolean =>
   isLabeledAsCache([service_labels, spec.container_spec.labels], path);
 

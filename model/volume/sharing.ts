@@ -2,7 +2,7 @@
  * With `x-shared`, all tasks of one or more services run on the node with one copy of a local volume, and use it
  * together. If several nodes have a copy, each with its own record (`Volume`) in the store, this file chooses one. A
  * service is "bound" to a record if its tasks must run on that record's node. The leader and the dry run of a deploy
- * (the plan) both call this, so that they agree. Pure.
+ * both call this, so that they agree. Pure.
  */
 import { isDesiredToRun } from '../task/state.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
@@ -45,6 +45,7 @@ export function chooseSharedRecord(
     isAlreadyShared(volume) ||
     mountingServices.some((service) => service.shares && isUsedByService(volume, service)) ||
     isPlaceable(volume);
+  /** The criteria, most important first. Each narrows the candidates, unless none of them meets it. */
   const preferences: readonly ((volume: Volume) => boolean)[] = [
     isAlreadyShared,
     (volume) => mountingServices.some(({ name, writes, shares }) => writes && shares && isServiceBoundTo(volume, name)),
@@ -58,6 +59,6 @@ export function chooseSharedRecord(
     (remaining, isPreferred) => (remaining.some(isPreferred) ? remaining.filter(isPreferred) : remaining),
     records.filter(isCandidate),
   );
-  // The plan must name the copy that the leader will choose, so ties are broken by the immutable id.
+  // A dry run must name the copy that the leader will choose, so ties are broken by the immutable id.
   return best.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0];
 }

@@ -36,7 +36,7 @@ export const computeRestorableSpan = (base: BaseBackup, parts: readonly ArchiveP
 /** Returns the time up to which the parts after a base backup contain all commits, or "". */
 export function computeArchivedUntil(base: BaseBackup, parts: readonly ArchivePart[]): string {
   const end = listReplayableParts(base, parts).at(-1)?.last ?? '';
-  // A part that a later part repeats may still have a later `until`.
+  // Also count the parts whose segments a later part repeats: such a part may still have the later `until`.
   const reached = parts.filter(({ chain, last }) => chain === base.chain && last <= end);
   return reached.map(({ until }) => until).reduce(pickLaterTime, '');
 }
@@ -60,13 +60,13 @@ export const spanCovers = ({ from, until }: RestorableSpan, at: string): boolean
   parseTime(from) <= parseTime(at) && parseTime(at) <= parseTime(until);
 
 /**
- * Extends the last part up to the time in the volume's record. An idle database gets no new parts, so only the record
- * knows that the last part is still up to date.
+ * Extends the last part up to the time that the managers have recorded for the archive (`stored_until`). An idle
+ * database gets no new parts, so only that record shows that the last part is still up to date.
  */
 export function withStoredUntil(parts: readonly ArchivePart[], archive?: ArchiveStatus | null): ArchivePart[] {
   const last = parts.findLast(({ chain }) => chain === archive?.chain);
   const { stored_until: until = '', stored_position: position = '' } = archive ?? {};
-  // Copy the position along with the time, since the part that had both may have been removed.
+  // Copy the recorded WAL position along with the time, since the part that both came from may have been removed.
   const extendPart = (part: ArchivePart): ArchivePart => ({
     ...part,
     until: pickLaterTime(until, part.until),
@@ -75,7 +75,10 @@ export function withStoredUntil(parts: readonly ArchivePart[], archive?: Archive
   return parts.map((part) => (part === last && until !== '' ? extendPart(part) : part));
 }
 
-/** Returns "from A to B, and from C to D". Each time is within its span, so that `--at` accepts it as printed. */
+/**
+ * Returns "from A to B, and from C to D". Each time is within its span, so that the `--at` flag of a restore accepts it
+ * as printed.
+ */
 export function formatSpans(spans: readonly RestorableSpan[]): string {
   const phrases = spans.map((span) => {
     const from = roundUpToSecond(span.from);

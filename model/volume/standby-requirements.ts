@@ -26,7 +26,7 @@ export interface StandbyCandidate {
   untrackedReason: string | undefined;
   /** Several tasks write to the volume (`x-shared`). */
   isShared: boolean;
-  /** The volume's on-loss policy lets a task start on another node without the data. */
+  /** If its node is lost, the volume's policy (`x-on-loss`) lets a task start on another node without the data. */
   mayStartEmpty: boolean;
   backupMethod: BackupPolicy['method'] | undefined;
 }

@@ -1,6 +1,7 @@
 /**
  * Texts for users about the standby server of a PostgreSQL database, shared by the deploy plan, the CLI and the web UI.
- * Its state is stored with the primary's volume, where `waits_for` says why it is not in sync. Pure.
+ * The standby replays the primary's write-ahead log (WAL) on another node, and is "in sync" if it has every confirmed
+ * commit. Its state is stored in `standby` of the primary's volume, where `waits_for` says why it is not in sync. Pure.
  */
 import { formatDockerBytes } from '../../lib/human.js';
 import type { Volume } from '../../proto/types.js';
@@ -22,7 +23,8 @@ export function describeStandbyState(volume: Volume): string {
 }
 
 /**
- * The leader records the lag in whole MiB. Returns "" if the lag is unknown, because the standby may not be connected.
+ * Says how far the standby is behind. The leader records the lag in whole MiB, so 0 means "under 1 MiB" for a standby
+ * that is in sync. For any other standby, which may not even be connected, 0 means unknown, and the result is "".
  */
 export function describeStandbyLag(volume: Volume): string {
   const bytes = volume.standby?.lag_bytes ?? 0;
@@ -30,6 +32,7 @@ export function describeStandbyLag(volume: Volume): string {
   return isStandbyInSync(volume) ? `under ${formatDockerBytes(2 ** 20)} of WAL` : '';
 }
 
+/** Warns about what a switchover (the planned promotion of the standby) would lose. */
 export const listLogicalSlotWarnings = ({ name, standby }: Volume): string[] =>
   standby?.logical_slots.length
     ? [`a switchover of ${name} drops its logical replication slots: ${standby.logical_slots.join(', ')}`]

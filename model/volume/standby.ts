@@ -6,7 +6,10 @@ import type { Volume, VolumeCopy } from '../../proto/types.js';
 import { STACK_LABEL, STANDBY_LABEL } from '../labels.js';
 import { withEpoch } from './marks.js';
 
-/** The standby's role in the database. The name of its replication slot begins with this name. */
+/**
+ * The PostgreSQL role (user) with which the standby connects to the primary. The name of its replication slot begins
+ * with this name.
+ */
 export const STANDBY_ROLE = 'swarm_standby';
 
 export const shouldHaveStandby = ({ in_use, policy }: Volume): boolean => in_use && policy.standby;
@@ -24,7 +27,10 @@ export const isStandby = (labels: Record<string, string>): boolean =>
 
 /** Returns the name of the service and the secret of the standby with this id. */
 export const formatStandbyName = (id: string): string => `swarm-standby-${id}`;
-/** The name contains the node's id, so the store creates no record for this volume. */
+/**
+ * Returns the name of a standby's volume. The managers keep no record of a volume whose name contains a node's id, so
+ * they keep none of this one.
+ */
 export const formatCloneVolumeName = (id: string, nodeId: string): string => `${formatStandbyName(id)}-${nodeId}`;
 export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(formatStandbyName(''));
 
@@ -45,9 +51,9 @@ export function isAwaitingStandbySync(volume: Volume): boolean {
 export const listClones = ({ standby }: Volume): [id: string, nodeId: string][] =>
   Object.entries({ ...standby?.left, ...(standby?.id && { [standby.id]: standby.node_id }) });
 /**
- * Like `listClones`, but leaves out the standby that was promoted, whose volume the promotion has emptied. That
- * standby's id has become the volume's `mark` (the id of its authoritative copy). `withEpoch(mark, 0)` strips the
- * counter from the end of the mark.
+ * Like `listClones`, but leaves out a standby that was promoted, because the promotion has emptied its volume. A
+ * promotion makes the standby's id the volume's `mark` (the id of its authoritative copy). The mark also has a counter
+ * at its end, which `withEpoch(mark, 0)` removes for the comparison.
  */
 export const listClonesWithData = (volume: Volume): [id: string, nodeId: string][] =>
   listClones(volume).filter(([id]) => id !== withEpoch(volume.mark, 0));

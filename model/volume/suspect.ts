@@ -27,10 +27,10 @@ export function isSuspectBackup(backup: BackupSize, good: readonly BackupSize[],
 }
 
 /**
- * A more lenient test for a volume in a backup set, which includes all volumes of a stack: many stay empty forever, and
- * spool folders become empty again. Small volumes are not compared, and an empty backup passes if the last one was
- * empty too. A volume with its own schedule is compared at any size, since this backup becomes the baseline of its next
- * backup.
+ * A more lenient test for a volume in the backup of a whole stack. That backup includes all of the stack's volumes, of
+ * which many stay empty forever, and spool folders become empty again. Small volumes are not compared, and an empty
+ * backup passes if the last one was empty too. A volume with its own schedule is compared at any size, since this
+ * backup becomes the baseline of its next backup.
  */
 export function isSuspectInSet(
   backup: BackupSize,

@@ -1,10 +1,10 @@
 /**
- * Keeps workers from learning the password of the managers' backups. Pure.
+ * Keeps workers from learning the password of the managers' backups (the backups of the cluster's state). Pure.
  *
  * A worker that backs up a volume gets the password of the backup target (the place that stores backups: S3, SFTP or a
  * folder), which opens every restic repository there. A separate key for each repository would not help: a worker can
- * write to the target, and so swap the repository that a manager opens. So one password serves either the managers or
- * the workers, and each rule applies to all targets that have the same password.
+ * write to the target, and so replace the repository that a manager opens with its own. So one password serves either
+ * the managers or the workers, and each rule applies to all targets that have the same password.
  */
 import type { BackupTarget, BackupTargetSpec, Node, Service, Volume } from '../../proto/types.js';
 import { specUsesBackupTarget } from '../stack/backup.js';
@@ -24,8 +24,8 @@ export const isOrBecomesManager = (node: Node | undefined): boolean =>
 export const hasWorkers = ({ nodes }: PasswordView): boolean => ![...nodes.values()].every(isOrBecomesManager);
 
 /**
- * The managers' backups remain after their schedule is removed. Even a failed run may have stored a backup. `last_turn`
- * is set once a scheduled run has been handled.
+ * Whether the target has backups of the managers, or will get some. They remain after their schedule is removed, and
+ * even a failed attempt may have stored one. `last_turn` is set once a scheduled backup has been handled.
  */
 export const holdsManagersBackups = ({ spec, managers_status }: BackupTarget): boolean =>
   spec.managers_schedule !== '' || managers_status.last_turn !== '';

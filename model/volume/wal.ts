@@ -25,7 +25,10 @@ export interface WalFingerprint {
   digest: string;
 }
 
-/** A whole segment of the usual size, since the end of a segment may be only the zeros that follow a WAL switch. */
+/**
+ * The most bytes that a fingerprint covers. That is a whole segment of the usual size, since a shorter range at the end
+ * of a segment might hold only the zeros that follow a WAL switch.
+ */
 export const FINGERPRINT_BYTES_MAX = 16 * 2 ** 20;
 
 export function getFingerprintRange({ end }: Pick<WalFingerprint, 'end'>): { start: number; length: number } {

@@ -1,7 +1,7 @@
 /**
  * A check that runs before services are changed: warns if several stacks on a shared network use the same short DNS
- * name. The `proposal` has each changed service's new `spec` and its spec `before`. Only the plan (dry run) of a stack
- * deploy has a `forecast`.
+ * name. The `proposal` has each changed service's new `spec` and its spec `before`. `proposal.forecast` is set only if
+ * the check is part of the plan (dry run) of a stack deploy.
  */
 import { collectItems } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';

@@ -35,7 +35,7 @@ export async function listAnonymousVolumeWarnings(
 ): Promise<string[]> {
   if (!forecast) return [];
   const replacedServices = [...new Set(forecast.restarted.map(({ service_name }) => service_name))];
-  // A job that uses a database's image only for its client has no data to keep.
+  // Jobs are left out: one may use a database's image only for its client program, and then has no data to keep.
   const changed = services.filter(({ spec, before }) => !isJob(spec) && (!before || mayGainVolumes(spec, before)));
   const images = [...new Set(changed.flatMap(({ spec, before }) => [spec, before ?? spec].map(getImage)))];
   const [volumesResponse, imagesResponse] = await Promise.all([
@@ -53,7 +53,8 @@ export async function listAnonymousVolumeWarnings(
     const { spec, before } = change;
     const existingVolumes = (volumesResponse?.volumes ?? []).filter(({ service }) => service === spec.name);
     const declaredTargets = changed.includes(change) ? listDeclaredTargets(spec) : [];
-    // A node that answers late lists none of its volumes, which must not make them look new.
+    // The paths at which the previous spec already had anonymous volumes. They are taken from the spec as well as from
+    // the nodes, since the volumes of a node that answers too late would otherwise look new.
     const knownTargets = before ? listAnonymousTargets(before, listDeclaredTargets(before)) : [];
     return [
       ...listShadowWarnings(spec, declaredTargets, existingVolumes),
@@ -67,8 +68,9 @@ export async function listAnonymousVolumeWarnings(
 }
 
 /**
- * The image of a database may declare volumes for roles or settings that this service does not use. They count only
- * once a task has written to them. `isGuess` means that only the environment suggests a database, so its paths are not
+ * Whether the service is likely to keep data at `target`, a VOLUME of its image. A database's image may declare volumes
+ * that this service does not use, so for a recognized database only its data paths count. The others get a warning once
+ * a task has written to them. `isGuess` means that only the environment suggests a database, so its paths are not
  * trusted.
  */
 function mayHoldData({ task_template: { container_spec: container } }: ServiceSpec, target: string): boolean {
@@ -81,7 +83,10 @@ const getImage = ({ task_template }: ServiceSpec): string => task_template.conta
 
 const getMounts = ({ task_template }: ServiceSpec): Mount[] => task_template.container_spec.mounts;
 
-/** A removed mount may uncover a VOLUME of the image. */
+/**
+ * Whether the change may add anonymous volumes: the image is new, or a mount was removed that may have covered a VOLUME
+ * of the image.
+ */
 const mayGainVolumes = (spec: ServiceSpec, before: ServiceSpec): boolean =>
   getImage(spec) !== getImage(before) ||
   getMounts(before).some(({ target }) => !getMounts(spec).some((mount) => mount.target === target));

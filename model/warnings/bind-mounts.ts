@@ -1,8 +1,8 @@
 /**
- * Warns about changes of services that write to bind-mounted host folders, if a task may end up on a node without that
- * data. Each change has a service's new `spec` and its spec `before`. The `forecast` is the managers' dry run, which
- * says which tasks would move. A folder is "shared" if all nodes see the same files, as on a network file system. Each
- * node's `host_paths` record which services have written to its folders.
+ * Warns if a change of a service may put a task on a node that lacks the data in its writable bind mounts. Each change
+ * has the service's new `spec` and its spec `before`. The `forecast` is the managers' dry run, which says which tasks
+ * would move. Each node's `host_paths` record which services have written to its folders. Shared folders, where all
+ * nodes see the same files as on a network file system, need no warning.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { collectItems } from '../../lib/listing.js';
@@ -104,7 +104,10 @@ function listSplitFolderWarnings(
   ];
 }
 
-/** Warns only once: when the service gets the folder, or loses whatever has pinned it to one node. */
+/**
+ * Warns that tasks may run on several nodes, each with its own folder. Warns only once: when the service first mounts
+ * the folder, or loses whatever has pinned it to one node.
+ */
 function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: BindMountContext): string[] {
   const alreadyUnpinned = before ? listUnpinnedFolders(before, context) : [];
   const folders = listUnpinnedFolders(spec, context).filter((folder) => !alreadyUnpinned.includes(folder));
@@ -122,8 +125,9 @@ function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: B
 }
 
 /**
- * Returns the folders whose node the service's tasks are not pinned to. A single task is pinned, since it returns to
- * its folder. So is a task that waits for its volume: it leaves only with a volume move, which has its own warning.
+ * Returns the folders for which nothing keeps the service's tasks on the node with the data. A service's only task is
+ * kept there, since it returns to its folder. So is a task that waits for a local volume: it leaves only with a volume
+ * move, which has its own warning.
  */
 function listUnpinnedFolders(spec: ServiceSpec, context: BindMountContext): string[] {
   const { records } = context;

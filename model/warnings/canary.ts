@@ -1,6 +1,6 @@
 /**
- * Warns before a change if a service asks for canaries, but is new (it has no spec `before`), so that it has no old
- * version to run them beside.
+ * Warns if a deploy creates a service that asks for canaries. A new service (one without a spec `before`) has no old
+ * version beside which canaries could run.
  */
 import type { ProposedChanges } from './proposal.js';
 

@@ -50,8 +50,9 @@ function listTakeoverWarnings(
 }
 
 /**
- * Warns if a Compose project with another name has volumes with the same keys. A project that is down has left only its
- * volumes, so a similar project name is the only hint at the right one.
+ * Warns if a Compose project with another name has volumes with the same keys. After `docker compose down`, only a
+ * project's volumes are left, so its name is the only hint that the stack continues it. Projects with a name similar to
+ * the stack's are therefore preferred.
  */
 function listOtherProjectWarnings(context: ComposeWarningContext): string[] {
   const { stack, projects } = context;
@@ -75,8 +76,8 @@ function listOtherProjectWarnings(context: ComposeWarningContext): string[] {
 }
 
 /**
- * Whether the stack has a new volume with the key of this Compose volume. If Compose's containers mount it at another
- * path, they run another program.
+ * Whether the stack has a new volume with the key of this Compose volume. There is no match if Compose's containers
+ * mount the volume at another path, since they then probably run another program.
  */
 function matchesNewVolume(
   { key, name }: ComposeVolume,

@@ -1,7 +1,6 @@
 /**
- * Warns, in the plan (dry run) of a stack's deploy, about what Docker Compose has on the nodes: containers that still
- * run, and their data. Each service has its new `spec` and its spec `before` (null if it is new). Only a plan has a
- * `forecast`. `filled` are the new volumes that get their data before any task starts.
+ * Warns, in the plan (dry run) of a stack's deploy, about what Docker Compose projects have on the nodes: containers
+ * that still run, and their data.
  */
 import { SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -22,7 +21,11 @@ interface ResourceClaim {
   isReadOnly: boolean;
 }
 
-/** There are no warnings if the manager is older, or the caller is not an administrator. */
+/**
+ * Each service has its new `spec` and its spec `before` (null if it is new). `filled` are the new volumes that get
+ * their data before any task starts. There are no warnings outside a dry run (only that has a `forecast`), if the
+ * manager is older, or if the caller is not an administrator.
+ */
 export async function listComposeWarnings(
   { services, forecast, filled = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'findComposeProjects'>,
@@ -41,7 +44,8 @@ export async function listComposeWarnings(
     const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
     const missing = volumes.filter((name) => !existing_volumes.includes(name) && !filled.includes(name));
     const context: ComposeWarningContext = { stack, services, projects, added: volumes, missing };
-    // Another project may share a folder on purpose, so it is only reported when the stack first claims the resource.
+    // The Compose project with the stack's name is checked against all claims. Another project may share a folder on
+    // purpose, so it is checked only against the claims that this deploy adds.
     const running = projects.flatMap((project) =>
       listRunningProjectWarnings(project, project.name === stack ? claims : addedClaims, context),
     );

@@ -11,8 +11,8 @@ import { buildFirstSlotTask } from '../volume/policy.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 
 /**
- * Skips older data that needs the user's consent. The caller handles that: it asks the user first, or gets the
- * managers' refusal.
+ * Leaves out the problems of the kind 'older_data', where the managers refuse the change unless the user accepts the
+ * older data. The caller handles those: it asks the user first, or gets the managers' refusal.
  */
 export async function listDataDirectoryWarnings(
   { services, forecast }: ProposedChanges,

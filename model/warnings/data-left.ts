@@ -4,7 +4,6 @@
  *
  * The managers keep a record (`Volume`) of where a volume's data is. A task is "bound" to the volume if it must run on
  * that node. The volume's on-loss policy says whether a task that cannot run there waits, or starts `empty` elsewhere.
- * "Unfit" tasks are those whose constraints the node no longer meets.
  */
 import { capitalize } from '../../lib/human.js';
 import { collectItems } from '../../lib/listing.js';
@@ -76,7 +75,7 @@ export async function listDataLeftWarnings(
         listWritableFolders(task.spec).length > 0,
     );
   const isDrain = spec.availability === 'drain';
-  // A paused node keeps its tasks.
+  // A paused node keeps its tasks, and a node that is already drained needs no new warning.
   if (tasksWithData.length === 0 || spec.availability === 'pause' || (isDrain && node.spec.availability === 'drain'))
     return [];
   const namedNode = { name: getNodeName(node), node };
@@ -117,8 +116,9 @@ export async function listRemovedNodeFolderWarnings(
 }
 
 /**
- * Warns about tasks that wait for their folders, or start on another node without them. A task that follows a volume
- * gets the warnings of that move instead. `isExcluded` means that constraints send the tasks away, and not a drain.
+ * Warns about tasks that will wait for their host folders, or start on another node without them. A task that stays or
+ * moves with a volume gets the warnings about that volume instead. `isExcluded` means that constraints or the node's
+ * removal send the tasks away, and not a drain.
  */
 async function listFolderWarnings(
   access: DataLeftAccess,
@@ -162,7 +162,10 @@ async function fetchServices({ cluster, call }: DataLeftAccess): Promise<Service
   return listed.map(({ service }) => service);
 }
 
-/** Returns the warnings for a node that is drained. They recommend only moves that the managers would accept now. */
+/**
+ * Returns the warnings for a node that is drained. They recommend only moves that the managers would accept now. A
+ * move's `answer` is the managers' preview of it.
+ */
 async function listDrainWarnings(
   access: DrainAccess,
   { name, node }: NamedNode,

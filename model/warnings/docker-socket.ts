@@ -28,7 +28,10 @@ export async function listDockerSocketWarnings(
   );
 }
 
-/** A constraint or the global mode shows that the file was written for a cluster. */
+/**
+ * Whether a stack's service mounts the socket, and seems to be written for a single host. A placement constraint or the
+ * global mode shows that its author had a cluster in mind.
+ */
 function expectsOneHost({ labels, mode, task_template: { container_spec, placement } }: ServiceSpec): boolean {
   if (labels[STACK_LABEL] === undefined || mode.global || mode.global_job || placement?.constraints.length)
     return false;

@@ -69,8 +69,8 @@ interface DepartureContext {
 }
 
 /**
- * Returns the paths for which the task waits if it must leave its node, because it may not start without their data,
- * and no other node has it. `spec` is its service's spec.
+ * Returns the host paths whose data the task needs in order to start, and that no other node has. If the task must
+ * leave its node, it waits until that data has been copied. `spec` is its service's spec.
  */
 export function listAwaitedPaths(
   task: Task,

@@ -1,7 +1,7 @@
 /**
  * Warns if a service gets an HTTP route for a host name that still has a maintenance page (a static page that the
- * reverse proxy shows for all requests). Such a page outlasts the host's routes, so the new stack would show another
- * stack's HTML. `before` is the service's spec before the change.
+ * reverse proxy shows for all requests). Such a page stays when the host's routes are removed, so visitors of the new
+ * route could see HTML that another stack has set. `before` is the service's spec before the change.
  */
 import type { ClusterAccess } from '../cluster-access.js';
 import { shellQuote } from '../../lib/shell-quote.js';

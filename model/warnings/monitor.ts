@@ -1,6 +1,6 @@
 /**
- * Warns about health and readiness checks that take so long to fail that an update has stopped monitoring the task by
- * then.
+ * After a rolling update starts a new task, it monitors the task for a while, and can only roll back if the task fails
+ * within that time. This warns about health and readiness checks that need longer than that to report a failure.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';

@@ -3,8 +3,8 @@
  * removal. Pure.
  *
  * Several nodes may have a copy of a local volume. Tasks use the authoritative one (the "true copy"), and a service is
- * "bound" to it if its tasks must run there. A "split" copy has diverged from it. The on-loss policy `empty` lets tasks
- * go on without their data.
+ * "bound" to it if its tasks must run there. A "split" copy has diverged from it. A volume's on-loss policy says what
+ * its tasks do when its node is lost: with `empty`, they go on without their data.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
@@ -21,6 +21,7 @@ export function listNodeRemovalWarnings(
 ): string[] {
   const name = getNodeName(node);
   const remaining = nodes.filter(({ id }) => id !== node.id);
+  /** The cluster as it is without the node, from which the recovery options are derived. */
   const adviceContext = createDoubtView(volumes, remaining, services, cluster);
   const volumesOnNode = volumes.filter((volume) => volume.node_id === node.id && hasLocalData(volume));
   const awaitedVolumes = volumesOnNode.filter(

@@ -37,8 +37,8 @@ function listRebalanceWarnings({ name, rebalance, mode }: ServiceSpec): string[]
 }
 
 /**
- * Warns about an update that limits or spreads the tasks differently. Users expect running tasks to move, but tasks
- * stay on their nodes unless something else about them changes.
+ * Warns about an update that lowers the replicas per node, or changes the spread preferences. Users expect running
+ * tasks to move, but tasks stay on their nodes unless the update also changes something that restarts them.
  */
 export function listRebalanceHints(spec: ServiceSpec, before: ServiceSpec): string[] {
   const { name, mode, task_template: task } = spec;

@@ -1,6 +1,6 @@
 /**
- * Explains below a task list why tasks are not ready, or do not listen yet on the port to which their HTTP routes lead.
- * The list itself has too little room for the reason.
+ * Builds the warnings that are printed below a task list, which has too little room for reasons. They explain why tasks
+ * fail their readiness check, or do not listen yet on the port to which their HTTP routes lead.
  */
 import { groupBy } from '../../lib/group-by.js';
 import type { Task } from '../../proto/types.js';

@@ -1,7 +1,8 @@
 /**
  * Warns about what a recovery of the managers (from a backup, or with --force-new-cluster) means for tasks with local
  * volumes. The recovered state may be out of date about which node has a volume's data. Volumes with a driver are not
- * affected, and with the on-loss policy `empty`, tasks may start without their data. Pure.
+ * affected, and a volume's on-loss policy says what its tasks do if its node is lost: with `empty`, they may start
+ * without their data. Pure.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { Volume } from '../../proto/types.js';

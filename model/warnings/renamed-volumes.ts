@@ -1,9 +1,10 @@
 /**
- * Warns when a service gets a new, empty volume although its data is in a volume with another name. Pure.
+ * Warns before a change gives a service a new, empty volume although its data is in a volume with another name. That
+ * happens if a user renames a volume, a service or a stack. Pure.
  *
  * `context.volumes` are the managers' records of local volumes, which outlast their services. A record lists the
- * services that are "bound" to it (must run on its node). A service with several tasks is not bound, and has one record
- * for each node. A record's `purposes` say which image has mounted it at which path.
+ * services that are "bound" to it, which means that they must run on its node. A service with several tasks is not
+ * bound, and has one record for each node.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -107,8 +108,9 @@ function listRenamedStackWarnings(spec: ServiceSpec, mount: Mount, context: Volu
   if (stack === undefined || !source.startsWith(`${stack}_`) || source.includes('{{')) return [];
   const suffix = `_${stripStackPrefix(stack, source)}`;
   const getStackName = ({ name }: { name: string }): string => name.slice(0, -suffix.length);
-  // Many stacks have a service "db" with a volume "db". For an older record without `purposes`, a similar stack name is
-  // the only further hint.
+  // The names alone prove little, since many stacks have a service "db" with a volume "db". So the record's `purposes`
+  // (which image has mounted the volume at which path) must match too. An older record has none, and needs a similar
+  // stack name instead.
   const isSimilar = (volume: Volume): boolean =>
     stack.includes(getStackName(volume)) || getStackName(volume).includes(stack);
   const isSameKind = (volume: Volume): boolean =>
@@ -126,7 +128,8 @@ function listRenamedStackWarnings(spec: ServiceSpec, mount: Mount, context: Volu
 }
 
 /**
- * If a service and its volume are both renamed, only the image and the mount's target show that they belong together.
+ * Warns if a service and its volume were both renamed. Then only the image and the mount's target, which a record keeps
+ * in `purposes`, show that the old and the new volume belong together.
  */
 function listRenamedServiceWarnings(
   spec: ServiceSpec,
@@ -187,7 +190,10 @@ const resolveSlotVolumeName = (spec: ServiceSpec, source: string, slot: number):
 const formatLocations = (leftData: readonly LeftBehindData[]): string =>
   formatShortList([...new Set(leftData.map(({ name, node }) => `${name} on ${node}`))]);
 
-/** A local folder that a deploy uploads into a volume has no entry under `volumes` that could take the name. */
+/**
+ * Returns advice on how to keep using the old volume `name`. If the new volume holds a local folder that the deploy
+ * uploads, it has no entry under `volumes` yet, so the user must add one.
+ */
 function formatKeepNameAdvice({ task_template: task }: ServiceSpec, { source }: Mount, name: string): string {
   const folder = task.container_spec.project_mounts.find(({ volume }) => volume === source);
   return folder

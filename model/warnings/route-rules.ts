@@ -42,8 +42,9 @@ export function listRuleBypassWarnings({ name, routes, endpoint_spec }: ServiceS
 }
 
 /**
- * Routes do not inherit rules. A route without any rules below a private route is a deliberate exception. But a route
- * with its own rules looks as if it added to those of its parent.
+ * Warns if a route lacks rules of the route above it (same host, shorter path), since routes do not inherit rules. The
+ * caller asks only about guarded routes: a route without any rules below a private route is a deliberate exception, but
+ * one with rules of its own looks as if it added to those of its parent.
  */
 function listUninheritedRuleWarnings(route: Route, routes: readonly Route[]): string[] {
   const others = routes.filter((other) => other !== route);
@@ -60,8 +61,9 @@ function listUninheritedRuleWarnings(route: Route, routes: readonly Route[]): st
 const isOpenToVisitors = ({ protocol, host_ip }: PortConfig): boolean => protocol === 'tcp' && !isLoopback(host_ip);
 
 /**
- * Whether the open route gives access to the pages of the guarded route. Within one host, the proxy keeps paths apart.
- * If a whole host is private, another host is assumed to be another site.
+ * Whether the open route gives access to the pages of the guarded route, judged by the paths that the tasks receive. On
+ * the same host, that needs equal paths, since the proxy keeps other paths apart. On another host, a parent path
+ * suffices. But if the guarded route covers its whole host, the other host is assumed to be another site.
  */
 function reachesSamePages(open: Route, guarded: Route): boolean {
   const [outer, inner] = [getBackendPath(open), getBackendPath(guarded)];

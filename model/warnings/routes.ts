@@ -87,8 +87,8 @@ export async function listIngressShortageWarnings(
 }
 
 /**
- * Services that share a host name change its certificate one at a time, so this warns about those that still have the
- * old setting.
+ * A host name has one TLS certificate, even if several services have routes for it. When a change alters the TLS
+ * setting of a host name, this warns about the other services that still have the old setting.
  */
 export async function listSharedHostWarnings(
   { services, removed = [] }: ProposedChanges,
@@ -110,8 +110,9 @@ export async function listSharedHostWarnings(
 }
 
 /**
- * Warns if another stack's route takes a part of the requests. A user with the role `deploy` may route a host that
- * nobody serves yet, and keeps those requests when another stack gets the host.
+ * Warns if a route of another stack will take some of the requests for a new route. That can happen because a user with
+ * the role `deploy` may add a route for a host name that nobody serves yet. That route keeps its requests when another
+ * stack later gets the host name.
  */
 export async function listOverriddenRouteWarnings(
   { services, removed = [] }: ProposedChanges,

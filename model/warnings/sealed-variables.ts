@@ -8,8 +8,8 @@ import {
 
 /**
  * The cluster can store variables for a stack. A "sealed" one is secret: the specification has only a placeholder,
- * which the task's node fills in. This warns if such a placeholder hides from the managers where a database has its
- * data.
+ * which the task's node replaces with the value. The managers read a database's command and environment to learn where
+ * it has its data. This warns if such a placeholder hides that location.
  */
 export function listSealedVariableWarnings({
   name,

@@ -1,8 +1,8 @@
 /**
  * Warns about what happens to the tasks and the copies of a volume when services get `x-shared`, which makes all their
  * tasks use one copy on one node. Until then, each node may have its own copy of the local volume, each with a record
- * (`Volume`) in the store. A service is "bound" to a record if its tasks must run on that node. A volume with a driver
- * needs no sharing, since every node may reach its data.
+ * (`Volume`) in the cluster store. A service is "bound" to a record if its tasks must run on that node. A volume with a
+ * driver needs no sharing, since every node may reach its data.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { compareNaturally } from '../../lib/human.js';
@@ -42,7 +42,10 @@ export async function listSharedVolumeWarnings(
   return warnings;
 }
 
-/** A job does not choose a copy: it goes to the copy that the services use. */
+/**
+ * Returns the volumes that this change of the service turns into shared volumes. Returns none for a job, which does not
+ * choose a copy: it goes to the copy that the services use.
+ */
 function listNewlySharedVolumes(spec: ServiceSpec, before: ServiceSpec | null): string[] {
   if (isJob(spec)) return [];
   return listLocalVolumes(spec.task_template)

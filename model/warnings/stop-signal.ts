@@ -7,8 +7,8 @@ import { DEFAULT_STOP_GRACE_NANOS } from '../service/defaults.js';
 const SIGKILL_EXIT_CODE = 137;
 
 /**
- * `tasks` are the tasks that a change has stopped. An `unheard` status is only the last known state from a node that is
- * down.
+ * Returns the warnings for `tasks`, which a change of their service has stopped. A status with `unheard` is ignored,
+ * since it is only the last known state from a node that is down.
  */
 export function listStopSignalWarnings(tasks: readonly Task[]): string[] {
   const killed = tasks.filter(
@@ -26,7 +26,10 @@ export function listStopSignalWarnings(tasks: readonly Task[]): string[] {
   return [...new Set(texts)];
 }
 
-/** Most servers handle the signal and only need longer, so that advice comes first. */
+/**
+ * Returns advice for a program that had to be killed. Most servers handle the signal and only need more time, so that
+ * advice comes first.
+ */
 function adviseOnKill(container: ContainerSpec): string {
   if (ignoresSignals(container)) return 'Its command ignores signals as the first process: set "init: true"';
   const remedy = container.init ? 'check stop_signal' : 'set "init: true"';
@@ -36,7 +39,10 @@ function adviseOnKill(container: ContainerSpec): string {
 /** Matches a command line that ends in `sleep`, `tail` or a shell loop. */
 const NO_HANDLER_PATTERN = /(^|[;&|\n]|sh -\w*c )\s*((exec )?(\S*\/)?(sleep|tail) [^;&|\n]*|done)\s*$/;
 
-/** The kernel drops a signal to PID 1 of a container if the process has no handler for it. */
+/**
+ * Whether the container's command is known to ignore the stop signal. The kernel drops a signal to PID 1 of a container
+ * if the process has no handler for it.
+ */
 function ignoresSignals({ command, args, init }: ContainerSpec): boolean {
   const line = [...command, ...args].join(' ');
   return !init && NO_HANDLER_PATTERN.test(line) && !/\btrap\b/.test(line);

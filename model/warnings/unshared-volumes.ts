@@ -1,8 +1,8 @@
 /**
- * Warns if tasks seem to share a volume, as they would on a single host, although each node gives them a separate copy.
- * That happens to a local volume of a service with several tasks. A service with one task, or with `x-shared`, is
- * instead "bound" to one copy: its tasks run on that node. With `x-on-loss: empty`, users declare that the data is
- * dispensable. `context` has the managers' records of volumes, and is undefined if they keep none.
+ * Warns if a service's tasks seem to share a volume, as they would on a single host, although each node gives them a
+ * separate copy. That happens to a local volume of a service with several tasks. A service with one task, or with
+ * `x-shared`, is instead "bound" to one copy: its tasks run on the node that has it. `x-on-loss: empty` declares that
+ * the data is dispensable.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -30,6 +30,7 @@ export async function listUnsharedVolumeWarnings(
 ): Promise<string[]> {
   const all = proposal.services.flatMap(({ spec, before }) => listUnsharedVolumes(spec, before));
   if (all.length === 0) return [];
+  /** The managers' records of volumes, and the nodes. Undefined if the managers keep no such records. */
   const context = await fetchVolumeContext(access);
   const localVolumes = all.filter(
     ({ name }) => !context?.volumes.some((volume) => volume.name === name && volume.has_driver),
@@ -107,7 +108,10 @@ function describeExcludedData(
   return `the data of its volume ${name} is on ${formatShortList(dataNodes.map(getNodeName))}, which its constraints exclude. So all replicas start empty. With "x-shared: true" on the volume, they wait for it, and "swarm volume move" takes it along`;
 }
 
-/** `specs` are the specs of all services. */
+/**
+ * Describes the case that tasks on different nodes would not see each other's writes. `specs` are the specs of all
+ * services.
+ */
 function describeDivergence(
   unshared: UnsharedVolume,
   specs: readonly ServiceSpec[],
@@ -116,7 +120,7 @@ function describeDivergence(
   const { spec, source, name } = unshared;
   if (isDispensable(spec, source)) return undefined;
   const others = specs.filter((other) => other.name !== spec.name && specMountsVolume(other, name));
-  // A job runs where the service's data is.
+  // No warning for a job whose volume a service also mounts, since the job is placed where that service's data is.
   if (isJob(spec) && others.some((other) => !isJob(other))) return undefined;
   const writers = specWritesVolume(spec, name) ? [spec] : others.filter((other) => specWritesVolume(other, name));
   const nodes = new Set([spec, ...writers].flatMap((user) => listAllowedNodes(user, context)));

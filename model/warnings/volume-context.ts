@@ -48,8 +48,8 @@ export async function fetchVolumeRecords({ cluster: api, call }: VolumeRecordAcc
 }
 
 /**
- * Returns the volumes with data on the node to which an existing service is bound. A service with several tasks is not
- * bound.
+ * Returns the volumes that have their data on the node, and that an existing service is bound to. A service with
+ * several tasks is not bound.
  */
 export const listBoundVolumesOnNode = (node: Node, volumes: readonly Volume[]): Volume[] =>
   volumes.filter(
@@ -89,7 +89,8 @@ export function listRequiredVolumes(spec: ServiceSpec, { cluster, volumes }: Vol
     return [...names].flatMap((name): RequiredVolume[] => {
       const record = records.get(name);
       if (record?.has_driver) return [];
-      // Use the record's policy only if other services share it. Otherwise this change is about to replace it.
+      // The stored policy counts only if other services use the volume too. Otherwise the proposed specification is
+      // about to replace that policy.
       const sharedPolicy = record?.services.some((other) => other !== spec.name) ? record.policy : undefined;
       const policy = getEffectiveVolumePolicy(spec, source) ?? sharedPolicy ?? makeVolumePolicy({});
       return [

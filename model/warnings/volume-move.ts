@@ -1,4 +1,7 @@
-/** Warns about what the tasks leave behind when they follow their volumes to another node. */
+/**
+ * Warns about the host folders and local volumes that stay behind when a volume is moved to another node, and its tasks
+ * move with it.
+ */
 import { SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -16,7 +19,9 @@ export interface PlannedVolumeMove {
   from: Node;
   /** The name of the new node. Undefined if the managers choose one when the move starts. */
   to: string | undefined;
-  /** `tasks` are the tasks that move along, and `moving` the volumes that move. */
+  /**
+   * `tasks` are the tasks that move. `moving` are the volumes that move, and `volumes` finds any volume of the cluster.
+   */
   tasks: readonly Task[];
   moving: readonly Volume[];
   volumes: { byName(name: string): Iterable<Volume> };
@@ -39,9 +44,11 @@ export function listMoveWarnings(move: PlannedVolumeMove): string[] {
 }
 
 /**
- * A move only includes volumes that tie a task to their node. That excludes a volume that all replicas mount, and one
- * that is named after the node. A volume whose name differs for each task (tested with two made-up ids) is not
- * reported, since the next task would not get it anyway.
+ * Returns the names of the task's local volumes that stay on the old node. A move only includes volumes that tie a task
+ * to their node. So a volume stays if all replicas mount it, or if it is named after the node.
+ *
+ * A volume whose name differs for each task is not reported, since the next task would not get it anyway. Expanding the
+ * name with two made-up task ids detects that.
  */
 function listStayingVolumes(task: Task, { from, moving, volumes }: PlannedVolumeMove): string[] {
   return listLocalVolumes(task.spec).flatMap((source) => {

@@ -23,7 +23,8 @@ function listSharedWarnings(spec: ServiceSpec, { source, shared_by_tasks }: Volu
 }
 
 function listOnLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy): string[] {
-  // A job runs where the service with the data does, so its own setting does not matter.
+  // `inherit` (unset) and `empty` (start without the data) need no binding. A job runs on the node of the service that
+  // has the data, so its own setting does not matter.
   if (on_loss === 'inherit' || on_loss === 'empty' || isJob(spec)) return [];
   const reason = findUntrackedReason(spec, source) ?? explainUnbound(spec, source);
   return reason === undefined
@@ -46,8 +47,9 @@ function listMethodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy)
 }
 
 /**
- * Warns if a mount loses its driver options. A mount without options accepts any existing volume with its name, since
- * somebody may have created that volume by hand.
+ * Warns if an update removes the driver options from a mount. The existing volume then stays in use with its old
+ * options: a mount without options accepts any existing volume of its name, since somebody may have created that volume
+ * by hand.
  */
 export function listDroppedOptionWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
   const hasOptions = ({ volume_options: options }: Mount): boolean =>

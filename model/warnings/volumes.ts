@@ -47,7 +47,10 @@ export async function listVolumeWarnings(proposal: ProposedChanges, access: Warn
   ];
 }
 
-/** Drops the warnings about new volumes that an engine already has, for example from Docker Compose. */
+/**
+ * `renames` warn that a new service may get a new, empty volume. Drops those whose volume an engine already has, for
+ * example from Docker Compose.
+ */
 async function dropExistingVolumes(
   renames: readonly VolumeRenameWarning[],
   { cluster, call }: WarningRuleAccess,
@@ -61,9 +64,9 @@ async function dropExistingVolumes(
 }
 
 /**
- * Warns if nobody has chosen what happens when a volume's node is lost (the cluster's setting is still `inherit`). An
- * upgraded cluster keeps its old behaviour (start empty) until somebody does. A service that fits only one node is not
- * at risk.
+ * Warns if nobody has chosen what happens when a volume's node is lost (the cluster's setting is still `inherit`).
+ * Until somebody chooses, an upgraded cluster keeps its old behaviour: tasks start on another node with empty volumes.
+ * A service that fits only one node is not at risk.
  */
 export function listDefaultOnLossWarnings(specs: readonly ServiceSpec[], context: VolumeWarningContext): string[] {
   if (context.cluster.spec.on_loss !== 'inherit') return [];

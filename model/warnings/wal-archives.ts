@@ -1,7 +1,7 @@
 /**
  * Warns about any change after which a database's write-ahead log (WAL) is no longer archived. The backup method
- * `postgres` archives it for point-in-time recovery. A change has a service's spec `before` and its new `spec`, which a
- * removed service lacks.
+ * `postgres` archives it for point-in-time recovery. Each change has the service's current specification (`before`) and
+ * its new one (`spec`). A removed service has no `spec`.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { getEffectiveVolumePolicy } from '../stack/backup.js';

@@ -53,8 +53,9 @@ export function diffServiceSpecs(old: ServiceSpec | null, next: ServiceSpec): Se
 }
 
 /**
- * Reports setting or unsetting an explicit `order: stop-first`. Updates stop first by default, so it only changes how
- * tasks move between nodes.
+ * Reports that an explicit `order: stop-first` was added to or removed from the update or rollback settings.
+ * `order_unset` is true if the user has written no order. Updates stop first by default, so this only changes how tasks
+ * move between nodes.
  */
 function compareOrderChoice(old: ServiceSpec | null, next: ServiceSpec): SettingDifference[] {
   return (['update_config', 'rollback_config'] as const).flatMap((which) => {
@@ -74,6 +75,10 @@ function diffTaskSpecs(old: TaskSpec | null, next: TaskSpec): SettingDifference[
   );
 }
 
+/**
+ * Maps each field of a network's specification to its key in a stack file. `message` formats an object, `at` names the
+ * key of a field, and `hidden` leaves a field out.
+ */
 const networkFormat = message<NetworkSpec>({
   name: hidden,
   labels: at('labels', mapping(STACK_LABEL)),

@@ -46,6 +46,7 @@ export const prefixPaths = (path: readonly string[], settings: readonly StackFil
 
 export const toSetting = (text: string): StackFileSetting[] => [{ path: [], text }];
 
+/** Leaves a field out of the list of settings. */
 export const hidden: SettingFormatter<unknown> = () => [];
 
 /**

@@ -32,9 +32,9 @@ export async function resolveDataPath(
   const isOfInterface = dataPathAddr !== '' && isIP(dataPathAddr) === 0;
   if (isOnThisHost) return { announced: chosen, local: chosen, ...(isOfInterface && { isOfInterface }) };
   const local = await findSourceAddress(managers);
-  // While a host boots, it may reach the managers before the intended interface is up, so `local` is only a temporary
-  // stand-in for the chosen address. An address that was never on this host belongs to something external, such as a
-  // NAT gateway, and is not waited for.
+  // Whether the chosen address should appear on this host later. While a host boots, it may reach the managers before
+  // the intended interface is up. `local` is then only a temporary stand-in for the chosen address. But an advertised
+  // address that was never on this host belongs to something external, such as a NAT gateway, and is not waited for.
   const isChosenExpectedHere = chosen !== '' && (dataPathAddr !== '' || advertiseInterface !== '');
   return { announced: chosen === '' ? local : chosen, local, ...(isChosenExpectedHere && { isStandIn: true }) };
 }

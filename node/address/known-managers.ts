@@ -6,7 +6,7 @@ export const listOtherManagers = ({ managers, advertiseAddr }: NodeState): strin
   managers.filter((addr) => addr !== advertiseAddr);
 
 /**
- * Returns the addresses of all known managers, for a node that runs one itself. Its own advertised address may work
+ * Returns the addresses of all known managers, for a node that is a manager itself. Its own advertised address may work
  * only from other hosts, so a local address replaces it.
  */
 export function listManagersIncludingOwn({ managers, advertiseAddr, listenAddr }: NodeState): string[] {

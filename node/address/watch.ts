@@ -1,9 +1,8 @@
 /**
- * Detects changes of this host's address, at the start of the daemon and while it runs. DHCP can change the address at
- * any time. Until the node reports the new address, other nodes send the traffic for its tasks to the old one.
- *
- * Owns: the periodic check of the host's addresses.
- * Never: changes the membership; daemon/address-restarter.ts does when it is notified.
+ * Detects changes of this host's IP address, at the start of the daemon and periodically while it runs. DHCP can change
+ * the address at any time. Until the node reports the new address, other nodes send the traffic for its tasks to the
+ * old one. In the names here, a host has "moved" if its address has changed. The periodic check only notifies
+ * daemon/address-restarter.ts, which acts on the change.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';

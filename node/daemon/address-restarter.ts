@@ -35,7 +35,7 @@ export class AddressRestarter implements LifecyclePart {
   #handleMoved(): void {
     const membership = this.#membership;
     const { member, isChanging, dependencies } = membership;
-    if (!member || isChanging) return; // the next check will retry
+    if (!member || isChanging) return; // the watcher's next check will retry
     this.#restarting = membership
       .change('a new address', () => membership.restart(member, 'restart'))
       .catch((error: unknown) =>

@@ -1,4 +1,7 @@
-/** Serves the Docker API (api/) on this host, backed by its own manager or, for reads, by another node's manager. */
+/**
+ * Serves the Docker API (api/) on this host, backed by its own manager or, for reads, by another node's manager. A
+ * `LifecyclePart` is a component that the daemon starts and stops.
+ */
 import type { HostApi } from '../../api/host.js';
 import { DockerApi } from '../../api/server.js';
 import { ensureSocketFolder } from '../../api/unix-socket.js';
@@ -22,8 +25,8 @@ export function createSocketFoldersPart({ dockerApi }: SwarmdOptions): Lifecycle
 }
 
 /**
- * Returns the component of the daemon that starts and stops the API's servers. `faults` raises an alert if the port of
- * `--api` cannot be opened.
+ * Returns the component that starts and stops the API's servers. `faults` raises an alert if the TCP address of `--api`
+ * cannot be opened.
  */
 export function createDockerApiPart(
   options: SwarmdOptions,
@@ -36,7 +39,7 @@ export function createDockerApiPart(
   if (!dockerApi) return {};
   const { engine, socket, readOnlySocket, at, names = [] } = dockerApi;
   let api: DockerApi | undefined;
-  /** False as soon as the manager begins to close. */
+  /** Whether this node runs a manager. False as soon as that manager begins to close. */
   let hasManager = false;
 
   membership.watch({
@@ -51,7 +54,10 @@ export function createDockerApiPart(
     },
   });
   const getLocalManagerApi = (): ClusterApi => membership.requireManager().api;
-  /** Reads go to another node's manager if this node may use one, unless its own manager is a voting raft member. */
+  /**
+   * Reads go to this node's own manager if it is a voting raft member. Otherwise they go to another node's manager
+   * (`remote`), if this node may use one.
+   */
   const getApiForReads = (): ClusterReads => {
     const { remote, manager } = membership.member ?? {};
     // A manager that is no voter rejects calls: it is still joining the raft group, or leaving it.
@@ -60,6 +66,7 @@ export function createDockerApiPart(
 
   return {
     start: async () => {
+      /** Rejects requests to the engine while systemd is stopping it or has stopped it. */
       const guard = options.engine.unit?.guard;
       const serveControl = control.serve.bind(control);
       api = new DockerApi({

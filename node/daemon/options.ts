@@ -31,9 +31,9 @@ export interface SwarmdOptions {
   engine: Engine;
   /** Folder for the files of tasks' secrets and configs. */
   tasksDir: string;
-  /** Folder for the files of the reverse proxy. Default: the node serves no routes. */
+  /** Folder for the files of the reverse proxy. Default: the node serves no HTTP routes. */
   proxyDir?: string;
-  /** What tasks may do on this host beyond a plain container (model/service/opt-ins.ts). */
+  /** The privileges that the administrator allows tasks on this host, beyond a plain container (`swarmd --allow`). */
   allowed: readonly string[];
   /** Returns one line for each requirement of a node that the host does not meet. */
   shortcomings?: FindShortcomings;

@@ -11,8 +11,8 @@ const TIMEOUT_MS = 3_000;
 /**
  * Sends this host's time to a manager, and gets the manager's time. Returns CLOCK_WRONG if they differ by more than
  * SKEW_MAX, and 'unknown' without a usable response. With a wrong clock the manager's certificate cannot be verified,
- * so the call skips that (`trust: 'nobody'`), and the result is only fit for an error message. `shows`: the identity to
- * present as a client certificate.
+ * so the call skips the verification (`trust: 'nobody'`). The result must therefore only be used to explain an error.
+ * `shows`: the identity to present as a client certificate.
  */
 export async function compareClocks(
   { addr, shows }: { addr: string; shows?: LiveIdentity },

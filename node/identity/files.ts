@@ -1,8 +1,8 @@
 /**
  * This node's identity on disk, in <state-dir>/certificates. Key and certificate share one file, which only its owner
  * can read. So a renewal is a single rename, and no crash leaves a key beside another key's certificate. On a manager
- * the key is sealed (encrypted, see node/keys/), so that the files of a locked manager let nobody act as a manager.
- * `writeWithCopy` also keeps a spare copy of each file.
+ * the key is sealed (encrypted, see node/keys/), so that the files of a locked manager (autolock) let nobody act as a
+ * manager. `writeWithCopy` also keeps a spare copy of each file.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';

@@ -45,6 +45,7 @@ export async function requestInitialIdentity(options: JoinOptions): Promise<Iden
     );
   }).catch(async (error: unknown) => {
     if (!hasCode(error, 'UNREACHABLE') && !hasCode(error, 'CERTIFICATE_REFUSED')) throw error;
+    /** An error if a wrong clock explains the failure, and otherwise a string. */
     const clockResult = await compareClocks({ addr: remoteAddr }, clock, options.signal);
     throw typeof clockResult === 'string' ? error : clockResult;
   });

@@ -1,10 +1,10 @@
 /**
- * Renews this node's certificate before it expires.
+ * Renews this node's certificate before it expires. It decides when to get a new identity (a key and its certificate);
+ * IdentityStore writes and activates it.
  *
- * Owns: the decision when to get a new identity. IdentityStore writes the identity and activates it.
- * Watches: the validity period of the current certificate.
- * Never: gives up. It retries with backoff even after expiry, since a wrong clock may be corrected, and a manager can
- * sign its own certificate. Never closes a connection: servers ask clients to reconnect when a certificate expires.
+ * It never gives up: it retries with backoff even after expiry, since a wrong clock may be corrected, and a manager can
+ * sign its own certificate. It closes no connections, since servers ask clients to reconnect when a certificate
+ * expires.
  */
 import { X509Certificate } from 'node:crypto';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
@@ -34,8 +34,9 @@ const RANDOM_STEPS = 1_000_000;
  */
 const CHECK_INTERVAL_MS = 300_000;
 /**
- * Checks are more frequent after a start or a clock jump, since a wrong clock is usually corrected within minutes.
- * Until the next renewal, other nodes may reject a certificate that this node has signed for itself with that clock.
+ * For `within` after a start or a clock jump, the date is checked at the interval `every`, since a wrong clock is
+ * usually corrected within minutes. If this node has signed its own certificate while the clock was wrong, other nodes
+ * may reject it until it is renewed.
  */
 const FREQUENT_CHECKS_MS = { every: 10_000, within: 3_600_000 };
 /** If the offset between wall clock and monotonic clock changes by more than this, the wall clock was set. */

@@ -15,8 +15,9 @@ export type CsrSender = (
 ) => Promise<Pick<IssueNodeCertificateResponse, 'certificate' | 'root_certificate'>>;
 
 /**
- * Returns a new key with its certificate, and the roots to trust from now on. The certificate must also chain to a root
- * that is already trusted. Throws the errors of `send`, and CERTIFICATE_REFUSED.
+ * Returns a new key with its certificate, and the root CA certificates to trust from now on. The certificate must chain
+ * both to those and to a root in `trust`, which this host trusts already. Throws the errors of `send`, and
+ * CERTIFICATE_REFUSED.
  */
 export async function requestIdentity(
   send: CsrSender,

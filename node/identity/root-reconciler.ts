@@ -1,11 +1,10 @@
 /**
- * Carries out a root CA rotation on this node. The managers announce a list of roots. The node gets a certificate
- * signed by the first, and trusts exactly those in the list.
+ * Carries out a root CA rotation on this node. The managers announce a list of root certificates. The node gets a
+ * certificate signed by the first, and trusts exactly those in the list. On a manager node, the list in the local
+ * cluster store is used too.
  *
- * Owns: the decision whether the node needs a new certificate or a new trust bundle.
- * Watches: the roots that managers send to this node's agent, and those in the store of this host's own manager.
- * Writes: through its callbacks, one call at a time, retried with backoff.
- * Never: closes a connection. Servers do that when a root is no longer trusted.
+ * The changes are made through callbacks, one call at a time, and retried with backoff. This file closes no
+ * connections: the servers do that when a root is no longer trusted.
  */
 import { X509Certificate } from 'node:crypto';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
@@ -75,7 +74,8 @@ export class RootReconciler {
       run: (signal) => this.#run(signal),
     });
     this.#worker.start('idle');
-    // A renewal that makes no progress also changes the identity. That change must not end the backoff.
+    // Wakes the worker when the node's certificate or roots change, but only if it is idle. A renewal that makes no
+    // progress is such a change too, and must not end the backoff.
     this.#unwatch = options.identity.watch(() => {
       if (this.#worker.isIdle) this.#worker.wake();
     });

@@ -25,7 +25,7 @@ export class IdentityStore {
       this.#live.swap(identity);
     });
   }
-  /** Durably writes the trusted roots, then uses them. */
+  /** Durably writes the trusted root CA certificates, then uses them. */
   trust(rootPem: string): Promise<void> {
     return this.#writes.run(async () => {
       const identity = { ...this.#live.current, rootPem };
@@ -42,7 +42,8 @@ export class IdentityStore {
     });
   }
   /**
-   * Also has the ring call back before it drops an old key, so that the file is first encrypted with the current one.
+   * Also registers a callback that the key ring calls before it drops an old key. The callback encrypts the file again
+   * with the current key.
    */
   #useKeyRing(ring: KeyRing | undefined): void {
     this.#keyRing = ring;

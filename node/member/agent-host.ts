@@ -1,11 +1,8 @@
 /**
- * Runs this node's agent, and passes the managers' updates on to the node's other parts: `roles` promotes or demotes
- * the node, `roots` follows a rotation of the root CA, and `remote` reads the cluster's state through another node's
- * manager. `cloneGuard` is told if the managers find that this machine is a clone (`isCopy`): it has a copy of the
- * state directory of a node that still runs.
+ * Runs this node's agent, and passes the managers' updates on to the node's other parts.
  *
  * Owns: the agent, and the managers' notice for this node's administrator.
- * Writes: the managers' addresses and the permission to read, in this node's stored settings (node.json, `file`).
+ * Writes: the managers' addresses, and whether this node may read the cluster's state, to node.json.
  */
 import { Agent, type StopReason } from '../../agent/agent.js';
 import { createJournalFile } from '../../agent/directories/journal-file.js';
@@ -44,12 +41,21 @@ import type { ManagerHost } from './manager-host.js';
 
 interface AgentHostOptions extends MemberDependencies {
   identity: LiveIdentity;
+  /** This node's stored settings (node.json). */
   file: NodeFile;
+  /** Runs the manager on this node, if it is one, and knows the addresses of all managers. */
   manager: ManagerHost;
+  /**
+   * Is told if the managers find that this machine is a clone (`isCopy`): it has a copy of the state directory of a
+   * node that still runs.
+   */
   cloneGuard: CloneGuard;
   diskMonitor: DiskSpaceMonitor;
+  /** Promotes or demotes this node. */
   roles: RoleReconciler;
+  /** Follows a rotation of the cluster's root CA. */
   roots: RootReconciler;
+  /** Reads the cluster's state through another node's manager. */
   remote: RemoteReader;
 }
 
@@ -191,7 +197,8 @@ function createProxyFactory({
 
 /**
  * Returns how the agent opens tunnels: connections from this node to a manager, through which the manager reaches the
- * node's containers, images and volumes. A fileset is an uploaded file or folder of a project that tasks mount.
+ * node's containers, images and volumes. `projectFiles` configures the download of "filesets": the local files and
+ * folders that a deploy has uploaded for tasks to mount.
  */
 function createTunnelsFactory(options: AgentHostOptions): CreateTunnels | undefined {
   const { engineAddr, engine, identity, file, manager, stateDir, clock, random, log } = options;

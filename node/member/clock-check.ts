@@ -1,7 +1,7 @@
 /**
  * While this node's agent is not connected to a manager, compares this host's clock with the managers' clocks. A wrong
- * clock makes TLS reject every other call. With this check, `swarm status` can name the cause, both here and on the
- * managers.
+ * clock makes TLS reject all calls except this comparison. With this check, `swarm status` can name the cause, both
+ * here and on the managers.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -12,7 +12,8 @@ import type { LifecyclePart } from '../parts.js';
 
 const CHECK_INTERVAL: Millis = 15_000;
 /**
- * If the clocks agree, the outage has another cause. Struggling managers should be spared the handshakes of all nodes.
+ * If the clocks agree, the lost connection has another cause. The check then runs less often, to spare struggling
+ * managers the TLS handshakes of all nodes.
  */
 const INTERVAL_IF_CLOCKS_AGREE: Millis = 60_000;
 

@@ -25,7 +25,7 @@ export class CloneGuard {
     this.#options = options;
   }
 
-  /** Whether another machine runs as this node. */
+  /** Whether this machine is a clone: the managers have found that another machine runs as this node. */
   get isCopy(): boolean {
     return this.#options.file.state.isCopy === true;
   }
@@ -46,7 +46,10 @@ export class CloneGuard {
     throw this.reason;
   }
 
-  /** Closes the manager, which must not vote in the other machine's name. The agent has already stopped the tasks. */
+  /**
+   * Records that this machine is a clone, and closes its manager, which must not vote in raft under the other machine's
+   * identity. The agent has already stopped the tasks.
+   */
   markAsClone(rejection: Error): void {
     this.#rejection = rejection;
     if (this.isCopy) return;

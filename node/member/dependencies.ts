@@ -25,7 +25,7 @@ export interface MemberDependencies {
   apiAt?: HostPort | undefined;
   /** Where browsers reach this host's web UI. */
   pageAt?: HostPort | undefined;
-  /** The daemon's listeners, besides the cluster port. */
+  /** The ports on which the daemon listens, besides the port for traffic between nodes. */
   listeners?: readonly OwnListener[];
   /** Folder in memory for the files of tasks' secrets and configs. */
   tasksDir: string;
@@ -35,7 +35,7 @@ export interface MemberDependencies {
   proxyDir?: string | undefined;
   /** Runs the programs that set up networks. */
   commands: CommandRunner;
-  /** Lists the requirements of a node that this host does not meet. */
+  /** Lists the system requirements that this host fails to meet. */
   shortcomings?: FindShortcomings | undefined;
   /** The daemon's faults (problems that raise an alert), which the agent reports along with its own. */
   faults?: FaultTracker | undefined;
@@ -50,6 +50,9 @@ export interface MemberDependencies {
   onFatal: (error: unknown) => void;
   /** Called with the manager as soon as it runs, and with undefined before it closes. */
   onManager: (manager: Manager | undefined) => void;
-  /** Called when reads through another node's manager begin to work, initially or after a change of manager. */
+  /**
+   * A worker may be allowed to read the cluster's state through a manager on another node. Called whenever such reads
+   * begin to work: at first, and after a change of manager.
+   */
   onRemoteReads: () => void;
 }

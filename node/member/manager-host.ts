@@ -1,8 +1,9 @@
 /**
- * Opens and closes this node's manager, while the agent and its containers keep running.
+ * Opens and closes this node's manager, while the agent and its containers keep running. It also keeps the encryption
+ * keys of the manager's files, and removes a stale raft log.
  *
- * Owns: the manager, the encryption keys of its files, and the removal of a stale raft log.
- * Never: decides when a manager runs, except when a cluster is founded; membership/role-reconciler.ts does.
+ * It opens the manager by itself only for a new cluster. Otherwise membership/role-reconciler.ts decides when a manager
+ * runs.
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -27,7 +28,7 @@ import { getFilesetsFolder, getRaftFolder, removeRaftLog, wipeRaft } from '../st
 import type { NodeFile } from '../state/node-file.js';
 import type { MemberDependencies } from './dependencies.js';
 
-/** What `swarm init` or a resumed membership passes in for the manager. */
+/** What the manager starts with: from `swarm init`, or from the node's files after a restart. */
 export interface ManagerBootstrap {
   /** The initial objects of a new cluster. If set, the manager opens at the start. */
   seed?: readonly StoreChange[];
@@ -104,7 +105,10 @@ export class ManagerHost implements LifecyclePart {
     await this.#manager.close();
     this.#manager = undefined;
   }
-  /** Removes the files of a closed manager. Its keys must no longer encrypt the node's private key. */
+  /**
+   * Removes the files of a closed manager, including its encryption keys. The caller must first make sure that the
+   * node's private key is no longer encrypted with them.
+   */
   wipe(): Promise<void> {
     this.#keys = undefined;
     return wipeRaft(this.#options.stateDir);
@@ -167,7 +171,10 @@ export class ManagerHost implements LifecyclePart {
     onHalted();
   }
 
-  /** A closed manager cannot shrink its cache of image layers, which may occupy the very space that it waits for. */
+  /**
+   * Records that the disk is full, and deletes the manager's cache of image layers. That cache may be what fills the
+   * disk, and a closed manager cannot shrink it.
+   */
   #handleDiskFull(): void {
     const { stateDir, diskMonitor, log } = this.#options;
     diskMonitor.markFull();
@@ -185,9 +192,9 @@ export class ManagerHost implements LifecyclePart {
   }
 
   /**
-   * Asks to join the raft group as a member that still has a log. Throws unless a leader responds, which it does only
-   * if a majority without this manager confirms its leadership. Until then, the local log may be all that is left of
-   * the swarm.
+   * Makes sure that the other managers have a quorum, before the local log is removed: without one, that log may be all
+   * that is left of the swarm. Sends a join request as a member that still has a log, and throws unless a leader
+   * responds. A leader responds only after a majority without this manager has confirmed its leadership.
    */
   async #assertMajority(): Promise<void> {
     const { identity, file, clock, random } = this.#options;

@@ -1,8 +1,8 @@
 /**
  * Implements the steps of promoting this node to a manager, or demoting it to a worker: renew the certificate, store
- * the role in node.json (`file`), open or close the manager, and delete (`wipe`) its raft log and encryption keys.
- * Those keys also encrypt the private key of the node, which a demotion must therefore decrypt first. The
- * RoleReconciler decides which step is next.
+ * the role in node.json (`file`), start (`open`) or stop (`close`) the manager, and delete (`wipe`) its raft log and
+ * encryption keys. Those keys also encrypt the private key of the node, which a demotion must therefore decrypt first.
+ * The RoleReconciler decides which step is next.
  */
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { resolvePromotedAddress } from '../address/interfaces.js';
@@ -19,7 +19,7 @@ interface RoleActionDependencies {
   renewer: CertificateRenewer;
   file: NodeFile;
   manager: ManagerHost;
-  /** Refuses to open the manager on a machine that runs with a copy of another node's state directory. */
+  /** Refuses to start the manager on a machine that runs with a copy of another node's state directory. */
   cloneGuard: CloneGuard;
 }
 

@@ -1,3 +1,4 @@
+/** Asks the managers to demote this node to a worker, when it leaves the swarm. */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { Millis } from '../../lib/clock.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
@@ -5,7 +6,10 @@ import { Control } from '../../proto/load.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 
-/** Retries on a version conflict: a status write may come between our read and write, but not many times in a row. */
+/**
+ * How often the update is tried after a version conflict. A write of the node's status may come between our read and
+ * our write, but not many times in a row.
+ */
 const ATTEMPTS_MAX = 5;
 
 interface DemotionRequest {

@@ -45,8 +45,9 @@ export async function joinSwarm(membership: HostMembership, request: JoinRequest
 }
 
 /**
- * Makes this host a node of the cluster that `request.remote_addr` belongs to, with the role of the token. It starts as
- * a worker. With a manager's certificate it then becomes a manager like any promoted node (role-reconciler.ts).
+ * Makes this host a node of the cluster that `request.remote_addr` belongs to, with the role that the join token
+ * grants. The node always starts as a worker. If the token got it a manager's certificate, it then becomes a manager
+ * like any promoted node (role-reconciler.ts).
  */
 async function joinCluster(dependencies: MemberDependencies, request: JoinRequest): Promise<SwarmMember> {
   const { stateDir, clock } = dependencies;

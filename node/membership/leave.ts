@@ -20,9 +20,9 @@ import type { HostMembership } from './membership.js';
 const STEP_DOWN_MS = 15_000;
 
 /**
- * `member` is the running agent and manager. `blocked` is set instead if they cannot start, because the state directory
- * is locked or damaged. Throws NOT_IN_SWARM. Without `force`: SWARM_LOCKED, and on a manager LAST_MANAGER,
- * LEAVE_AS_MANAGER.
+ * `member` is the running agent and manager; its `isCopy` means that this machine is a clone of another node. `blocked`
+ * is set instead if they cannot start, because the state directory is locked or damaged. Throws NOT_IN_SWARM. Without
+ * `force`: SWARM_LOCKED, and on a manager LAST_MANAGER, LEAVE_AS_MANAGER.
  */
 export async function leaveSwarm(membership: HostMembership, { force }: LeaveRequest): Promise<LeaveResponseInput> {
   const { member, blocked, dependencies } = membership;
@@ -34,13 +34,14 @@ export async function leaveSwarm(membership: HostMembership, { force }: LeaveReq
   }
   if (!member) throw swarmError('NOT_IN_SWARM', {});
   if (!force && !member.isCopy) assertMayLeave(member);
-  // Fail early if the engine is down. Leaving needs it, and a manager that then stays must not have been demoted.
+  // Fail early if the engine is down. Leaving needs the engine, so otherwise a manager would be demoted, and then be
+  // unable to leave.
   await dependencies.engine.info();
   const { nodeId } = member.identity.current;
   const isLastManager = member.state.role === 'manager' && !isOneOfSeveralManagers(member);
   // A clone (`isCopy`: a machine with a copied state directory) holds no data that the original node's tasks need.
   const warnings = member.isCopy ? [] : await listDataWarnings(dependencies, nodeId, isLastManager);
-  // The raft group counts on the original machine, not on its clone.
+  // A clone needs no demotion: the raft member is the original machine.
   const needsDemotion = isOneOfSeveralManagers(member) && !member.isCopy;
   const demotionFailure = needsDemotion ? await member.stepDown(STEP_DOWN_MS) : undefined;
   const networks = await member.leave().catch(async (error: unknown) => {

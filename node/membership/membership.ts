@@ -1,7 +1,10 @@
 /**
- * This host's membership in a swarm. There is either none, or a running SwarmMember, which holds the agent and the
- * manager, or a blocked one: it is stored in the state directory, but autolock or a damaged file keeps it from
- * starting. The commands in this folder change the membership.
+ * This host's membership in a swarm. It is in one of three states:
+ * - none: the host is in no swarm.
+ * - running: a SwarmMember holds the agent, and the manager if there is one.
+ * - blocked: the membership is stored in the state directory, but autolock or a damaged file keeps it from starting.
+ *
+ * The commands in this folder (such as init, join and leave) change the membership.
  *
  * Owns: the SwarmMember, and resuming it from the state directory.
  * Never: runs two changes at the same time.
@@ -21,6 +24,7 @@ export interface MembershipWatcher {
   /** Called when this host has become a member, or has resumed its membership. */
   onMember?: () => void;
   onManager?: MemberDependencies['onManager'];
+  /** Called when this node can begin to read the cluster's state through another node's manager. */
   onRemoteReads?: MemberDependencies['onRemoteReads'];
 }
 
@@ -146,8 +150,8 @@ export class HostMembership implements LifecyclePart {
   }
 
   /**
-   * Resumes what a change has left on disk, or exits the process: if the host appeared to be in no swarm, `swarm init`
-   * could delete that state.
+   * Resumes the membership that a change has left on disk. If that fails, exits the process. Otherwise the host would
+   * appear to be in no swarm, and `swarm init` could delete its state.
    */
   async resumeOrExit(unlockKey: Uint8Array | undefined): Promise<void> {
     try {

@@ -7,7 +7,7 @@ type AddressFlags = Pick<InitRequest, 'listen_addr' | 'data_path_addr' | 'data_p
 
 /**
  * Returns the initial content of node.json, the file with this node's role and addresses, when the host creates, joins
- * or restores a swarm.
+ * or restores a swarm. The "data path" is Docker's term for the overlay (VXLAN) traffic between nodes.
  */
 export function createNodeState(
   role: NodeState['role'],

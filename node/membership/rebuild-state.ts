@@ -1,12 +1,10 @@
 /**
- * Rebuilds the state directory after managers are lost: from the state of this manager alone, or from a backup. Both
- * need a directory that is not in use, and leave a stored membership in it, which recover.ts then resumes.
+ * Rebuilds the state directory after managers are lost: from the state of this manager alone, or from a backup. The
+ * directory must not be in use. Afterwards it has the state of a manager, which recover.ts then starts.
  *
- * A crash during `rebuildAsSoleManager` leaves the raft log either as it was or rebuilt. node.json (this node's role
- * and addresses) is written after the log, with the new address if there is one. If the crash comes in between, the log
- * is complete and the address is the old one. Running the same command again updates the address. `restoreCluster`
- * writes node.json last, like `init` and `join` (node/state/directory.ts). What a crash leaves before that is removed
- * by the next attempt.
+ * Both ways write node.json (this node's role and addresses) last. A crash during `rebuildAsSoleManager` leaves the
+ * raft log either as it was or rebuilt. If the log is rebuilt but node.json still has the old address, running the same
+ * command again updates it. What a crash during `restoreCluster` leaves is removed by the next attempt.
  */
 import type { Engine } from '../../agent/engine/engine.js';
 import { NODE_LABEL } from '../../engine/labels.js';
@@ -69,7 +67,7 @@ export function buildSoleManagerState(
     advertiseInterface: findInterfaceName(advertiseAddr, interfaces),
     dataPathAddr: data_path_addr || state.dataPathAddr,
     dataPathPort: data_path_port || state.dataPathPort,
-    isCopy: false, // this machine is now the node, even if it had a copy of its state
+    isCopy: false, // even if its state was copied from another machine
     managers: [advertiseAddr], // the others may still be in the old raft group, and must not be called
   };
 }
@@ -86,8 +84,8 @@ export function recreateNodeState(request: InitRequest, interfaces: readonly Int
 }
 
 /**
- * `swarm init --force-new-cluster`. `former`: the previous other managers. Throws RECOVERY_NO_STATE,
- * RAFT_STORAGE_CORRUPT.
+ * `swarm init --force-new-cluster`. Returns as `former` the other managers that the cluster had before. Throws
+ * RECOVERY_NO_STATE, RAFT_STORAGE_CORRUPT.
  */
 export async function rebuildAsSoleManager(
   { stateDir, clock, random, log }: RecoveryDependencies,
@@ -103,8 +101,8 @@ export async function rebuildAsSoleManager(
 
 /**
  * `swarm restore`. Validates the file (BACKUP_FOREIGN, BACKUP_FORMAT, BACKUP_DAMAGED, BACKUP_SEALED if it needs an
- * unlock key), the unlock key and the addresses before it changes anything. `setDamagedStateAside` returns the folder
- * to which it has moved that state.
+ * unlock key), the unlock key and the addresses before it changes anything. `setDamagedStateAside` moves this node's
+ * damaged state out of the way, and returns the folder where it is now.
  */
 export async function restoreCluster(
   { stateDir, engine, clock, random, log }: RecoveryDependencies,

@@ -22,7 +22,10 @@ import { INIT_WAIT_MS } from './init.js';
 import type { HostMembership } from './membership.js';
 import { buildSoleManagerState, rebuildAsSoleManager, recreateNodeState, restoreCluster } from './rebuild-state.js';
 
-/** `swarm init --force-new-cluster`. The member is resumed afterwards, even if the recovery failed. */
+/**
+ * `swarm init --force-new-cluster`: makes this manager the only manager of the cluster. The member is started again
+ * afterwards, even if the recovery failed.
+ */
 export async function forceNewSwarm(membership: HostMembership, request: InitRequest): Promise<InitResponseInput> {
   await replaceLostNodeFile(membership, request);
   membership.assertNotBlocked();
@@ -51,7 +54,10 @@ export async function forceNewSwarm(membership: HostMembership, request: InitReq
   };
 }
 
-/** `swarm restore`, also over damaged state. Throws ALREADY_IN_SWARM, and the errors of restoreCluster. */
+/**
+ * `swarm restore`: recreates the cluster from a backup file. If this host's own state is damaged, that state is first
+ * moved aside. Throws ALREADY_IN_SWARM, and the errors of restoreCluster.
+ */
 export async function restoreSwarm(
   membership: HostMembership,
   options: RestoreOptions,
@@ -104,7 +110,10 @@ async function replaceLostNodeFile(membership: HostMembership, request: InitRequ
   await membership.resumeOrBlock();
 }
 
-/** After a recovery, the stored state is good, but the manager may not run, for example if its address is taken. */
+/**
+ * Throws if the manager has not started after a recovery. That can happen although the stored state is good, for
+ * example if its address is taken.
+ */
 async function assertManagerRunning(membership: HostMembership): Promise<void> {
   const member = must(membership.member, 'the member that was resumed');
   if (!member.manager) throw member.error ?? swarmError('NOT_A_MANAGER', {});

@@ -1,7 +1,7 @@
 /**
- * Loads the membership from the state directory, and reports why it cannot be resumed: a manager with autolock needs
- * the unlock key, and a damaged file must be repaired. Until then, neither manager nor agent runs. Containers keep
- * running.
+ * When the daemon starts, loads this host's membership of a swarm from the state directory: its settings, certificate
+ * and keys. Throws if the membership cannot be resumed: a manager with autolock needs the unlock key, and a damaged
+ * file must be repaired. Until then, neither manager nor agent runs. Containers keep running.
  */
 import { join } from 'node:path';
 import { SwarmError, swarmError } from '../../lib/errors.js';

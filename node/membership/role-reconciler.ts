@@ -21,7 +21,10 @@ import type { Random } from '../../lib/random.js';
 import type { NodeRole } from '../../proto/types.js';
 import { decideRoleStep, type NodeRoleState, type RoleStep } from './role.js';
 
-/** The first delay is short: the manager that we call may be milliseconds behind the one that announced the role. */
+/**
+ * The first delay is short: the manager that issues the certificate may learn of the new role milliseconds after the
+ * manager that announced it.
+ */
 const RETRY = { first: 200, most: 15_000 };
 
 /** The operations behind the reconciler's steps. All but `getState` may fail, and are then retried. */
@@ -38,7 +41,7 @@ export interface RoleActions {
   wipe(): Promise<void>;
 }
 
-/** Reported while a step keeps failing, so that the managers raise an alert. */
+/** The problem that this node reports while a step keeps failing, so that the managers raise an alert. */
 const ROLE_STUCK_FAULT = createRetryingFault(
   'daemon_failing',
   'it cannot take the role that the managers have given it',
@@ -60,6 +63,9 @@ export class RoleReconciler {
   #desiredRole: NodeRole | undefined;
   #isExpelled = false;
   #isHalted = false;
+  /**
+   * Set after the raft group has expelled this manager: a new certificate must then show which role the node has now.
+   */
   #mustRecheckRole = false;
   #error: Error | undefined;
 

@@ -1,14 +1,14 @@
 /**
- * Decides the next step of a promotion or demotion. This is a pure function of state that is either on disk or sent
- * again after a start. So a crash between any two steps is repaired by deciding again. `rest` means that nothing is
- * left to do.
+ * Decides the next step of this node's promotion to manager or demotion to worker. This is a pure function of state
+ * that is either on disk or sent again by the managers after the daemon starts. So a crash between any two steps is
+ * repaired by deciding again. `rest` means that nothing is left to do.
  *
  * Promotion: `renew` (get a manager's certificate) -> `appoint` (node.json says manager) -> `open` (the manager joins
  * the raft group, or resumes from its log).
  * Demotion: `renew` -> `retire` (the manager is closed, node.json says worker) -> `wipe` (the raft folder is removed).
  * Halted by a full disk: `suspend` (the manager is closed) -> `open`, until it succeeds.
  *
- * The log is removed only after node.json says worker, and a manager is opened only after it says manager. So a
+ * The raft log is removed only after node.json says worker, and a manager is opened only after it says manager. So a
  * worker's raft folder is a leftover, and must never be used again. This matters because the group may readmit a
  * removed member only without its old log: a vote must not be forgotten (raft paper, 5.2).
  */

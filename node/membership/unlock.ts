@@ -1,4 +1,7 @@
-/** `swarm unlock`: resumes a manager of a cluster with autolock. */
+/**
+ * Serves `swarm unlock`: with autolock, a restarted manager cannot decrypt its state until the user provides the unlock
+ * key.
+ */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { UnlockRequest } from '../../proto/gen/swarm/v1/UnlockRequest.js';
 import { parseUnlockKey } from '../../proto/unlock-key.js';

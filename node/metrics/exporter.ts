@@ -34,8 +34,8 @@ export const DAEMON_METRICS: ScrapedMetric<DaemonSnapshot>[] = [
     withoutLabels(member?.manager !== undefined),
   ),
   defineGauge('swarm_build_info', ['version'], 'The version of swarmd', ({ version }) => [[{ version }, 1]]),
-  // Defined here, since the library's default metrics have names that promtool rejects, and a monitor that cannot be
-  // stopped.
+  // The usual process metrics are defined here. prom-client's default metrics have names that promtool rejects, and
+  // start a monitor that cannot be stopped.
   defineCounter('process_cpu_seconds_total', [], 'CPU time of swarmd', () => {
     const { user, system } = process.cpuUsage();
     return withoutLabels((user + system) / 1e6);
@@ -102,6 +102,7 @@ export class MetricsExporter {
     this.setManagerProbe(undefined);
   }
 
+  /** Samples the event loop's delay: how late a timer fires. */
   #measureDelay(): Cancel {
     const due = this.#clock.monotonic() + DELAY_SAMPLE_INTERVAL;
     return this.#clock.after(DELAY_SAMPLE_INTERVAL, () => {

@@ -28,8 +28,8 @@ export class MetricsServer {
     serializeRequests((request, response) => this.#handleRequest(request, response)),
   );
   /**
-   * All connections count as unauthenticated (`pending`), and none as authenticated (`admitted`): anyone may connect,
-   * and could hold a slot by not reading the response.
+   * Limits the number of connections. All of them stay under the limit for unauthenticated clients (`pending`), and
+   * none is ever `admitted`: anyone may connect, and could keep a connection open by not reading the response.
    */
   readonly #connections = new ConnectionLimiter(this.#server, { pending: getConnectionLimit('metrics'), admitted: 0 });
   #cancel: Cancel = () => undefined;
@@ -41,7 +41,8 @@ export class MetricsServer {
   constructor(options: MetricsServerOptions) {
     this.#options = options;
     const { at, onOutcome, clock, log } = options;
-    // The error may concern a single connection, while the server still listens.
+    // Also called after each server error. Such an error may concern a single connection, so the server may still be
+    // listening.
     const listen = (): void => void (this.#server.listening || this.#server.listen(at.port, at.host));
     this.#server.on('listening', () => {
       log.info({ addr: formatAddr(at) }, 'metrics are served');

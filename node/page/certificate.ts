@@ -14,7 +14,10 @@ import {
 
 const RENEW_EVERY: Millis = 7 * DAY;
 
-/** Calls `use` if there is a new certificate. If that throws, the next call offers it again. Throws PAGE_CERTIFICATE. */
+/**
+ * Calls `use` if there is a new certificate for the host names. If `use` throws, the next call offers the certificate
+ * again. Throws PAGE_CERTIFICATE.
+ */
 export type CertificateRefresher = (names: readonly string[], use: (pair: WebUiKeyPair) => void) => Promise<void>;
 
 /**
@@ -38,8 +41,9 @@ export function createFileRefresher(paths: WebUiKeyPair): CertificateRefresher {
 }
 
 /**
- * Gets the certificate from the swarm's CA, through this host's manager, and uses a placeholder until that is possible.
- * A host that has lost its manager keeps its certificate, so that browsers can read why the web UI is unavailable.
+ * Gets the certificate from the swarm's CA, through this host's manager, and uses a placeholder certificate until that
+ * is possible. If the host loses its manager (`issuer` is then undefined), it keeps its certificate, so that browsers
+ * can still connect and show why the web UI is unavailable.
  */
 export function createSwarmCaRefresher(
   getIssuer: () => Pick<WebUiCertificateIssuer, 'issuer' | 'issue'> | undefined,

@@ -1,7 +1,7 @@
 /**
- * `swarmd --ui`: serves the web UI to a team on a port of this host, backed by the host's own manager. Without a
- * manager, the port responds with the reason. If the port or the certificate fails, the node runs without the web UI,
- * and keeps retrying. Fields and error codes call the web UI `page`.
+ * `swarmd --ui`: serves the web UI to a team on a port of this host, backed by the host's own manager. While the host
+ * runs no manager, requests get an error that says why. If the port or the certificate fails, the node runs without the
+ * web UI, and keeps retrying. Fields and error codes call the web UI `page`.
  */
 import { once } from 'node:events';
 import { hostname } from 'node:os';
@@ -27,7 +27,7 @@ const REFRESH_INTERVAL: Millis = 5_000;
 
 export interface SharedWebUiOptions extends Pick<SwarmdOptions, 'socketPath' | 'version' | 'clock' | 'random' | 'log'> {
   settings: WebUiSettings;
-  /** Returns the current names and addresses of this host, the most reliable first. */
+  /** Returns the current DNS names and IP addresses of this host, the most reliable first. */
   names: () => readonly string[];
   createNoManagerError: () => SwarmError;
   /** Called after each attempt to listen, with its error or "". */
@@ -105,7 +105,7 @@ export class SharedWebUi {
     });
   }
 
-  /** Updates the host's names and certificate, and starts listening if necessary. */
+  /** Updates the host's DNS names and certificate, and starts listening if necessary. */
   async #refresh(): Promise<void> {
     const { settings, names, log } = this.#options;
     const { host, port } = settings.at;

@@ -1,4 +1,7 @@
-/** Adds advice to errors about damaged files. The next command to run depends on whether there are other managers. */
+/**
+ * Adds advice to errors about damaged files in a node's state directory. The next command to run depends on whether
+ * there are other managers.
+ */
 import { existsSync } from 'node:fs';
 import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { asSwarmError } from '../../proto/rpc/to-status.js';

@@ -42,7 +42,9 @@ const NODE_FILE = 'node.json';
 const UNFINISHED_MARKER = 'unfinished';
 const RAFT_FOLDER = 'raft';
 const KEY_FILE = 'manager-keys.json';
-/** What cannot be replaced. The managers send everything else again. */
+/**
+ * The entries of the state directory that cannot be replaced if they are lost. The managers send everything else again.
+ */
 const IRREPLACEABLE_ENTRIES = ['certificates', RAFT_FOLDER, KEY_FILE];
 /** Holds second copies of node.json, the keys and the certificates, from which a lost file is restored. */
 const SPARE_FOLDER = 'spare';
@@ -118,8 +120,8 @@ export async function wipeRaft(stateDir: string): Promise<void> {
 }
 
 /**
- * Removes a former manager's keys. A restored spare copy may have brought the file back, and after a later promotion it
- * could not be opened.
+ * Removes a former manager's keys. Restoring from the spare folder may have brought the key file back. If this node
+ * became a manager again, it could not open that old file.
  */
 export async function dropKeys(stateDir: string, log: Log): Promise<void> {
   await removeWithCopy(stateDir, KEY_FILE).catch((error: unknown) =>
@@ -139,21 +141,26 @@ export async function repairStateDirectory(stateDir: string, log: Log): Promise<
   } else if (existsSync(marker)) return;
   const folder = join(stateDir, SPARE_FOLDER);
   if (existsSync(folder) && !CORE_ENTRIES.some((entry) => existsSync(join(stateDir, entry)))) {
-    // An earlier version does not know this folder, and leaves it behind when it leaves a swarm.
+    // Do not restore from a spare folder that is all that is left. An earlier version of swarm-ts does not know this
+    // folder, and leaves it behind when it leaves a swarm.
     log.warn({ folder }, 'this folder has keys of a swarm that this host has left: delete it');
     return;
   }
   await restoreFromCopies(stateDir, log);
 }
 
-/** Whether node.json was lost. When `init`, `join`, `restore` or `leave` cause its absence, the marker exists. */
+/**
+ * Whether node.json was lost by accident. If `init`, `join`, `restore` or `leave` is the reason for its absence, the
+ * marker file exists.
+ */
 export function hasLostNodeFile(stateDir: string): boolean {
   const has = (name: string): boolean => existsSync(join(stateDir, name));
   return !has(NODE_FILE) && !has(UNFINISHED_MARKER) && IRREPLACEABLE_ENTRIES.some(has);
 }
 
 /**
- * Clears the directory for a new membership, and marks it until `saveNodeState`. Throws STATE_IN_USE if it holds one.
+ * Clears the directory for a new membership, and creates the marker file, which `saveNodeState` removes. Throws
+ * STATE_IN_USE if the directory still holds a membership.
  */
 export async function prepareStateDirectory(stateDir: string): Promise<void> {
   if (existsSync(join(stateDir, NODE_FILE)) || hasLostNodeFile(stateDir))

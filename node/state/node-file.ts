@@ -1,8 +1,9 @@
 /**
- * The node.json of a running member: its role, its addresses and the managers that it knows.
+ * Manages node.json, the file with the settings of a host that is a member of a swarm: its role, its addresses and the
+ * managers that it knows.
  *
  * Owns: the file's content in memory, and its writes, which run one at a time.
- * Never: creates the file before `create`, since that commits the membership.
+ * Never: creates the file before `create`, since the file's existence makes this host a member.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -50,7 +51,10 @@ export class NodeFile implements LifecyclePart {
     this.#state = { ...this.#state, ...change };
     return this.#save();
   }
-  /** Like `update`, but the old role stays if the write fails: the next step may remove what that role needs. */
+  /**
+   * Like `update`, but the old role stays in memory if the write fails. Otherwise the next step of the role change
+   * could remove something that the role on disk still needs, such as a manager's raft log.
+   */
   async updateRole(role: NodeRole, advertiseAddr: string): Promise<void> {
     const { role: previousRole } = this.#state;
     try {

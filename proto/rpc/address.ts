@@ -1,3 +1,4 @@
+/** Parses and formats network addresses ("host:port") and server names. */
 import { isIP } from 'node:net';
 import { swarmError } from '../../lib/errors.js';
 
@@ -37,7 +38,10 @@ export function parseServerNames(text: string, flag: string): string[] {
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected });
 }
 
-/** Throws INVALID_FIELD if `--api-name` is given without `--api`. */
+/**
+ * Throws INVALID_FIELD if `--api-name` (the names under which clients reach the Docker API) is given without `--api`
+ * (which serves that API over the network).
+ */
 export function checkApiName(names: string | undefined, isServed: boolean): void {
   if (names !== undefined && !isServed)
     throw swarmError('INVALID_FIELD', {

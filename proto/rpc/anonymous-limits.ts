@@ -1,7 +1,8 @@
 /**
  * Limits for anonymous connections, which have no valid certificate. Anyone may open them, so they have their own pool,
- * and never take a slot from a node. When the pool is full, the address with the most connections loses its oldest. A
- * node needs only a second to join, so it does not keep others out for long.
+ * and never use up the nodes' connection limit. When the pool is full, the address with the most connections loses its
+ * oldest. A joining node, which has no certificate yet, needs its connection for only a second, so it does not keep
+ * others out for long.
  */
 import type { Duplex } from 'node:stream';
 import type { Clock, Millis } from '../../lib/clock.js';

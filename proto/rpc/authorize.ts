@@ -12,7 +12,7 @@ import { toStatus } from './to-status.js';
 /** What is known about a call besides its messages. */
 export interface AuthorizedCall {
   caller: Caller;
-  /** "Control.GetNode" */
+  /** The service and the method, such as "Control.GetNode". */
   method: string;
   /** address:port of the other side, for logs. */
   peer: string;

@@ -11,7 +11,10 @@ import type { RestoreRequest } from '../gen/swarm/v1/RestoreRequest.js';
 import type { RestoreResponseInput } from '../gen/swarm/v1/RestoreResponse.js';
 import { endWithError, toCallStatus } from './handlers.js';
 
-/** The daemon's operations behind `swarm backup` and `swarm restore`. */
+/**
+ * The daemon's operations behind `swarm backup` and `swarm restore`, which save and restore the managers' cluster
+ * state.
+ */
 export interface RecoveryApi {
   /** Returns the bytes of the backup file, as a list of buffers. */
   backup(): Promise<Pieces>;
@@ -54,8 +57,8 @@ function streamBackup(
 }
 
 /**
- * Drains the stream even if the file is too large, but discards the data then. A caller that is still writing would not
- * see the error.
+ * Reads the uploaded backup file. If it is too large, this discards the data but still reads the stream to its end
+ * before it throws, because a caller that is still writing would not see the error.
  */
 async function receiveBackup(
   call: ServerReadableStream<RestoreRequest, RestoreResponseInput>,

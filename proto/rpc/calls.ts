@@ -1,6 +1,6 @@
 /**
- * The table of the cluster's calls, built from the service `Control` in control.proto. `ClusterApi`, its gRPC binding
- * and the CLI's client are all derived from it.
+ * The table of the RPCs of the cluster's API, built from the gRPC service `Control` in control.proto. `ClusterApi`, its
+ * gRPC binding and the CLI's client are all derived from it.
  */
 import type { ControlCalls } from '../gen/calls.js';
 import { getServiceMethods } from '../messages.js';

@@ -30,12 +30,18 @@ import { CODE_KEY, fromServiceError } from './wire-error.js';
 export type RpcTarget =
   /** The daemon on this host. */
   | { unix: string }
-  /** A manager. Both sides prove their identity. */
+  /**
+   * A manager. Both sides prove their identity. A `LiveIdentity` is this node's certificate and key, and follows their
+   * renewals.
+   */
   | { addr: string; identity: LiveIdentity; /** The expected manager. Default: any. */ nodeId?: string }
   /** A manager, for a node that has no certificate yet. Only the manager proves its identity. */
   | { addr: string; rootPem: string }
-  /** Any server, without proof of its identity. Only for data that is verified by other means. */
-  | { addr: string; trust: 'nobody'; /** The client identity to present. */ shows?: LiveIdentity | undefined };
+  /**
+   * Any server, without proof of its identity. Only for data that is verified by other means. `shows` is the identity
+   * that the client presents.
+   */
+  | { addr: string; trust: 'nobody'; shows?: LiveIdentity | undefined };
 
 export interface ConnectOptions {
   /**
@@ -77,8 +83,8 @@ const BASE_CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.service_config_disable_resolution': 1,
   'grpc.use_local_subchannel_pool': 1,
   'grpc.enable_channelz': 0, // its statistics are not used, and would slow down each call
-  // The server name in the handshake. It is a role, since a manager's address proves nothing (and RFC
-  // 6066 allows no IP address there).
+  // The server name in the TLS handshake. It is the name of the manager role, not a host name, since a manager's
+  // address proves nothing (and RFC 6066 allows no IP address there).
   'grpc.ssl_target_name_override': ROLE_UNITS.manager,
 };
 

@@ -15,7 +15,10 @@ export interface ConnectionLimits {
 export class ConnectionLimiter {
   readonly #limits: ConnectionLimits;
   readonly #all = new Set<Socket>();
-  /** TLS wraps a connection in another socket object. Only the addresses link it to the raw socket. */
+  /**
+   * The raw sockets, by their addresses. TLS wraps a connection in another socket object, and only the addresses link
+   * that object to the raw socket.
+   */
   readonly #byKey = new Map<string, Socket>();
   readonly #pending: EvictingPool<Socket>;
   readonly #admitted = new Set<Socket>();

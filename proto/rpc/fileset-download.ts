@@ -1,4 +1,7 @@
-/** Downloads a fileset (a project's file or folder that tasks mount, see fileset.proto) from a manager. */
+/**
+ * Downloads a fileset from a manager to a node. A fileset is a local file or folder that a stack file mounts, and that
+ * a deploy has uploaded to the managers.
+ */
 import type { FilesetRef } from '../gen/swarm/v1/FilesetRef.js';
 import type { FilesetsClient } from '../gen/swarm/v1/Filesets.js';
 import { Filesets } from '../load.js';

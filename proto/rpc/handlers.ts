@@ -1,4 +1,4 @@
-/** Adapters between handlers that return or throw and gRPC's callbacks and streams. */
+/** Adapts plain handler functions, which return a response or throw, to gRPC's callbacks and streams. */
 import type { handleUnaryCall, Metadata, StatusObject } from '@grpc/grpc-js';
 import { AssertionFailure } from '../../lib/assert.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';

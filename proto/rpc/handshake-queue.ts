@@ -1,9 +1,9 @@
 /**
  * Queues new connections, so that TLS handshakes start at a rate that this process can serve.
  *
- * Node.js accepts one connection in each turn of its event loop. If each costs a handshake, the connections of managers
- * wait in the kernel's backlog behind those of all agents. So connections are accepted first and wait here, where those
- * that close meanwhile cost nothing.
+ * Node.js accepts one connection in each turn of its event loop. If every turn also did a handshake, a manager's
+ * connection would wait in the kernel's backlog behind those of all agents. So all connections are accepted first, and
+ * wait here for their handshake. One that closes while it waits costs no handshake.
  */
 import type { Duplex } from 'node:stream';
 import { runAtEndOfTurn } from '../../lib/clock.js';

@@ -25,7 +25,8 @@ export function probeHost(addr: string, clock: Clock): Promise<HostProbeResult> 
       socket.destroy();
       resolve(result);
     };
-    // A busy process runs its timers before it reads pending I/O, so wait for the end of the turn.
+    // A busy process runs its timers before it reads pending I/O. So the timeout waits for the end of this turn of the
+    // event loop, in case the response has already arrived.
     const cancelTimeout = clock.after(TIMEOUT, () => runAtEndOfTurn(() => settle('silent')));
     socket.once('connect', () => settle('open'));
     socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => settle(RESULTS_BY_ERROR[code] ?? 'unknown'));

@@ -1,6 +1,6 @@
 /**
- * An incarnation is one run of a node's daemon. An agent sends it as metadata of its session. Managers use it to detect
- * clones: two machines that run as the same node (manager/cluster/dispatcher/clone-detector.ts).
+ * An incarnation is one process of a node's daemon, from its start to its exit. An agent sends it as gRPC metadata when
+ * it connects to a manager. Managers use it to detect clones: two machines that run as the same node.
  */
 import { Metadata } from '@grpc/grpc-js';
 

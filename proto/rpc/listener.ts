@@ -22,8 +22,8 @@ import { getPeerChain } from './peer-chain.js';
  */
 const HANDSHAKE_TIMEOUT_MS = 60_000;
 /**
- * All agents of a lost manager connect at once. The kernel drops what exceeds the backlog, and the retry takes a
- * second.
+ * The length of the accept queue. It is large because all agents of a lost manager connect at once. The kernel drops
+ * the connections that exceed it, and their retry takes a second.
  */
 const BACKLOG = 4096;
 /**
@@ -74,9 +74,9 @@ export async function listenUnix(
 
 /**
  * Listens for TLS 1.3. Requests a certificate from every client, but leaves its verification to `accept`.
- * `onHandshakeFailure` gets connections that end before that, with the reason. Connections without any data are not
- * reported, since they are health checks by nodes and load balancers. `hasPriority`: whether connections from this host
- * skip the handshake queue.
+ * `onHandshakeFailure` gets connections that end before they reach `accept`, with the reason. Connections without any
+ * data are not reported, since they are health checks by nodes and load balancers. `hasPriority`: whether connections
+ * from this host skip the handshake queue.
  */
 export async function listenTls(
   at: HostPort,
@@ -172,7 +172,7 @@ export async function removeStaleSocket(path: string): Promise<void> {
     throw swarmError('ADDRESS_IN_USE', { addr: path, detail: getErrorMessage(error) }, { cause: error });
   });
   if (!stats) return;
-  // An engine creates a folder there if it starts a container with this mount before there is a socket.
+  // Docker creates a folder at this path if it starts a container that bind-mounts the socket before the socket exists.
   if (stats.isDirectory() && (await tryRemoveFolder(path))) return;
   if (!stats.isSocket())
     throw swarmError('ADDRESS_IN_USE', { addr: path, detail: 'a file that is no socket is there' });

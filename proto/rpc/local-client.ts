@@ -151,8 +151,8 @@ class ClientCall extends Duplex {
   }
 
   /**
-   * Ends the call with its gRPC status. For some error codes the dialer wants the call to fail as if the connection had
-   * broken (`broken`).
+   * Ends the call with its gRPC status. If the response has one of our error codes, `handleErrorCode` may return
+   * 'broken'. The status is then discarded, so that the call fails as if the connection had broken.
    */
   #finish(session: ClientHttp2Session): void {
     if (this.#isFinished) return;
@@ -238,7 +238,7 @@ function forwardToCallback(call: ClientCall, callback: ResponseCallback): void {
 
 /**
  * Calls `client.method(request)`. Throws the error of the other side with its code, or UNREACHABLE on a timeout. A list
- * may have any size, unless the daemon is too old to stream it.
+ * method is called as a stream, so that its result may have any size, unless the daemon is too old for that.
  */
 export async function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,

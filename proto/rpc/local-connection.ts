@@ -50,8 +50,8 @@ export class DaemonConnection {
   }
 
   /**
-   * Resolves when the daemon has responded on the connection. A hung daemon still accepts connections. If the request
-   * were sent right away, the daemon might execute it after the command has given up.
+   * Resolves when the daemon has responded on the connection. Requests wait for that, because a hung daemon still
+   * accepts connections. It might otherwise execute a request much later, after the command has given up.
    */
   ready(): Promise<ClientHttp2Session> {
     if (this.isClosed) return Promise.reject(new Error('the connection was closed'));

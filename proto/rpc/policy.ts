@@ -1,6 +1,6 @@
 /**
- * The table of who may call each method, and what effect the method has. A method without a row is denied to everybody.
- * A test compares the table with the .proto files.
+ * The table of who may call each gRPC method, and what effect the method has. A method without a row is denied to
+ * everybody. A test compares the table with the .proto files.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { assertNever } from '../../lib/assert.js';
@@ -175,7 +175,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     PublishLogs: acts(NODES),
   },
   Filesets: {
-    Read: reads(NODES), // the handler limits a worker to the filesets of its own tasks
+    Read: reads(NODES), // uploaded files; a worker gets only those of its own tasks
     Replicate: acts(MANAGERS),
   },
   NodeCa: {
@@ -229,7 +229,10 @@ export const policy: ReadonlyMap<string, MethodPolicy> = new Map(
 export const isAllowedForReaders = (method: string): boolean =>
   METHOD_POLICIES.Control?.[method]?.allowedCallers.includes('reader') ?? false;
 
-/** Returns why `caller` may not call `path`, or undefined if it may. */
+/**
+ * Returns why `caller` may not call the gRPC method `path`, or undefined if it may. `isReader` says that the caller is
+ * a worker that may read the cluster's state.
+ */
 export function findPolicyError(path: string, caller: Caller, isReader = false): SwarmError | undefined {
   const allowedCallers = policy.get(path)?.allowedCallers ?? [];
   // Users on the network have the rights of the local socket, as far as their role allows (model/access/table.ts).

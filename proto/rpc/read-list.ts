@@ -1,5 +1,6 @@
 /**
  * Reads the result of a list call from another node, with backpressure: no faster than the caller consumes the items.
+ * The server streams the items in batches, called slices.
  */
 import { InterceptingCall, status, type Interceptor, type ServiceError } from '@grpc/grpc-js';
 import type { Clock, Millis } from '../../lib/clock.js';

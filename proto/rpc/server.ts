@@ -1,8 +1,8 @@
 /**
  * A gRPC server behind a local socket and a TLS port. Owns its listeners and connections. The caller is identified once
- * for each connection, when it is accepted. Each call is then checked against policy.ts before its handler runs. A
- * connection never outlives the certificate with which it was opened. When that expires, or its root is no longer
- * trusted, the client must reconnect with its new one.
+ * for each connection, when it is accepted. Each call is then checked against the access rules (policy.ts) before its
+ * handler runs. A connection never outlives the certificate with which it was opened. When that expires, or its root is
+ * no longer trusted, the client must reconnect with its new one.
  */
 import {
   experimental,
@@ -177,6 +177,10 @@ export class RpcServer {
     for (const server of [this.#grpc, this.#anonymousGrpc]) server.forceShutdown();
   }
 
+  /**
+   * Identifies the caller by its certificate. A caller without a valid one is served as anonymous: `refused` says why
+   * its certificate was rejected, and `early` is set if the certificate is genuine but not valid yet.
+   */
   #acceptTls(connection: AcceptedConnection, identity: LiveIdentity): void {
     const acceptAnonymous = (refused: SwarmError | undefined, notYetValid?: NodeCertificateInfo): void =>
       connection.tunnel
@@ -218,7 +222,10 @@ export class RpcServer {
     void readTunnelId(socket).then((id) => (id === undefined ? destroy() : this.onTunnel(nodeId, id, socket)));
   }
 
-  /** Returns the certificate's content, or the error if it is invalid. */
+  /**
+   * Returns the certificate's content, or the error if it is invalid. `between` in a connection are the intermediate
+   * certificates that the peer has sent.
+   */
   #tryVerify(
     certificate: X509Certificate,
     intermediates: AcceptedConnection['between'],

@@ -36,7 +36,8 @@ export function wrapSocket(socket: Socket): TcpConnection {
 
 /**
  * Closes the connection when its host no longer responds, since the kernel would retransmit for a quarter of an hour.
- * `pingPeriod`: how often this side sends a ping. The kernel's table is read only if nothing has been received.
+ * `pingPeriod`: how often this side sends a ping. The host's responsiveness is looked up in the kernel's table of TCP
+ * connections, and only if nothing has been received since the last check.
  */
 export function closeWhenHostIsGone(socket: Socket, connection: TcpConnection, clock: Clock, pingPeriod: Millis): void {
   let bytesRead = socket.bytesRead;

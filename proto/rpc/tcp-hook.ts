@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 
 /**
- * Calls `onSocket` for each connection, before its TLS handshake. Also aborts the handshake when the client is closed.
- * grpc-js would complete them, at the cost of a server that may be overloaded.
+ * Calls `onSocket` for each connection, before its TLS handshake. Also aborts a running handshake when the client is
+ * closed. grpc-js would otherwise complete it, which wastes the time of a server that may be overloaded.
  */
 export function withSocketHook(
   credentials: ChannelCredentials,

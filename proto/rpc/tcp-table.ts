@@ -12,8 +12,8 @@ const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 const ESTABLISHED = '01';
 const LISTEN = '0A';
 /**
- * One retransmission may be due to a single lost packet. The kernel times them by the round trips of the connection,
- * so the second follows after about 0.8 s in a local network, however busy this process is.
+ * One retransmission may be due to a single lost packet, so it is tolerated. The kernel sends the second after about
+ * 0.8 s in a local network, however busy this process is.
  */
 const RETRANSMISSIONS_MAX = 1;
 
@@ -39,8 +39,8 @@ export async function isAcknowledging(connection: ConnectionId): Promise<boolean
 
 /**
  * Parses a table as in proc(5). Returns a function that looks up the number of unanswered retransmissions on an open
- * connection. Probes count too: the kernel sends them while the connection is idle, the peer's buffer is full, or there
- * is no route.
+ * connection. TCP's own probes count too: the kernel sends them while the connection is idle, the peer's buffer is
+ * full, or there is no route.
  */
 export function parseRetransmissions(table: string): (connection: ConnectionId) => number | undefined {
   const established = table.split('\n').flatMap((line) => {

@@ -1,4 +1,7 @@
-/** How a manager calls other managers, and serves its cluster port. Simulation tests have another implementation. */
+/**
+ * How a manager calls other managers, and serves its cluster port (2377 by default). Simulation tests have another
+ * implementation.
+ */
 import type { Client } from '@grpc/grpc-js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
@@ -19,15 +22,15 @@ export interface ManagerDialer {
   readonly identity: LiveIdentity;
   /** Returns a client that connects with its first call, and again when needed. Callers must `close()` it. */
   connect<C extends Client>(Service: ClientConstructor<C>, addr: string, options?: DialOptions): C;
-  /** Resolves if this manager responds there. Throws UNREACHABLE with the reason. */
+  /** Resolves if the manager `nodeId` responds at `addr`. Throws UNREACHABLE with the reason. */
   probe(addr: string, nodeId: string): Promise<void>;
   /** Checks whether any host is up, with or without a manager, by a plain TCP connection attempt. */
   probeHost(addr: string): Promise<HostProbeResult>;
-  /** Returns who the manager there claims to be, or undefined if none responds. */
+  /** Returns who the manager at `addr` claims to be, or undefined if none responds. */
   fetchUnverifiedIdentity(addr: string): Promise<NodeCertificateInfo | undefined>;
 }
 
-/** The server of a cluster port. It checks each call against policy.ts. */
+/** The server of a cluster port. It checks for each call whether the caller may make it. */
 export interface ClusterServer extends Pick<RpcServer, 'addService' | 'onTunnel' | 'close'> {
   /** Throws ADDRESS_IN_USE. */
   listen(): Promise<unknown>;

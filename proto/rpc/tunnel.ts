@@ -14,7 +14,7 @@ import { TUNNEL_PROTOCOL } from './listener.js';
 
 /** After this time without data, the kernel checks whether the other side is still there. */
 const KEEPALIVE_IDLE: Millis = 5_000;
-/** Length of an id from lib/id.ts, which is sent first. */
+/** The length of a tunnel's id, which the node sends as its first bytes. */
 const ID_BYTES = 25;
 
 /** Opens the tunnel that a manager has requested under `id`. The socket reports the other side's end and errors. */

@@ -8,8 +8,9 @@ interface ProblemReporter {
 }
 
 /**
- * Validates `x-folder`, which ties a volume's settings to a bind-mounted folder of the project. With a typo in its
- * path, the user would rely on backups that are never made.
+ * Validates the key `x-folder` of top-level volumes. It names a folder, relative to the stack files, that services
+ * bind-mount, and applies the volume's settings (such as backups) to that folder. With a typo in the path, the user
+ * would rely on backups that are never made. `project` is the parsed stack files.
  */
 export function checkFolders(project: Project, { addProblem, warn }: ProblemReporter): void {
   const keyByFolder = new Map<string, string>();

@@ -1,6 +1,7 @@
 /**
- * Checks services and networks for settings that managers or engines would refuse. Their own errors could not point to
- * the line in the stack file.
+ * Checks the services and networks of a parsed stack file (`Project`, as in Compose) for settings that managers or
+ * Docker engines would refuse. These are checked here first, because the errors of managers and engines could not point
+ * to the line in the stack file.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -136,8 +137,8 @@ function checkReadiness(
 }
 
 /**
- * Validates the Go templates in a service's hostname and environment. Many programs have templates of their own that
- * look the same.
+ * Validates the Go templates in a service's hostname and environment. Errors are likely here, since many programs take
+ * their own "{{…}}" syntax in environment variables.
  */
 function checkTemplates({ source }: Project, service: ServiceConfig, path: string, addProblem: AddProblem): void {
   const check = (text: string | null, fieldName: string, yamlPath: string): void => {

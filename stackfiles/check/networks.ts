@@ -1,3 +1,8 @@
+/**
+ * Checks the networks in a loaded stack file (the Compose `project`), and reports errors and warnings with their
+ * positions in the file. A `path` is a YAML path, such as `services.web.networks`, and a network's `key` is its name in
+ * the file.
+ */
 import { blockContains, parseIpAddress, parseBlock } from '../../lib/ip.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { suggestWord } from '../../lib/suggestion.js';

@@ -1,6 +1,6 @@
 /**
- * Validates pods: services that share a network namespace. A member has `network_mode: service:NAME`, and the service
- * NAME is the owner of the namespace.
+ * Validates the pods of a Compose project: services that share a network namespace. A member has `network_mode:
+ * service:NAME`, and the service NAME is the owner of the namespace.
  */
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { OPTIONS_FORBIDDEN_IN_PODS } from '../../model/task/pod.js';

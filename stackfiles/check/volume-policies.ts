@@ -1,8 +1,9 @@
 /**
  * Validates a volume's policy against its other settings, and against the services that mount it. The policy consists
  * of `x-backup`, `x-on-loss` (what to do if the volume's node is lost), `x-shared` (several tasks use the same data)
- * and `x-standby` (a PostgreSQL standby). A volume is untracked if the cluster cannot record which node has its data.
- * In a project that `isTemplate`, variables are not interpolated, so checks that need their values are skipped.
+ * and `x-standby` (a PostgreSQL standby). A volume is untracked if the cluster cannot record which node has its data. A
+ * `Project` is a parsed stack file. If it `isTemplate`, its variables are not interpolated, so checks that need their
+ * values are skipped.
  */
 import { suggestWord } from '../../lib/suggestion.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../../model/stack/backup.js';
@@ -69,7 +70,10 @@ function explainMissingStackBackup({ backup, volumes }: Project, key: string): s
   return backup ? undefined : ADD_STACK_BACKUP_ADVICE;
 }
 
-/** Checks that exactly one suitable service is known in whose task the backup's commands run. */
+/**
+ * A backup's commands run in a task of one service. Checks that this service is named or is the only candidate, and
+ * that it is suitable.
+ */
 function checkBackupService(
   project: Project,
   key: string,
@@ -105,9 +109,8 @@ function explainInvalidBackupService({ services }: Project, key: string, name: s
 
 /**
  * Returns why the mounted volume `key` cannot have `x-standby` (a synchronous PostgreSQL standby on another node), or
- * undefined if it can. The checks of inherited backup policies and of bind mounts are left to the managers. A volume is
- * untracked if the cluster cannot record which node has its data. A pod is a group of services that share a network
- * namespace.
+ * undefined if it can. The checks of inherited backup policies and of bind mounts are left to the managers. A pod is a
+ * group of services that share a network namespace.
  */
 function findStandbyProblem(project: Project, key: string): string | undefined {
   const { services, volumes } = project;

@@ -1,6 +1,7 @@
 /**
  * `extends` (Compose Specification, services, "extends"): a service that is based on another one, in the same file or
- * another.
+ * another. A "node" is a node of the parsed YAML. Its `at` is its position in the file, and its `path` is its key path,
+ * such as "services.web.extends".
  */
 import { isAbsolute, join } from 'node:path';
 import { limits } from '../../lib/limits.js';
@@ -61,6 +62,7 @@ export class ExtendsResolver {
       );
       return ownKeys;
     }
+    /** The service that is extended. Compose's YAML tag `!reset` on `extends` turns the inheritance off. */
     const base = extendsNode.tag === 'reset' ? undefined : this.#resolveBase(extendsNode, [...chain, link]);
     return base ? mergeServices(base, ownKeys) : ownKeys;
   }

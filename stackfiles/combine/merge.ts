@@ -1,9 +1,9 @@
 /**
- * Merges two YAML trees: the later tree overrides and extends the earlier tree (Compose Specification, "Merge").
- * Scalars are replaced, mappings are merged key by key, and lists are concatenated. List items with an identity (a
- * variable, a port, a mount) are matched by that identity, in both the short and the long form. Trees are merged before
- * any value is read. So every value keeps its source position, and zero, false and empty values override like any
- * other.
+ * Merges the YAML trees of two Compose files: the later tree overrides and extends the earlier tree (Compose
+ * Specification, "Merge"). Scalars are replaced, mappings are merged key by key, and lists are concatenated. List items
+ * with an identity (a variable, a port, a mount) are matched by that identity, in both the short and the long form.
+ * Trees are merged before any value is read. So every value keeps its source position, and zero, false and empty values
+ * override like any other.
  */
 import { listOtherMethodsKeys } from '../../model/volume/methods/table.js';
 import { resolve } from 'node:path';
@@ -48,7 +48,7 @@ const NAMED_SECTIONS = new Set(['services', 'volumes', 'secrets', 'configs', 'ne
 type MergeRule = (base: StackNode, override: StackNode, path: string) => StackNode;
 
 function merge(base: StackNode, override: StackNode, path: string): StackNode {
-  if (base === override) return base; // included by two files
+  if (base === override) return base; // both files include this node
   if (override.tag !== undefined || base.tag === 'reset') return override;
   return (MERGE_RULES.get(path) ?? mergeByKind)(base, override, path);
 }
@@ -217,8 +217,8 @@ const mergeBackup: MergeRule = (base, override, path) => {
 };
 
 /**
- * A top-level `x-backup` is either the stack's backup policy or a YAML template with an anchor. A template in one file
- * must neither change the policy in another file, nor become a policy.
+ * Merges the top-level `x-backup`. It is either the stack's backup policy, or only a YAML template that has an anchor
+ * for reuse elsewhere. A template in one file must neither change the policy in another file, nor become a policy.
  */
 const mergeStackBackup: MergeRule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map' || !(base.isAnchored ?? override.isAnchored))

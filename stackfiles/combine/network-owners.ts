@@ -1,6 +1,7 @@
 /**
  * With `network_mode: service:NAME`, a service (the member) joins the network namespace of the service NAME (the
- * owner). This file adds the dependencies and constraints that this implies. check/pods.ts validates the result.
+ * owner). This file adds the dependencies and constraints that this implies to the loaded stack files (the `Project`).
+ * check/pods.ts validates the result.
  */
 import { withDependency } from '../dependencies.js';
 import type { Project } from '../project.js';

@@ -1,6 +1,7 @@
 /**
- * Builds the tree of a stack: reads its files, replaces variables, resolves `extends` and `include` (Compose
- * Specification) and merges the files. The values of each file keep the folder and the variables of that file.
+ * Builds the single YAML tree that describes a stack: reads its files, replaces variables, resolves `extends` and
+ * `include` (Compose Specification) and merges the files. Each value remembers the folder and the variables of the file
+ * that it came from (its `origin`), for resolving relative paths later.
  */
 import { dirname, isAbsolute, join } from 'node:path';
 import { limits } from '../../lib/limits.js';

@@ -1,7 +1,7 @@
 /**
- * Replaces `volumes_from` by the mounts that it stands for, so that all later steps see only `volumes`. The rules are
- * the engine's: a later source service overrides an earlier one, the service's own mounts override both, and `rw` does
- * not make a read-only mount writable.
+ * Replaces `volumes_from` in a parsed Compose project by the mounts that it stands for, so that all later steps see
+ * only `volumes`. The rules are the engine's: a later source service overrides an earlier one, the service's own mounts
+ * override both, and `rw` does not make a read-only mount writable.
  */
 import { explainMissingService, withDependency } from '../dependencies.js';
 import type { ProblemCode } from '../problems.js';
@@ -33,7 +33,10 @@ class VolumesFromResolver {
     this.#context = context;
   }
 
-  /** Resolves the service `key`. `dependents`: the services that inherit their mounts through it, to detect cycles. */
+  /**
+   * Resolves `volumes_from` of the service named `key`. `dependents` are the services that inherit their mounts through
+   * it, and serve to detect cycles.
+   */
   resolve(key: string, dependents: readonly string[]): void {
     const { volumes_from: sourceTexts, ...ownConfig } = this.services[key] ?? {};
     if (!sourceTexts) return;

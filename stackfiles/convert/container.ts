@@ -53,8 +53,8 @@ export function convertContainer(service: ServiceConfig, project: Project, stack
 }
 
 /**
- * A specification cannot distinguish an empty list from an absent one. So `[""]` turns the entry point off, as it does
- * in the engine.
+ * An empty `entrypoint` in Compose turns the image's entry point off. A specification cannot distinguish an empty list
+ * from an absent one, so it says that with `[""]`, as the engine does.
  */
 export const convertEntrypoint = ({ entrypoint }: ServiceConfig): string[] =>
   entrypoint?.length === 0 ? [''] : (entrypoint ?? []);
@@ -142,6 +142,7 @@ function convertUlimits(ulimits: ServiceConfig['ulimits'] = {}): UlimitInput[] {
 function convertDeviceRequest(request: DeviceRequest): DeviceRequestInput {
   const { driver = '', count, device_ids = [], capabilities, options = {} } = request;
   // Without `count` and `device_ids`, the request means all matching devices (Compose Deploy Specification, devices).
+  // The engine writes "all" as -1.
   const wantsAll = count === 'all' || (count === undefined && device_ids.length === 0);
   return {
     driver,

@@ -1,7 +1,8 @@
 /**
  * Converts a Compose project to specifications for the cluster, as docker/cli's cli/compose/convert does. Keys that
- * begin with `x-` are this orchestrator's extensions; `x-pre-deploy` adds a job that runs before its service is
- * updated. Stored variables are values that the cluster keeps for the stack, of which the plain ones are not secret.
+ * begin with `x-` are this orchestrator's extensions. For example, `x-pre-deploy` adds a job that runs before its
+ * service is updated. The files may refer to "stored variables", which are values that the cluster keeps for the stack.
+ * The "plain" ones among them are not secret.
  */
 import { ROLLOUT_FIELDS, type RolloutField } from '../../model/disruption/default-order.js';
 import type { AutoscaleInput } from '../../proto/gen/swarm/v1/Autoscale.js';
@@ -119,6 +120,7 @@ function convertService(
   };
 }
 
+/** In the result, 0 `tasks` means all tasks, and a `promote_after` of 0 means that a user promotes the canaries. */
 function convertCanary(config: DeployConfig['x-canary']): CanaryInput | null {
   if (!config) return null;
   const { tasks = 1, traffic, promote = 'manual' } = config;
@@ -129,6 +131,9 @@ function convertCanary(config: DeployConfig['x-canary']): CanaryInput | null {
   };
 }
 
+/**
+ * `x-quorum` names a group of members of a clustered database, which must stop one at a time. `false` turns that off.
+ */
 function convertQuorum(config: DeployConfig['x-quorum']): QuorumInput | null {
   if (config === undefined) return null;
   return config === false ? { disabled: true } : { group: config };
@@ -288,8 +293,8 @@ function convertRestart(
     return { condition: condition === 'on-failure' ? 'on_failure' : (condition ?? 'any'), ...common };
   }
   if (restart === undefined) return null;
-  // With "no", a task that exits with 0 is not restarted, like that of a job. A server that crashes is restarted
-  // anyway, since nobody may be there to start it.
+  // `restart: "no"` becomes `on_failure` for a service that is not a job. So a task that exits with 0 is not restarted,
+  // but a server that crashes is, since nobody may be there to start it.
   if (restart === 'no') return mode?.endsWith('-job') ? null : { condition: 'on_failure' };
   const [name, attempts = '0'] = restart.split(':');
   return name === 'on-failure' ? { condition: 'on_failure', max_attempts: Number(attempts) } : { condition: 'any' };

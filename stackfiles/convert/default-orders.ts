@@ -1,6 +1,8 @@
 /**
- * Chooses the update order of a stack's services whose files set none. That depends on whether other services call the
- * service, also through a host name in a config or in an uploaded project file (a fileset).
+ * Chooses the update order (`start-first` or `stop-first`) for the services whose stack files set none. The choice
+ * depends on whether other services of the stack call the service. To find that out, this also searches for its host
+ * name in their configs, and in the local files and folders that are uploaded for them to mount (filesets, listed in
+ * `project_mounts`).
  */
 import { buffer } from 'node:stream/consumers';
 import { limits } from '../../lib/limits.js';

@@ -1,4 +1,7 @@
-/** Converts the mounts of a service: volumes, binds and temporary file systems. */
+/**
+ * Converts the mounts of a service in a parsed stack file (`Project`, as in Compose) to those of a service spec:
+ * volumes, bind mounts and tmpfs.
+ */
 import { assert } from '../../lib/assert.js';
 import type { BindOptionsInput } from '../../proto/gen/swarm/v1/BindOptions.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';

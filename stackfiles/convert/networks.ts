@@ -1,5 +1,7 @@
 /**
- * Converts the networks that a stack creates, and the attachments of its services (docker/cli, cli/compose/convert).
+ * Converts the networks of a stack file (the Compose `project`), and its services' attachments to them, to the
+ * cluster's specifications, as docker/cli does in cli/compose/convert. A "key" is the name of a network or service in
+ * the file, without the stack's prefix.
  */
 import type { NetworkAttachmentConfigInput } from '../../proto/gen/swarm/v1/NetworkAttachmentConfig.js';
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
@@ -73,9 +75,10 @@ export interface ServiceNames {
 }
 
 /**
- * Returns the service's network attachments, sorted by name. `target` is a name here, which the plan replaces by an id.
- * The service's key is an alias in each network, except in the engine's built-in networks. In networks that the stack
- * creates, the service also gets its `extraAliases`.
+ * Returns the service's network attachments, sorted by name. `target` is a name here, which the deploy later replaces
+ * by an id. A service that shares another service's network namespace has no attachments. The service's key is an alias
+ * in each network, except in the engine's built-in networks. In networks that the stack creates, the service also gets
+ * its `extraAliases`.
  */
 export function convertAttachments(
   service: ServiceConfig,

@@ -1,6 +1,6 @@
 /**
- * Converts the secrets and configs of a Compose project, with their content. A "grant" is an item in a service's
- * `secrets` or `configs`, which mounts one of them.
+ * Converts the secrets and configs of a Compose project, with their content, to the objects of a stack. A "grant" is an
+ * item in a service's `secrets` or `configs`, which mounts one of them.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -52,7 +52,10 @@ function convertObjects(
   const objects = Object.entries(definitions).map(([key, definition]): StackObject => {
     const external = definition.external === true;
     const data = external ? Buffer.alloc(0) : readContent(kind, key, definition, project, problems);
-    /** The variables stored in the cluster whose placeholders the content has. Nodes fill them in. */
+    /**
+     * The content may have placeholders for variables that the cluster stores for the stack (`source.stored`). Their
+     * names go into a label, and nodes fill in their values.
+     */
     const variableNames =
       definition.file === undefined
         ? project.source.stored.listReferenced(data.toString()).map(({ name }) => name)

@@ -1,7 +1,7 @@
 /**
  * Finds the PostgreSQL data volumes that the backup method `postgres` (base backups and WAL archiving) can back up
  * without losing anything. If that is uncertain, the volume is left out, since the method `stop` (which pauses the
- * tasks) always works.
+ * tasks) always works. `Project` is the parsed stack file, and a key is the name of a service or volume in that file.
  */
 import { parsePostgresMajor, getPostgresVolumePath } from '../../model/image/postgres.js';
 import { isExecOff } from '../../model/labels.js';
@@ -53,7 +53,10 @@ function findDataMount({ image = '', environment = {}, volumes = [] }: ServiceCo
   return hasNestedMount ? undefined : mount;
 }
 
-/** A base backup would leave out what other mounts write to the volume. */
+/**
+ * Whether the mount is a whole named volume that no other mount writes to. A base backup would leave out what other
+ * mounts write to the volume.
+ */
 function holdsOnlyDatabase(mount: MountConfig, { services }: Project): boolean {
   const allMounts = Object.values(services).flatMap(({ volumes = [] }) => volumes);
   const writers = allMounts.filter(({ source, read_only }) => source === mount.source && !read_only);
@@ -68,7 +71,10 @@ export function hasSingleReplica({ deploy = {}, scale }: ServiceConfig): boolean
   return mode === 'replicated' && replicas <= 1 && !deploy['x-autoscale'];
 }
 
-/** The method `postgres` runs commands in the task, and its WAL receiver connects from another node. */
+/**
+ * The method `postgres` runs commands in the task, and its WAL receiver (a service that streams the WAL) connects from
+ * another node.
+ */
 const isReachableForBackup = (service: ServiceConfig, project: Project): boolean =>
   !isExecOff(service.deploy?.labels ?? {}) && hasOverlayNetwork(service, project);
 

@@ -10,8 +10,8 @@ import type { Project } from '../project.js';
 const SUFFIX = '-pre-deploy';
 
 /**
- * Returns the name of the service's job. `service` may be a key in the stack file, or the name in the cluster
- * (STACK_KEY).
+ * Returns the name of the service's job. `service` may be a key in the stack file, or the name in the cluster, which
+ * has the stack's name as a prefix.
  */
 export const getPreDeployJobName = (service: string): string => `${service}${SUFFIX}`;
 

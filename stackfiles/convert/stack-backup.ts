@@ -1,7 +1,10 @@
 /**
- * Applies the top-level `x-backup` of a stack file to services and volumes. It backs up the whole stack as of one
- * moment, and each such backup is called a backup set. For volumes that get no policy here, the managers choose the
- * method `stop`, which pauses their tasks. The method `postgres` makes base backups and archives the WAL.
+ * Applies the top-level `x-backup` of the loaded stack files (the `Project`) to their services and volumes. That key
+ * turns on backups of the whole stack as of one point in time, which are called backup sets.
+ *
+ * A volume can have its own `x-backup` with a backup method, or `false` to be left out. PostgreSQL's data volumes get
+ * the method `postgres` here, which makes base backups and archives the WAL. Other volumes get no method in this file.
+ * The managers later back them up with the method `stop`, which pauses their tasks.
  */
 import { getSetRetention } from '../../model/stack/backup.js';
 import { makeBackupRetention } from '../../proto/blank.js';
@@ -12,7 +15,7 @@ import { getClusterVolumeName } from './mounts.js';
 import { findPostgresVolumes } from './postgres-volumes.js';
 import { listVolumeKeys } from './volume-policies.js';
 
-/** An empty schedule means never. */
+/** Converts "@never" to "", which is how the managers store it. */
 const normalizeSchedule = (schedule: string): string => (schedule.trim().toLowerCase() === '@never' ? '' : schedule);
 
 export function convertStackBackup(
@@ -36,7 +39,8 @@ export function convertStackBackup(
 
 /**
  * Fills the volumes' own backup policies with the stack's defaults, and gives PostgreSQL's data volumes the method
- * `postgres`. The policies have no schedule by default, since these backups are made with the stack's backup sets.
+ * `postgres`. The policies have no schedule by default, since these backups are made with the stack's backup sets. By
+ * default, they are kept as long as those (`getSetRetention`).
  */
 export function withStackDefaults(project: Project): Project {
   if (!project.backup) return project;

@@ -1,7 +1,7 @@
 /**
  * Connects services to stored variables: values that the cluster keeps for a stack. Specifications contain placeholders
  * for them, which nodes fill in. A plain variable can be read here; a sealed variable is secret, and only tasks get its
- * value.
+ * value. A `Project` is the loaded stack files, and its `source.stored` has the stack's stored variables.
  */
 import { fillDecidingValues } from '../../model/variables/deciding-values.js';
 import { fillPlaceholders, collectVariableNames, listPayloadVariables } from '../../model/variables/placeholders.js';
@@ -56,8 +56,8 @@ export function fillServiceTexts(spec: ServiceSpec, findValue: (name: string) =>
 
 /**
  * Adds references to the stored variables that the service uses. `key`: the service's key in the stack file. A
- * reference is `in_files` if a mounted secret or config has its placeholder. `environment_recipe` records how the files
- * compute the environment, so that a variable can later change without them.
+ * reference is `in_files` if a mounted secret or config has its placeholder. `environment_recipe` records how the stack
+ * files compute the service's environment, so that a later change of a variable can recompute it without those files.
  */
 export function withStoredVariables(
   spec: ServiceSpecInput,
@@ -68,7 +68,10 @@ export function withStoredVariables(
   if (source.stored.isEmpty) return spec;
   const container = makeServiceSpec(spec).task_template.container_spec;
   const plainValues = source.stored.listPlainValues();
-  /** The fields that the cluster must read for its own decisions get plain values instead of placeholders. */
+  /**
+   * Most fields keep their placeholders. But those that the managers must read to make decisions get the values of
+   * plain variables instead.
+   */
   const inlinedFields = fillDecidingValues(container, (name) => plainValues.get(name));
   const mountedNames = {
     secret: container.secrets.map(({ secret_name }) => secret_name),

@@ -1,6 +1,7 @@
 /**
- * Gives each service the policies of the volumes that it mounts: `x-backup`, `x-on-loss` (what to do if the volume's
- * node is lost), `x-shared` (several tasks use the same data) and `x-standby` (a PostgreSQL standby).
+ * Converts the volume settings of a parsed Compose file (`project`). Each service gets the policies of the volumes that
+ * it mounts: `x-backup`, `x-on-loss` (what to do if the volume's node is lost), `x-shared` (several tasks use the same
+ * data) and `x-standby` (a PostgreSQL standby).
  */
 import { getBackupMethod } from '../../model/volume/methods/table.js';
 import { resolveStableVolumeName } from '../../model/volume/names.js';

@@ -1,7 +1,7 @@
 /**
- * Predicts what a deploy of a project would run, with the variable values that its tasks would get, and compares two
- * such outcomes. `swarm stack env import`, which moves the variables of an env file into the cluster, uses this to
- * check that it changes nothing. Pure.
+ * `swarm stack env import` moves the variables of an env file into the cluster, and must check that this changes
+ * nothing. So this file predicts what a deploy of the stack files (the `Project`) would run, with the variable values
+ * that its tasks would get, and compares two such outcomes. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { SwarmError } from '../../lib/errors.js';
@@ -101,8 +101,8 @@ export async function predictOutcome(
 }
 
 /**
- * A deploy uploads the project's files to the nodes, so their bind mounts do not prevent the update order
- * `start-first`.
+ * Removes the bind mounts of files beside the stack files. A deploy uploads these files to the nodes, so such mounts
+ * must not prevent the default update order `start-first`.
  */
 function dropProjectMounts(spec: ServiceSpec, { source: { projectPaths } }: Project): ServiceSpec {
   const { container_spec: container } = spec.task_template;
@@ -144,7 +144,10 @@ function compareSettings(old: ServiceSpec, next: ServiceSpec): SettingDifference
   ];
 }
 
-/** Matches the settings in which nodes fill in variables. Their values are not shown. */
+/**
+ * Matches the settings into which nodes insert variable values when a task starts. These may be secret, so their values
+ * are not shown.
+ */
 const NODE_FILLED_KEY = /^(environment|command|entrypoint|healthcheck\.test|task_template)\b/;
 
 /** Returns the differences between two outcomes. `before` must have no problems. */

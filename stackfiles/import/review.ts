@@ -26,7 +26,9 @@ import {
 export interface EnvImport {
   stack: string;
   cluster: Cluster;
-  /** The env file's path in the project, and the text that is imported, which may come from elsewhere. */
+  /**
+   * The env file's path as the stack file refers to it, and the text that is imported, which may come from elsewhere.
+   */
   file: string;
   text: string;
   /** The imported values by the names of their stored variables, in the order of the file. */
@@ -102,7 +104,8 @@ export async function reviewImport(localFiles: LoadInput, envImport: EnvImport):
     .filter(({ name, is_plain }) => values.has(name) && !is_plain && !misplaced.has(name))
     .map(({ name }) => name);
   const looksLikePassword = (name: string): boolean => maskValue(name, values.get(name) ?? '') !== values.get(name);
-  // If making either of two variables plain would suffice, the later one is chosen. So likely passwords come first.
+  // If making either of two variables plain would suffice, `findCulprits` picks the later one. So likely passwords come
+  // first, and stay sealed.
   const ordered = [...sealed.filter(looksLikePassword), ...sealed.filter((name) => !looksLikePassword(name))];
   const plain: string[] = [];
   for (const [name, differences] of await findCulprits(ordered, allPlain, predictSealed)) {

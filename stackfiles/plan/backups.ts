@@ -5,9 +5,9 @@ import type { Service, Volume } from '../../proto/types.js';
 import type { DeployPlan } from './operations.js';
 
 /**
- * Data without a backup is normally a note. With a top-level `x-backup` it is a warning, since the user expects
- * everything to be covered. Returns nothing for a rollback, whose plan has `restores` set. The argument `Infinity`
- * lists all names.
+ * Lists the data that has no backup. That is normally a note. It is a warning if the stack file has a top-level
+ * `x-backup`, since the user then expects everything to be covered. Returns nothing for a rollback, whose plan has
+ * `restores` set.
  */
 export function describeBackupCoverage(
   { stack, operations, restores }: DeployPlan,
@@ -21,6 +21,7 @@ export function describeBackupCoverage(
   const wanted = [...plannedSpecByName.values()].flatMap((spec) => spec ?? []);
   const unplanned = existing.map(({ spec }) => spec).filter(({ name }) => !plannedSpecByName.has(name));
   const data = listStackData([...unplanned, ...wanted], volumes).filter((item) => item.stack === stack);
+  /** `Infinity` is the maximum number of names to list. */
   const missingBackupLines = describeMissingBackups(data, Infinity);
   const policy = wanted[0]?.stack_backup;
   if (!policy) return { notes: missingBackupLines, warnings: [] };

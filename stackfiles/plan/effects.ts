@@ -16,7 +16,9 @@ export interface ServiceImpact {
    */
   created: number;
   stopped: number;
-  /** The number of restarted tasks that must stop first, because their replacements need the room. */
+  /**
+   * The number of restarted tasks that must stop first, because their replacements need their resources on the node.
+   */
   stoppedFirst: number;
   unplaced: number;
   unplacedReason: string;
@@ -92,8 +94,8 @@ function listSharedNetworkEffects(
 }
 
 /**
- * Describes how a newly added PostgreSQL standby or backup method affects the service, and the removal of a standby. An
- * empty `backup.service` means that this service itself runs the backup.
+ * Describes how the service is affected if a volume gets a backup method or a PostgreSQL standby, or loses its standby.
+ * An empty `backup.service` means that this service itself runs the backup.
  */
 function listPolicyEffects(spec: ServiceSpec, before: ServiceSpec | undefined): PlannedTaskEffect[] {
   const listEffectTexts = ({ volumes }: Pick<ServiceSpec, 'volumes'>): string[] =>

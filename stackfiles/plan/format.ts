@@ -17,8 +17,8 @@ export interface PlanImpact {
   warnings: readonly string[];
   downtimes?: readonly ServiceDowntime[];
   /**
-   * The changes that would give a service older data than it last wrote, which need the user's consent. They are among
-   * the warnings too.
+   * The changes that would give a service older data than it last wrote, and that the user must accept with
+   * `--accept-older-data`. They are among the warnings too.
    */
   olderData?: readonly string[];
   /** Notes that only the printed plan shows. A deploy does not print them. */
@@ -72,7 +72,10 @@ const joinLines = (lines: readonly string[]): string =>
 
 type PlanEntry = Pick<PlanStep, 'action' | 'kind' | 'name' | 'differences' | 'why' | 'files'>;
 
-/** Every service has a copy of the top-level `x-backup`, but a plan shows its changes only once. */
+/**
+ * Whether the difference is in the top-level `x-backup`. Every service's spec has a copy of that setting, but a plan
+ * shows its changes only once, for the whole stack.
+ */
 const isStackLevelKey = ({ key }: SettingDifference): boolean => /^x-backup\b(?!\.excluded)/.test(key);
 
 function withoutStackKeys(entry: PlanEntry): PlanEntry {

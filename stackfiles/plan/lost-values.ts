@@ -1,7 +1,7 @@
 /**
- * Finds the values of running services that a deploy would lose because a variable or an env file is missing on this
- * machine. Each use of such a missing source is called a gap, and its `keys` are the YAML path of that use. A stored
- * value is one that the cluster keeps for the stack; settings have a placeholder for it. Pure.
+ * Finds the settings of running services whose values a deploy would lose because a variable or an env file is missing
+ * on this machine. Each place in the stack file that uses such a missing source is a "gap", and its `keys` are its YAML
+ * path. Pure.
  */
 import { isPasswordName, maskValue } from '../../model/access/passwords.js';
 import { formatSettingKey } from '../../model/words/formatters.js';
@@ -20,12 +20,16 @@ export interface LostValue {
 
 const isBlank = (text: string | null): boolean => text === null || text === '""';
 const hasPassword = ({ key, old }: SettingDifference): boolean => old !== null && maskValue(key, old) !== old;
+/**
+ * Whether the new setting refers to fewer stored variables (values that the cluster keeps for the stack) than the old
+ * one. Each such reference is a placeholder in the setting's text.
+ */
 const dropsStoredValue = ({ old, new: next }: SettingDifference): boolean =>
   listPlaceholderNames(old ?? '').length > listPlaceholderNames(next ?? '').length;
 
 /**
- * `unset`: the variable has no value. `default`: its default is used. `file`: stored values replace an env file, and
- * lack the key.
+ * The explanation for each kind of gap. `unset`: the variable has no value. `default`: its default is used. `file`:
+ * variables that are stored in the cluster replace an env file, but lack one of its keys.
  */
 const GAP_CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
   unset: (name) => `${name} is not set`,
@@ -34,7 +38,10 @@ const GAP_CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
   'optional file': (path) => `the env file ${path} is missing`,
 };
 
-/** `absent`: the variables and env files that were already missing at the last deploy. */
+/**
+ * Returns the values that the plan would lose. `absent` lists the variables and env files that were already missing at
+ * the last deploy.
+ */
 export function findLostValues(
   { stack, operations }: DeployPlan,
   { gaps = [], configs }: StackSpecs,
@@ -79,8 +86,8 @@ export function findLostValues(
 }
 
 /**
- * Whether `key` is the setting `outer` or a part of it. The digest of project files (".files") does not count, since it
- * does not come from the stack file.
+ * Whether `key` is the setting `outer` or a part of it. The digest of a mount's uploaded files (".files") does not
+ * count, since it does not come from the stack file.
  */
 const isWithin = (key: string, outer: string): boolean =>
   key === outer || (key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length)) && !key.endsWith('].files'));

@@ -1,6 +1,6 @@
 /**
- * Plans the networks of a stack. As in Docker, an existing network is never changed, because containers use it. If the
- * file differs from the network, the plan reports that.
+ * Decides which networks a deploy of a stack must create. As in Docker, an existing network is never changed, because
+ * containers use it. If the stack file differs from the existing network, the plan lists the ignored changes in `kept`.
  */
 import { mapNetworkTargets } from '../../model/network/targets.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
@@ -122,7 +122,10 @@ function parseSubnetClaim(subnet: string, name: string): { block: IpBlock; name:
 const listInitialFields = (spec: NetworkSpec): FieldChange[] =>
   diffFields(null, { ...spec, name: '' }).filter(({ new: value }) => value !== false);
 
-/** Returns the fields that can be compared. Addresses are included only where the file sets them. */
+/**
+ * Returns the fields of a network that can be compared with `wanted`, its spec in the stack file. Addresses are
+ * included only where the stack file sets them.
+ */
 function toComparable({ labels, driver_config, ipam, ...rest }: NetworkSpec, wanted: NetworkSpec): object {
   const configs = (ipam?.configs ?? []).map((config, index) => {
     const { ip_range, gateway } = wanted.ipam?.configs[index] ?? {};

@@ -1,8 +1,8 @@
 /**
  * Plans the secrets and configs of a stack. Their content is never changed in place, because only some of a service's
- * tasks would notice, or none. So each has versions. The first version has the same name as in Docker: `<stack>_<key>`,
- * or the file's `name`. Changed content becomes the next version, `<name>.v2`, and services switch to it according to
- * their update policy.
+ * tasks would notice, or none. Instead, each secret or config has versions. The first version has the same name as in
+ * Docker: `<stack>_<key>`, or the `name` in the stack file. Changed content becomes the next version, `<name>.v2`, and
+ * services switch to it according to their update policy.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { suggestName } from '../../lib/suggestion.js';
@@ -16,7 +16,10 @@ import { diffSettings } from '../../model/words/differences.js';
 import { at, mapping, type SettingFormatter } from '../../model/words/formatters.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 
-/** Shows an object's labels as settings in a plan: the user's labels, then its stack and its version. */
+/**
+ * Shows an object's labels as settings in a plan: the user's labels, then its stack and its version. `at` gives a
+ * setting its name, and `mapping` lists the labels except the given ones.
+ */
 const formatLabels: SettingFormatter<Record<string, string>> = (allLabels) => [
   ...at('labels', mapping(STACK_LABEL, BASE_LABEL, VERSION_LABEL))(allLabels),
   ...at('stack')(allLabels[STACK_LABEL]),

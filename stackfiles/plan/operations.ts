@@ -28,13 +28,16 @@ export interface DeployPlan {
   skipped?: string[];
   /** For a rollback: the objects that were removed with the stack, and are created again first. */
   recovered?: ObjectName[];
-  /** The volumes whose deployed project files no manager could provide for the plan. */
+  /**
+   * The volumes for which no manager could provide the project files of the last deploy, so that the plan could not
+   * compare them.
+   */
   lostFolders?: string[];
   /** The host folders that nodes copy into volumes before the first service changes (`--convert-folders`). */
   converted?: readonly ConvertedFolder[];
   /** The names of the stack's services that are no longer in the files, and keep running. */
   orphans?: string[];
-  /** The names of the variables that are stored together with the revision. */
+  /** The names of the stack's variables whose values the deploy stores in the cluster, together with the revision. */
   setVariables?: string[];
   /** Warnings about the plan as a whole. */
   warnings?: string[];

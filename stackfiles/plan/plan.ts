@@ -23,7 +23,10 @@ export interface PlanInput {
   networks: readonly Network[];
   secrets: readonly Secret[];
   configs: readonly Config[];
-  /** Ids of the stored secrets whose data equals that in the files (see `listSecretsToMatch`). */
+  /**
+   * Ids of the cluster's secrets whose data equals that in the files. The caller finds this out, since managers never
+   * return a secret's data.
+   */
   sameSecrets: ReadonlySet<string>;
   /** Tasks that run or will run. The versions of secrets and configs that they use are kept. */
   tasks: readonly Task[];

@@ -1,6 +1,6 @@
 /**
- * Planning helpers for pre-deploy jobs. `x-pre-deploy` becomes a job that must complete before its service is updated
- * (convert/pre-deploy.ts).
+ * Helpers for planning a deploy that has pre-deploy jobs. A service's `x-pre-deploy` in a stack file becomes a job,
+ * such as a database migration, that must complete before the service is updated (convert/pre-deploy.ts).
  */
 import { PRE_DEPLOY_LABEL } from '../../model/labels.js';
 import { makePlacement } from '../../proto/blank.js';

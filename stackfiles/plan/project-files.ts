@@ -1,7 +1,7 @@
 /**
- * The lines and warnings of a plan about project files: bind-mounted paths of the project that a deploy uploads.
- * Read-only paths are copied for each task. Writable paths are merged into a volume, where files that tasks have
- * written take precedence.
+ * The lines and warnings of a deploy's plan about project files: the local files beside the stack file that services
+ * bind-mount, and that a deploy uploads. Read-only paths are copied for each task. Writable paths are merged into a
+ * volume, where files that tasks have written take precedence.
  * In a `ProjectMount`, `volume` is empty for a read-only copy, `file` is empty for a folder, `digest` is empty if there
  * are no files, and `is_data` means that the volume has begun without project files. `preview` is the managers' dry run
  * of the change. Pure.
@@ -36,7 +36,8 @@ export function describeMountChange(
     const paths = (preview?.[changeKind] ?? []).map((changedPath) => changedPath || '.');
     return paths.length > 0 ? `${changeKind} ${formatShortList(paths, LISTED_PATHS_MAX)}` : [];
   });
-  // An equal digest is not enough: after a failed deploy, the folder has other files than the services' digest says.
+  // An equal digest does not prove that nothing changes: after a failed deploy, the folder's files may differ from the
+  // digest in the services' specifications.
   if (before.digest === digest && changes.length === 0) return undefined;
   return `${path}: ${(file === '' && changes.join('; ')) || 'changed'}`;
 }

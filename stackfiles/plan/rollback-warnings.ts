@@ -63,8 +63,9 @@ export function describeUndoneRollback(target: StackRevision, history: RevisionH
 }
 
 /**
- * Warns about volumes that a job or migration writes to, if the rollback does not run it again. Only the user knows
- * whether it migrates the data there, or copies files from its image and so should run again.
+ * Warns about volumes that a job or migration writes to, if the rollback does not run that job again. The job may
+ * migrate the data in the volume. Or it may copy files from its image, and then it should run again. Only the user
+ * knows which.
  */
 export function listStaleVolumeWarnings(skippedJob: ServiceSpec, { services }: StackRevision): string[] {
   const { name } = skippedJob;

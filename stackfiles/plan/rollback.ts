@@ -1,7 +1,8 @@
 /**
- * Computes the operations that roll a stack back to one of its revisions (stored deploys). The removal of a stack is a
- * revision too: its `removal` has the replica counts at that time, and as `target` the revision that served until then.
- * Jobs and migrations whose version has already run successfully are skipped. Pure.
+ * Computes the operations that roll a stack back to one of its revisions (stored deploys). The removal of a stack is
+ * recorded as a revision too. Its `removal.replicas` has the replica counts at that time, and `removal.target` is the
+ * number of the revision that served until then. Jobs and migrations whose version has already run successfully are
+ * skipped. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
@@ -24,6 +25,7 @@ import { listRollbackWarnings, listStaleVolumeWarnings } from './rollback-warnin
 import { planServiceChange, planServiceRemovals } from './services.js';
 
 export interface RollbackInput {
+  /** The revision to return to. */
   target: StackRevision;
   /** All stored revisions of the stack, oldest first. */
   revisions: readonly StackRevision[];
@@ -117,8 +119,8 @@ function listMissingObjects(
     ![...stored, ...recoverable].some(({ id }) => id === wantedId);
   const usable = networks.filter(({ pending_delete }) => !pending_delete);
   return [
-    // The secrets that hold stored variables (values that the cluster keeps for the stack) are never listed, and exist
-    // as long as the revision does.
+    // Skip the secrets that hold stored variables (values that the cluster keeps for the stack). They never appear in
+    // `secrets`, but exist as long as the revision does.
     ...listSecretRefs(spec)
       .filter((ref) => !parseVariableSecretName(ref.secret_name))
       .flatMap((ref) => (isMissing(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
@@ -136,7 +138,8 @@ const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, an
  * without its migration.
  */
 function mayNeverHaveRun(spec: ServiceSpec, { target, revisions }: RollbackInput): boolean {
-  // A removed stack may have no better revision to return to. The job is then run.
+  // Do not block the return to the revision that served until the stack was removed, since there may be no better one.
+  // The rollback then runs the job.
   if (findRemovalAfter(revisions, target.number)?.removal?.target === target.number) return false;
   return isOneOffJob(spec) && !hasVersionSucceeded(spec, target, revisions);
 }
@@ -151,7 +154,8 @@ function describeOutOfBandChange(
 ): string {
   const latest = revisions.at(-1);
   if (!latest || action === 'unchanged') return '';
-  // A deploy that has not succeeded may have left a service as it was before.
+  // Compare with all revisions since the last successful one, because a deploy that has not succeeded may have left a
+  // service as it was before.
   const lastSuccessIndex = revisions.findLastIndex(({ state }) => state === 'succeeded');
   const candidates = revisions.slice(Math.max(lastSuccessIndex, 0));
   const hasService = ({ services }: StackRevision): boolean => services.some((spec) => spec.name === name);

@@ -1,7 +1,7 @@
 /**
- * Plans the changes of a stack's services: compares what the files want with what runs. A migration is a service that
- * runs once, and must succeed before its dependents are updated. A pre-deploy job is such a job that the key
- * `x-pre-deploy` adds to a service, its owner.
+ * Plans the changes of a stack's services: compares the services in the stack files with those in the cluster. A
+ * migration is a service that runs once, and must succeed before its dependents are updated. A pre-deploy job is a
+ * migration that the key `x-pre-deploy` adds for a service, which is called its owner.
  */
 import { swarmError } from '../../lib/errors.js';
 import { isSameTaskTemplate } from '../../model/revision/version.js';
@@ -72,8 +72,8 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
         current && wanted.retriedMigrations?.includes(spec.name) ? keepRestartPolicy(finalSpec, current) : finalSpec,
     };
   });
-  // A pre-deploy job is removed when its `x-pre-deploy` key is, even without `prune`, like any other setting of a
-  // service.
+  // A pre-deploy job is removed when its owner no longer has the `x-pre-deploy` key, even without `prune`, since the
+  // key is just a setting of the owner.
   const servicesToRemove = stackServices.filter(({ spec }) => !planned.has(spec.name) && (prune || findOwner(spec)));
   const changes = sortForDeploy(pairs).map(({ current, spec }) => {
     const change = { why: explainJobChange(spec, failedJobs), ...planServiceChange(current, spec, networks.stored) };
@@ -169,8 +169,8 @@ const listInitialFields = (spec: ServiceSpec): FieldChange[] =>
   diffFields(null, { ...spec, name: '' }).filter(({ new: value }) => value !== 0 && value !== false);
 
 /**
- * If the file has no `replicas`, a service keeps its current scale, because a user has chosen it. A job would also run
- * again with another scale.
+ * If the file has no `replicas`, a service keeps its current scale, because a user has chosen it. A job keeps it too,
+ * since a change of its scale would run it again.
  */
 function keepScale(wanted: ServiceSpecInput, current: Service | null): ServiceSpecInput {
   const { replicated, replicated_job: job } = wanted.mode ?? {};

@@ -1,12 +1,11 @@
 /**
- * Applies changed stored variables (values that the cluster keeps for a stack) to its running services, without the
+ * Applies a change of stored variables (values that the cluster keeps for a stack) to its running services, without the
  * stack's files. Pure.
- * - A specification normally has a placeholder and a reference for each variable. Nodes fill in the value.
- * - A plain (not secret) value is inlined as text if managers or nodes must read it to make a decision, as with PGDATA.
- *   Such a value is called deciding.
- * - A service's `environment_recipe` has the templates from which its environment was computed, the keys without a
- *   value (`inherited`), and what came from the deploying machine (`local_keys`, `local_variables`).
- * - A change is deferred until the next deploy if the value is inlined where the recipe has no template.
+ *
+ * A service's spec normally has a placeholder for each variable, and a reference to its stored version. Nodes fill in
+ * the value. But a plain (not secret) value that managers or nodes need for a decision, such as PGDATA, is "inlined" as
+ * text. To change an inlined value, the spec needs the template from which the text was computed, which its
+ * `environment_recipe` may have. Otherwise the change is "deferred" until the next deploy.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { swarmError } from '../../lib/errors.js';
@@ -108,7 +107,11 @@ const withReferences = (spec: ServiceSpec, variables: VariableReference[]): Serv
   task_template: { ...spec.task_template, container_spec: { ...spec.task_template.container_spec, variables } },
 });
 
-/** Recomputes the environment entries that depend on the changed variables. */
+/**
+ * Recomputes the environment entries that depend on the changed variables. The recipe has the entries' `templates`, the
+ * keys that the stack file lists without a value (`inherited`), and what came from the deploying machine (`local_keys`,
+ * `local_variables`).
+ */
 function applyRecipe(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const { environment_recipe: recipe } = spec;
@@ -154,7 +157,8 @@ export interface LocalCheckout {
 
 /**
  * Replaces literal values in a running service by placeholders, where they equal the values being imported. The local
- * files only tell where to look. So nothing else of them is deployed, and the tasks get the same values as before.
+ * stack files are only used to find those places. Nothing else from them is deployed, so the tasks get the same values
+ * as before.
  */
 export function withLiteralsAsPlaceholders(
   spec: ServiceSpec,
@@ -194,9 +198,9 @@ export function withLiteralsAsPlaceholders(
 }
 
 /**
- * Returns the names in `values` that would replace a different value with which the service runs, and which is not
- * stored. `newVersions`: versions of the service that show where the variables are used. If there are none, environment
- * variables of the same name are compared.
+ * Returns the names of the variables in `values` that would overwrite a different, literal value in the running
+ * service's environment. `newVersions` are specs of the service that show where the variables are used. If there are
+ * none, environment variables of the same name are compared.
  */
 export function findOverwritingVariables(
   values: ReadonlyMap<string, string>,

@@ -21,7 +21,10 @@ export function listPlanWarnings(plan: DeployPlan, services: readonly Service[])
   return [...(plan.warnings ?? []), ...listStoppedWarnings(plan, services), ...aboutNetworks, ...aboutVersions];
 }
 
-/** Warns that the deploy does not start services that a user has stopped. */
+/**
+ * Warns that the deploy does not start services that a user has stopped. A new service counts as stopped if its stack
+ * is.
+ */
 function listStoppedWarnings({ stack, operations }: DeployPlan, services: readonly Service[]): string[] {
   const wanted = operations.flatMap((operation) => (operation.kind === 'service' && operation.spec ? [operation] : []));
   const stopped = wanted.filter(({ current, spec }) => current?.stopped ?? joinsStoppedStack(spec, services));

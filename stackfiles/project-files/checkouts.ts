@@ -1,7 +1,7 @@
 /**
- * Reconciles a bind-mounted project folder that a deploy uploads with the files that are deployed already. Checkouts of
- * the same commit differ in the files that git ignores. So a deployed file of that kind is kept if this checkout lacks
- * it, and uploading such a file causes a warning.
+ * A deploy uploads the local folders that a stack file bind-mounts. Two git checkouts of the same commit differ in the
+ * files that git ignores, so a deploy from another checkout would delete such files. This module keeps them: it adds
+ * them to the upload if they are deployed and this checkout lacks them. It also warns when such a file is uploaded.
  * A fileset is the uploaded folder, and its manifest lists the files. `getTracking` classifies a path as `tracked` (an
  * ordinary file), `private` (an env file, or ignored by git), `left out` (not uploaded, as when `.swarmignore` lists
  * it) or `included` (named with "!" in `.swarmignore`).
@@ -35,8 +35,9 @@ interface MountedFolder extends MountContentInput {
 
 /**
  * Adds the deployed files that this checkout lacks but must not delete. The managers assemble the result from its two
- * `parts`. Changes nothing for a single file (`file` is not empty), or for a path that is missing or ignored (`listing`
- * is a string). Throws PROJECT_FILES_PILED_UP if the result exceeds the limits.
+ * `parts`: the uploaded fileset and the deployed one. Changes nothing for a single file (`file` is not empty), or for a
+ * path that is missing or ignored (`listing` is a string). Throws PROJECT_FILES_PILED_UP if the result exceeds the
+ * limits.
  */
 export async function withKeptFiles(
   { cluster, call }: ClusterAccess<'previewFileset'>,
@@ -88,8 +89,8 @@ const listAncestors = (path: string): string[] =>
   path === '' ? [] : [getParentPath(path), ...listAncestors(getParentPath(path))];
 
 /**
- * Returns the deployed entries to keep. A read-only mount holds no data: an ignored folder there that this checkout has
- * filled is build output, whose old files must be deleted.
+ * Returns the deployed entries to keep. In a read-only mount, a git-ignored folder that has files in this checkout is
+ * taken for build output, so its old files are not kept.
  */
 function selectKeptEntries(
   listing: MountListing,

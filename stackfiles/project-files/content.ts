@@ -1,9 +1,8 @@
 /**
- * Decides which local files a deploy uploads for one bind-mounted path of the project. A read-only path becomes a copy
- * for each task, and a writable path becomes a volume. A data folder (`is_data`) is a volume whose content tasks have
- * written, and which gets no files from the project. `listing` describes the local path, or is `missing` or `ignored`;
- * its `localData` is what local programs such as databases keep there. `file` is the path's name if it is a file, and
- * "" for a folder. Pure, except that a listing reads files.
+ * Decides which local files a deploy uploads for one bind-mounted path of the project (the folder of the stack file). A
+ * read-only path becomes a copy for each task, and a writable path becomes a volume. A "data folder" (`is_data`) is
+ * such a volume whose content tasks have written, and which gets no files from the project. A mount's `file` is the
+ * path's name if it is a file, and "" for a folder. Pure, except that a listing reads files.
  */
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -14,6 +13,10 @@ import type { MountListing, LocalFileset, ProjectReader } from './reader.js';
 
 export interface MountContentInput {
   path: string;
+  /**
+   * Describes the local path, or is `missing` or `ignored`. Its `localData` is what local programs, such as databases,
+   * keep there.
+   */
   listing: ReturnType<ProjectReader['list']>;
   /** The mount as the running services have it. */
   deployed: ProjectMount | undefined;
@@ -51,9 +54,9 @@ export const needsVolumeState = ({ listing, deployed }: MountContentInput): bool
 
 /**
  * Returns the content of a writable mount. A volume that started empty and that tasks have filled is a data folder, and
- * never gets local files: these would be what the same program has written during development. A local folder that
- * holds a database before its first deploy is a data folder too. `volumeState.is_seeded`: the volume has already
- * received project files.
+ * never gets local files, since those would only be data that the same program has written during development. A local
+ * folder that holds a database before its first deploy is a data folder too. `volumeState.is_seeded`: the volume has
+ * already received project files.
  */
 export function resolveVolumeContent(
   input: MountContentInput,

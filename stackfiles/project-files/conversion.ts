@@ -1,9 +1,10 @@
 /**
  * Plans `--convert-folders`, which turns bind mounts of host folders into volumes (if writable) or uploaded copies (if
  * read-only). Decides which paths are converted, and which host folder fills each new volume. Changes nothing.
- * A layout says what each mounted path of the project is: a bind mount on the hosts (`onHosts`), or a root, which is a
- * volume of its own. A root has a `key` if the stack file declares its volume with `x-folder`. A `listing` describes
- * the files of a local path. A volume that `is_data` gets no files from the project.
+ *
+ * The project is the stack file with the files in its folder. A `MountLayout` says what each mounted path of the
+ * project is: a bind mount on the hosts (`onHosts`), or a volume root (`roots`), which is a path with a volume of its
+ * own. A volume root has a `key` if the stack file declares its volume with `x-folder`.
  */
 import { posix } from 'node:path';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
@@ -151,7 +152,10 @@ function findReplicaProblem({ source, key }: VolumeRoot, { project, hosts }: Con
   );
 }
 
-/** Returns an obstacle if the folder has only sockets, pipes or devices (`special`). */
+/**
+ * Returns an obstacle if the local folder has only sockets, pipes or devices (`special`), and neither files nor a
+ * database (`localData`). A listing that is not an object means that the folder is missing or ignored.
+ */
 function findSocketProblem({ source }: VolumeRoot, { project, reader }: ConversionContext): string | undefined {
   try {
     const listing = reader.list(toProjectPath(project, source), { isWritable: true, without: [] });
@@ -185,8 +189,8 @@ function findUploadProblem(
 }
 
 /**
- * Returns the content for a volume that already has its data. The project's files are uploaded only if the path is
- * `--editable` or holds only settings. Otherwise the path is treated as if it were ignored.
+ * Returns what a deploy sends to a converted volume, which already has its data. The project's files are uploaded only
+ * if the path is `--editable` or holds only settings. Otherwise the path is treated as if .swarmignore listed it.
  */
 export function resolveConvertedContent(
   input: MountContentInput,
@@ -215,7 +219,10 @@ function holdsOnlySettingsFiles({ path, listing }: MountContentInput, file: stri
   }
 }
 
-/** Describes what the conversion does, and which folders no longer get local edits. `mounts`: by volume name. */
+/**
+ * Describes what the conversion does, and which folders no longer get local edits. `mounts` is keyed by volume name. A
+ * mount with `is_data` gets no files from the project.
+ */
 export function listConversionWarnings(
   { origins }: FolderConversionPlan,
   mounts: ReadonlyMap<string, ProjectMount>,

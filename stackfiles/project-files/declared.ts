@@ -1,8 +1,8 @@
 /**
- * Validates volumes with `x-folder`, which declares that a bind-mounted path of the project is that volume. Such a
- * volume must not hide data that is elsewhere, or promise backups that leave that data out. A root is a path of the
- * project that is a volume of its own, and has a `key` (under `volumes`) if `x-folder` declares it. `layout.onHosts`
- * has the paths that stay bind mounts, and `deployed.records` the volumes that have been written to. Pure.
+ * Validates the Compose key `x-folder`. A deploy turns writable bind mounts of local paths into volumes; such a path
+ * with its volume is a `VolumeRoot`. With `x-folder`, an entry under `volumes` declares that it is the volume of a
+ * path, and the root then has that entry's `key`. Such a volume must not hide data that is stored elsewhere, or promise
+ * backups that leave that data out. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { Project } from '../project.js';
@@ -17,7 +17,10 @@ const findOuterRoot = ({ roots }: MountLayout, root: VolumeRoot): VolumeRoot | u
     root.source,
   );
 
-/** Returns the new volumes that would hide a subfolder of an existing volume with data. */
+/**
+ * Returns the new volumes that would hide a subfolder of an existing volume with data. `deployed.records` has the
+ * volumes that tasks have written to.
+ */
 export function findShadowingRoots(
   layout: MountLayout,
   deployed: DeployedStack,
@@ -50,7 +53,10 @@ export function checkNoDataShadowed(
   }
 }
 
-/** Warns about data at or within an `x-folder` path that is not stored in that volume. */
+/**
+ * Warns about data at or within an `x-folder` path that is not stored in that volume: it is in a nested volume, or
+ * under a path that stays a bind mount (`layout.onHosts`).
+ */
 export function listUncoveredDataWarnings(project: Project, layout: MountLayout): string[] {
   const mounted = listMountedPaths(project);
   const isMounted = ({ source }: VolumeRoot): boolean =>

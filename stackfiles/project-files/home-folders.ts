@@ -1,7 +1,8 @@
 /**
- * Sets `create_host_path` on bind mounts such as `~/data`, which Compose creates if they are missing. A deploy does so
- * only if no node has the folder. Otherwise a task could get an empty folder on one node while the data is on another.
- * `holders`: the nodes that have each path. `isInDoubt`: some node has not responded, and so may have it. Pure.
+ * Sets `create_host_path` on bind mounts of home folders such as `~/data`, which Docker Compose creates if they are
+ * missing. In a cluster, that is only safe if no node has the folder. Otherwise a task could get an empty folder on one
+ * node while the data is on another. `holders` lists the nodes that have each path. `isInDoubt` means that some node
+ * has not responded, and so may have it. Pure.
  */
 import type { Project } from '../project.js';
 import type { DeployedStack, HostPathInfo } from './layout.js';
@@ -15,12 +16,14 @@ export function withCreatedHomeFolders(
   const services = Object.entries(project.services).map(([key, service]) => {
     const deployedMounts =
       specs.find(({ name }) => name === `${stack}_${key}`)?.task_template.container_spec.mounts ?? [];
-    // A service keeps the option once the folder exists, or the next deploy would restart its tasks.
+    // Whether the deployed service already has the option for this path. It keeps the option even though the folder now
+    // exists, since a changed spec would restart its tasks.
     const wasCreated = (path: string): boolean =>
       deployedMounts.some(({ source, bind_options }) => source === path && bind_options?.create_mountpoint);
     const volumes = service.volumes?.map((mount) => {
       const { source = '', bind } = mount;
-      // A colleague who deploys has another $HOME. The service must not get an empty folder in place of its data.
+      // Whether the deployed service mounts another path at this target, as when a colleague with another $HOME has
+      // deployed it. The service must then not get an empty folder in place of its data.
       const hasOtherData = deployedMounts.some((other) => other.target === mount.target && other.source !== source);
       const shouldCreate =
         project.source.homePaths.has(source) && (wasCreated(source) || (isMissing(source) && !hasOtherData));

@@ -1,7 +1,7 @@
 /**
- * Decides what each bind-mounted path of a project becomes: it stays a bind mount of a host path, or it becomes a
- * volume (a "root"). All other paths are uploaded as read-only copies. The project is the directory of the stack files.
- * A volume can claim one of its paths with the key `x-folder`. Pure.
+ * Stack files may bind-mount paths relative to their own directory (the project), although the nodes may not have those
+ * paths. This file decides what each such path becomes. It stays a bind mount of a host path, or becomes a volume (a
+ * `VolumeRoot`), or is uploaded as a read-only copy. A top-level volume can claim a path with the key `x-folder`. Pure.
  */
 import { posix } from 'node:path';
 import { formatProjectVolumeName } from '../../model/project/volume-name.js';
@@ -36,8 +36,8 @@ export interface HostPathInfo {
   /** Whether some node has not responded, and so may have one of the paths. */
   isInDoubt: boolean;
   /**
-   * Whether this machine is a node, and has the path. Its swarmd may be unable to see the path, such as from inside a
-   * container.
+   * Whether this machine is a node, and has the path. That is asked separately because this machine's swarmd may be
+   * unable to see the path, for example if it runs in a container.
    */
   isHere: (source: string) => boolean;
 }
@@ -203,8 +203,8 @@ function chooseHostPath(
       holders.get(path)?.includes(id) ?? false;
   const [deployedPath] = currentSources;
   if (deployedPath !== undefined) {
-    // Another checkout replaces the deployed path only if it is on the same hosts. A checkout on another host has none
-    // of the data.
+    // The deploy may come from another checkout of the project. Its path replaces the deployed one only if it exists on
+    // the same hosts, since a checkout on another host has none of the data.
     const dataNodes = mounted.uses.flatMap(listNodes).filter(hasPath(deployedPath));
     return (dataNodes.length > 0 ? dataNodes.every(hasPath(existingPath)) : !isInDoubt) ? existingPath : deployedPath;
   }

@@ -1,4 +1,7 @@
-/** Helpers for the paths of a project (the directory of the stack files) that its services bind-mount. Pure. */
+/**
+ * Helpers for the local files and folders that the services of a Compose project bind-mount, and that a deploy uploads.
+ * A "project path" is such a path, relative to the directory of the stack files (`project.source.folder`). Pure.
+ */
 import { posix } from 'node:path';
 import { groupBy } from '../../lib/group-by.js';
 import type { Project } from '../project.js';
@@ -46,7 +49,10 @@ export function listMountedPaths(project: Project): MountedPath[] {
     .sort((a, b) => (a.source < b.source ? -1 : 1));
 }
 
-/** Returns the keys of the volumes that claim a path of the project with `x-folder`, by that absolute path. */
+/**
+ * Returns the volumes that a stack file fills from a local folder with `x-folder`: a map from the folder's absolute
+ * path to the volume's key.
+ */
 export const getDeclaredFolders = ({ volumes }: Project): Map<string, string> =>
   new Map(
     Object.entries(volumes).flatMap(([key, { 'x-folder': source }]) => (source === undefined ? [] : [[source, key]])),

@@ -1,11 +1,13 @@
 /**
- * The interface through which a deploy reads the files of its project. Paths are relative to the project, such as
- * "./conf".
+ * The interface through which a deploy reads the local files and folders that the services of a Compose project mount,
+ * in order to upload them. Paths are relative to the project's folder, such as "./conf".
  */
 
 export interface ProjectReader {
   exists(path: string): boolean;
-  /** Also works for an ignored path. Undefined: the path is missing, or this user cannot see it. */
+  /**
+   * Also works for a path that the ignore rules exclude. Undefined: the path is missing, or this user cannot see it.
+   */
   isFile(path: string): boolean | undefined;
   /**
    * Lists a mounted file or folder. `without`: subpaths to skip, since their content is mounted from elsewhere. Throws
@@ -47,8 +49,8 @@ export interface LocalFileset {
   /** The text of the manifest, which lists the files. */
   manifest: string;
   /**
-   * Set if `pack` yields only a part of the fileset, which the managers complete with deployed files. Has the digests
-   * of both parts.
+   * Set if `pack` yields only some of the files, and the managers add the others from an earlier deploy. `packed` and
+   * `deployed` are the digests of these two parts.
    */
   parts?: { packed: string; deployed: string };
   /** Yields the archive to upload. Throws PROJECT_FILE_CHANGED. */

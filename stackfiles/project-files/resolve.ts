@@ -1,10 +1,10 @@
 /**
- * Resolves the bind mounts of project paths for a deploy, from the state of the cluster and the local files. Each path
- * stays a bind mount on the hosts, becomes a volume (a "root"), or is uploaded as a read-only copy. Changes nothing.
- * The layout records these decisions. A conversion (`--convert-folders`) copies host folders (`origins`) into new
- * volumes. A volume that `is_data` holds only what tasks have written, and gets no project files. `records` are the
- * volumes that have been written to, and `leavingHosts` the volumes declared with `x-folder` whose data is still in a
- * host path. The feature level says which features all managers support.
+ * Decides how a deploy provides the local paths that a Compose project bind-mounts, such as ./html. Uses the state of
+ * the cluster and the local files, and changes nothing. Each path stays a bind mount on the hosts, becomes a volume (a
+ * "root"), or is uploaded as a read-only copy. The "layout" records these decisions. A volume that `is_data` holds only
+ * what tasks have written, and gets no project files.
+ *
+ * The feature level says which features all managers support.
  */
 import { posix } from 'node:path';
 import { hasCode, swarmError } from '../../lib/errors.js';
@@ -104,7 +104,10 @@ interface ProjectFilesInput {
   editable?: readonly string[] | undefined;
 }
 
-/** Throws PROJECT_FOLDER_ON_HOST, and the errors of the reader and of a conversion. */
+/**
+ * Also handles bind mounts of paths in the home folder (`homePaths`), unless they are templates. Throws
+ * PROJECT_FOLDER_ON_HOST, and the errors of reading the local files and of a conversion.
+ */
 export async function resolveProjectFiles(
   access: ProjectClusterAccess,
   input: ProjectFilesInput,
@@ -143,6 +146,10 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
   };
   const currentLayout = planLayout(project, deployed, hosts);
   const measure = (path: string) => access.cluster.measureHostFolder({ path }, access.call);
+  /**
+   * A conversion (`--convert-folders`) copies host folders into new volumes. Its `origins` are these folders, by volume
+   * name.
+   */
   const conversion: FolderConversionPlan = input.convertFolders
     ? await planConversion(currentLayout, { ...input, deployed, hosts, measure })
     : { layout: currentLayout, origins: new Map(), warnings: [] };
@@ -154,6 +161,10 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
   const rootsToQuery = [...contentInputByRoot].flatMap(([root, contentInput]) =>
     needsVolumeState(contentInput) || origins.has(root.volume) ? root : [],
   );
+  /**
+   * `leavingHosts` are the volumes declared with `x-folder` whose data is still in a host path. The checks for data
+   * loss below need the state of these volumes.
+   */
   const rootsNeedingData = [...layout.leavingHosts, ...findShadowingRoots(layout, deployed)].map(({ root }) => root);
   const volumeStates = await findVolumes(access, stack, [...rootsToQuery, ...rootsNeedingData]);
   if (origins.size > 0 || layout.leavingHosts.some(({ root }) => isNewRoot(root, deployed)))
@@ -196,8 +207,8 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
   const services = Object.values(rewrite(project).services);
   const isMountedBySeveralServices = (root: VolumeRoot): boolean =>
     services.filter(({ volumes = [] }) => volumes.some(({ source }) => source === getRootKey(root))).length > 1;
-  // A bound volume keeps its tasks on one node from the start. The nodes' answer counts too, since the store may not
-  // know of data that an earlier cluster has left there.
+  // Whether the volume keeps its tasks on one node from the start (`is_bound`). The nodes' answer counts too, since the
+  // managers may not know of data that an earlier cluster has left there.
   const isBound = (root: VolumeRoot): boolean =>
     isMountedBySeveralServices(root) ||
     origins.has(root.volume) ||
@@ -241,6 +252,9 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
   };
 }
 
+/**
+ * Fetches the stack's current specs. In the result, `records` are the names of the volumes that have been written to.
+ */
 async function fetchDeployedStack({ cluster, call }: ProjectClusterAccess, stack: string): Promise<DeployedStack> {
   const [listed, { volumes }, { wanted: wantedFolderVersions, written_volumes }] = await Promise.all([
     cluster.listServices({ filters: { label: { values: [`${STACK_LABEL}=${stack}`] } } }, call),
@@ -255,6 +269,7 @@ async function fetchDeployedStack({ cluster, call }: ProjectClusterAccess, stack
   return { stack, specs, records: new Set([...volumes.map(({ name }) => name), ...written_volumes]) };
 }
 
+/** Asks which nodes have each host path (`holders`). `isInDoubt` means that the answer may be incomplete. */
 async function fetchHostPaths(
   { cluster, call }: ProjectClusterAccess,
   paths: string[],
@@ -281,8 +296,9 @@ async function findVolumes({ cluster, call }: ProjectClusterAccess, stack: strin
 }
 
 /**
- * Returns the roots that are single files, among the roots that have neither a listing nor a deployed mount. Other
- * checkouts often lack an ignored file, so the history of a removed stack is consulted too.
+ * Returns the roots that are single files rather than folders. Considers only roots that have neither a listing of
+ * local files nor a deployed mount. Other checkouts of the project often lack an ignored file, so the history of a
+ * removed stack is consulted too.
  */
 async function findSingleFiles(
   { cluster, call }: ProjectClusterAccess,

@@ -1,7 +1,7 @@
 /**
- * Rewrites the bind mounts of project paths (files and folders beside the stack file) to what the deploy has decided
- * for them, its layout: host paths (`onHosts`), volumes or uploaded read-only copies. A root is a project path that is
- * a volume of its own. Pure.
+ * Rewrites the bind mounts of project paths, which are the files and folders beside the stack file (`Project` is the
+ * parsed stack file). The deploy's `MountLayout` says what each path becomes: a host path (`onHosts`), a volume, or an
+ * uploaded read-only copy. A project path that gets a volume of its own is called a root. Pure.
  */
 import { posix } from 'node:path';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
@@ -11,7 +11,10 @@ import type { MountConfig } from '../schema/mounts.js';
 import type { MountLayout, VolumeRoot } from './layout.js';
 import { getSubpath, getDeclaredFolders, findInnermost, getProjectSource } from './paths.js';
 
-/** Returns the root's key under `volumes`. A path cannot collide with a real key, since keys contain no slash. */
+/**
+ * Returns the root's key under the stack file's `volumes`. A root that is not declared there uses its path, which
+ * cannot collide with a real key, since keys contain no slash.
+ */
 export const getRootKey = ({ key, source }: Pick<VolumeRoot, 'key' | 'source'>): string => key ?? source;
 
 /**

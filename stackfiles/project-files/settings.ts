@@ -1,7 +1,8 @@
 /**
- * Guesses whether a host folder that becomes a volume holds only settings or also data, since nothing records who wrote
- * its files. If that is unclear, the folder counts as data, because settings belong to the project: a deploy from
- * another checkout would replace or delete them. Pure.
+ * A deploy turns a bind-mounted folder beside the stack file into a volume. This file guesses whether such a folder
+ * holds only settings or also data, since nothing records who wrote its files. Settings are managed by deploys: a
+ * deploy from another checkout would replace or delete them. So if the guess is unclear, the folder counts as data.
+ * Pure.
  */
 import { isPlaceholderFile, parseManifest } from '../../model/project/manifest.js';
 import type { MountListing } from './reader.js';
@@ -16,8 +17,8 @@ const GENERATED_FILE = /(\.(pem|key|crt|log|pid)|\/acme\.json)$/i;
 const STATE_FILE = /\.(json|csv|db|dat)$/i;
 
 /**
- * `listing` describes the path: `file` is empty for a folder, and `localData` is what programs such as databases keep
- * there. Throws the errors of `listing.read`.
+ * `listing` describes what is at `path`. Its `file` is empty if that is a folder and not a single file, and its
+ * `localData` lists what programs such as databases keep there. Throws the errors of `listing.read`.
  */
 export function holdsOnlySettings(path: string, listing: MountListing): boolean {
   if (!listing.hasFiles || listing.localData.length > 0) return false;

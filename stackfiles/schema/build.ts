@@ -1,7 +1,7 @@
 /**
- * The schema of a service's key `build` (Compose Specification, "Build"). A reader turns a YAML node into a value, or
- * reports a problem and returns undefined. Its `form` and the texts of the fields go into the documentation and the
- * JSON schema.
+ * The schema of a service's key `build` (Compose Specification, "Build"). It is made of readers: functions that turn a
+ * YAML node into a value, or report a problem and return undefined. A reader's `form` describes the syntax that it
+ * accepts. The forms and the fields' descriptions go into the documentation and the JSON schema.
  */
 import { resolve } from 'node:path';
 import { toPlainValue, type StackNode } from '../yaml/parse.js';
@@ -136,7 +136,7 @@ const buildKeys = record({
   sbom: attestation,
 });
 
-/** All local paths in it are absolute. */
+/** A validated `build` section. All its local paths are absolute. */
 export type BuildConfig = NonNullable<ReturnType<typeof buildKeys>> & { context: string };
 
 /**

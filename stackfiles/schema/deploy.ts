@@ -212,7 +212,7 @@ const autoscale: ValueReader<{ min: number; max: number; cpu: number }> = define
 );
 
 const quorumForm = either(scalar('name'), scalar(['false'], { booleans: true }));
-/** Reads `x-quorum`: the name of a group of services that form one clustered store, or false. */
+/** Reads `x-quorum`: the name of a group of services that form one replicated database, such as etcd, or false. */
 const quorum = defineReader<string | false>(quorumForm, (node, context) => {
   const isFlag = node.kind === 'scalar' && typeof node.value === 'boolean';
   const value = isFlag ? String(node.value) : text(node, context);

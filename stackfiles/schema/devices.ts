@@ -1,7 +1,7 @@
 /**
- * Devices of a service: devices of the node by path, and devices that a driver provides (such as GPUs). A reader turns
- * a YAML node of a stack file into a value, or reports a problem and returns undefined. Its `form` describes the
- * accepted syntax.
+ * The schema of a service's devices in a stack file: devices of the node by path, and devices that a driver provides
+ * (such as GPUs). A `ValueReader` turns a YAML node into a value, or reports a problem and returns undefined. Its
+ * `form` describes the accepted syntax. `record`, `field`, `list` and `text` build such readers.
  */
 import { either, scalar, keywords } from './form.js';
 import {
@@ -51,7 +51,10 @@ const deviceKeys = record({
   permissions: field(text, 'Any of `r` (read), `w` (write) and `m` (create). Default: `rwm`.'),
 });
 
-/** Returns the short form, which can express everything that the long form can. */
+/**
+ * Reads a device in either form, and returns the short form (a string), which can express everything that the long form
+ * can.
+ */
 export const device: ValueReader<string> = defineReader(
   either(scalar('`SOURCE[:TARGET[:PERMISSIONS]]`'), deviceKeys.form),
   (node, context) => {

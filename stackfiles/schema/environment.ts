@@ -1,8 +1,8 @@
 /**
  * Resolves a service's variables and labels from `env_file`, `label_file` and the environment of the user who deploys.
- * An env file can also be imported into the cluster, whose stored variables then replace or override it. The services
- * then get placeholders, which nodes fill in. The readers here turn YAML nodes into values, and their `form` describes
- * the accepted syntax.
+ * An env file can also be imported into the cluster. The variables that the cluster then stores (`context.stored`)
+ * replace or override the file, and the services get placeholders, which the cluster's nodes fill in. A `ValueReader`
+ * turns a YAML node (`StackNode`) into a value, and its `form` describes the accepted syntax.
  */
 import { listPlaceholderNames } from '../../model/variables/placeholders.js';
 import { parseDotenv } from '../variables/dotenv.js';
@@ -109,7 +109,7 @@ interface EnvFileScope {
   own: Environment;
   /** Variables of earlier env files. */
   earlier: Map<string, string>;
-  /** Collects, by key, the names of the unset variables that its value refers to. */
+  /** For each variable of the env file whose value refers to unset variables: the names of those. */
   unset: Map<string, string>;
 }
 

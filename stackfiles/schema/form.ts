@@ -1,7 +1,7 @@
 /**
- * A form is the schema of a YAML value, as data: it describes what a reader (read.ts) accepts. `npm run docs` generates
- * the reference of keys and the JSON Schema from the forms. A form may allow more than its reader, which does the
- * actual validation, but never less.
+ * Describes the schema of the values in a stack file as data; such a description is called a form. `npm run docs`
+ * generates the reference of keys and the JSON Schema from the forms. The actual validation is done by parser functions
+ * (read.ts). A form may allow more than its parser, but never less.
  */
 
 export type ValueForm =

@@ -1,7 +1,8 @@
 /**
- * Volumes and tmpfs mounts of a service, in short and long syntax. A reader turns a YAML node of a stack file into a
- * value, or reports a problem and returns undefined. Its `form` describes the accepted syntax. False and empty values
- * count as unset, except within `withZero`.
+ * The stack file schema for a service's volumes and tmpfs mounts, in short and long syntax. The schema is built from
+ * parsers (`ValueReader`). Each turns a YAML node into a value, or reports a problem and returns undefined, and its
+ * `form` describes the accepted syntax for the manual. False and empty values count as unset, unless the parser is
+ * wrapped in `withZero`.
  */
 import { isAbsolute, resolve } from 'node:path';
 import { bytes } from './deploy.js';

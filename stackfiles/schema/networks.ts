@@ -1,7 +1,8 @@
 /**
- * Networks: their definitions at the top level of a stack file, and how services join them. A reader turns a YAML node
- * into a value, or reports a problem and returns undefined. Its `form` describes the accepted syntax, and each `field`
- * has its text for the documentation.
+ * The schema of networks in a stack file: their definitions at the top level, and how services join them. It is built
+ * from "readers" (parsers), such as `text`, `flag` (a boolean) and `record` (a map with known keys). A reader turns a
+ * YAML node into a value, or reports a problem and returns undefined. Its `form` describes the accepted syntax, and
+ * each `field` has its text for the documentation.
  */
 import { isEngineNetwork } from '../engine-networks.js';
 import { externalOption } from './external.js';
@@ -85,8 +86,8 @@ export const network: ValueReader<NetworkConfig> = defineReader(either(networkKe
 });
 
 /**
- * Reads a key that would apply to a single container, and warns that it has no effect. Docker reads the addresses, but
- * does not use them either.
+ * Reads a key that only makes sense for a single container, such as a fixed address, and warns that it has no effect.
+ * Docker Swarm also accepts these addresses without using them.
  */
 function ignoredWithWarning<T>(reason: string, reader: ValueReader<T>): FieldReader<T> {
   const warningReader = defineReader(reader.form, (node, context) => {

@@ -1,7 +1,7 @@
 /**
- * Published ports of a service, in short and long syntax. A reader turns a YAML node of a stack file into a value, or
- * reports a problem and returns undefined. Its `form` describes the accepted syntax. A 0 counts as unset, except within
- * `withZero`.
+ * Parses the published ports of a service in a stack file, in short and long syntax. A `ValueReader` turns a YAML node
+ * of a stack file into a value, or reports a problem and returns undefined. Its `form` describes the accepted syntax. A
+ * 0 counts as unset, except within `withZero`.
  */
 import { formatNumberLikeGo } from '../yaml/plain-scalar.js';
 import type { StackNode } from '../yaml/parse.js';

@@ -9,8 +9,8 @@ const QUOTED = /\\[^\n]|"(?:\\.|[^"\\])*"|'[^']*'/gs;
 const SHELL_SYNTAX = /[;&|<>]|\n\s*\S/;
 
 /**
- * Reads like `command`, but refuses shell syntax: no shell runs the command, so `migrate && seed` would succeed without
- * seeding.
+ * Parses the YAML value in the same way as a service's `command`, but refuses shell syntax: no shell runs the command,
+ * so `migrate && seed` would succeed without seeding.
  */
 export const preDeploy: ValueReader<string[]> = defineReader(command.form, (node, context) => {
   if (node.kind === 'map') return reportWrongType(node, context, 'a command, as text or a list');

@@ -1,7 +1,8 @@
 /**
- * Parser combinators from which the schema of stack files is built. A reader validates a YAML node, and returns its
- * value in normal form. For an invalid value, it reports a problem with its position and returns undefined, so that the
- * rest is still read. Each reader also has a `form`, which describes what it accepts for the generated docs (form.ts).
+ * Parser combinators from which the schema of stack files is built. A "reader" is a function that validates a YAML
+ * node, and returns its value in normal form. For an invalid value, it reports a problem with its position and returns
+ * undefined, so that the rest is still read. Each reader also has a `form`, which describes what it accepts for the
+ * generated docs (form.ts).
  */
 import { isAbsolute, join } from 'node:path';
 import { findNearestWords, suggestWord } from '../../lib/suggestion.js';
@@ -21,21 +22,24 @@ export interface ReadContext {
   fileExists(path: string): boolean;
   /** Keeps variables as they are written. */
   skipInterpolation: boolean;
-  /** The files were uploaded, and so have no folder that a node could share. */
+  /** The stack files were uploaded, and so have no folder that a cluster node could mount. */
   isUploaded: boolean;
-  /** The files are on a machine that is not a node. */
+  /** The stack files are on a machine that is not a cluster node. */
   isRemote: boolean;
-  /** Collects the sources of the bind mounts that refer to a path of the project. */
+  /** Collects the sources of the bind mounts that refer to files or folders beside the stack files. */
   projectPaths: Set<string>;
   /** Collects the sources of the short-form bind mounts that begin with `~`. */
   homePaths: Set<string>;
   /** Positions of list items that are checked after everything is read. */
   itemPositions: WeakMap<object, SourcePosition>;
-  /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
+  /**
+   * The values of the variables that provide the content of secrets and configs, by the YAML path of the key that names
+   * the variable.
+   */
   variables: Map<string, string | undefined>;
   /** The variables that the cluster stores for the stack. */
   stored: StoredVariables;
-  /** The env files that each service has used, by the service's node. */
+  /** The env files that each service has used, by the service's YAML node. */
   envFiles: WeakMap<StackNode, EnvFileUse[]>;
   /** Seccomp profiles, by absolute path. */
   seccompProfiles: Map<string, string>;
@@ -70,7 +74,8 @@ export function toAbsolutePath(path: string, { origin }: StackNode, { skipInterp
 }
 
 /**
- * Like `toAbsolutePath`, for a path that a node mounts. `isUploadedByDeploy`: a deploy uploads the files at that path.
+ * Like `toAbsolutePath`, for a path that a cluster node mounts. `isUploadedByDeploy`: a deploy uploads the files at
+ * that path.
  */
 export function toMountPath(
   path: string,

@@ -1,7 +1,7 @@
 /**
  * The key `x-route`: the HTTP routes of a service. Whether the routes fit their service and each other is checked later
- * (check/routes.ts). A reader turns a YAML node into a value, or reports a problem and returns undefined. Its `form`
- * describes the accepted syntax.
+ * (check/routes.ts). `defineReader` makes a parser ("reader"), which turns a YAML node into a value, or reports a
+ * problem and returns undefined. Its `form` describes the accepted syntax.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { PROTOCOLS, TLS_MODES } from '../../model/route/check.js';
@@ -71,7 +71,8 @@ const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');
 
 /**
  * Reads one route. The keys that restrict access (`GUARD_KEYS`: allow, users, rate) must not be empty, since an unset
- * variable would then leave the route open.
+ * variable would then leave the route open. With `skipInterpolation`, values still contain `${…}`, so they cannot be
+ * validated.
  */
 const route = defineLocatedReader<RouteDefinition>(either(shortForm, routeKeys.form), (node, context) => {
   const validate = (read: () => RouteDefinition, displayText?: string): RouteDefinition | undefined => {

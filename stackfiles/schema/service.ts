@@ -1,8 +1,9 @@
 /**
- * The keys of a service with their readers, which check and normalize a file in a single pass. A reader turns a YAML
- * node into a value, and its `form` describes the accepted syntax. Zero, false and empty values count as unset, except
- * within `withZero`. A `grant` mounts a secret or config. The keys are in the order in which `stack config` prints
- * them: first Docker's own (Compose file version 3.13), then those that only the Compose Specification has.
+ * The schema of a service in a stack (Compose) file: each key with its reader, which checks and normalizes the value in
+ * a single pass. A reader turns a YAML node into a value, and its `form` describes the accepted syntax. Zero, false and
+ * empty values count as unset, except within `withZero`. A `grant` mounts a secret or config. The keys are in the order
+ * in which `stack config` prints them: first Docker's own (Compose file version 3.13), then those that only the Compose
+ * Specification has.
  */
 import { build } from './build.js';
 import {
@@ -67,9 +68,9 @@ import { extendsField } from './reuse.js';
 import { volumesFrom } from './volumes-from.js';
 
 /**
- * Keys without effect in a stack: those of docker/cli's UnsupportedProperties that have no effect here either, and
- * those of the Compose Specification that are only for `docker compose`. Docker's list also has `restart`, but both
- * Docker and swarm-ts apply that key. stackfiles/load.ts warns when it is really ignored.
+ * Keys that have no effect in a stack. They come from docker/cli's UnsupportedProperties, and from the keys of the
+ * Compose Specification that are only for `docker compose`. Docker's list also has `restart`, which is left out here
+ * because both Docker and swarm-ts do apply it.
  */
 export const ignoredKeys = ['attach', 'develop', 'external_links', 'mac_address'] as const;
 
@@ -107,7 +108,7 @@ const RESTART_PATTERN = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
 const restartText = textAs('no, always, unless-stopped or on-failure[:COUNT]', (value) =>
   RESTART_PATTERN.test(value) ? value : undefined,
 );
-/** Tools for YAML 1.1 rewrite an unquoted `no` as `false`. */
+/** Also accepts `false`, because tools for YAML 1.1 rewrite an unquoted `no` as `false`. */
 const restart: ValueReader<string> = defineReader(
   scalar(['no', 'always', 'unless-stopped', 'on-failure', 'on-failure:3'], {
     pattern: RESTART_PATTERN,

@@ -90,7 +90,7 @@ export function parseVolume(spec: string): ParsedVolume | { error: string } {
   if (target === undefined) return { type: 'volume', target: first };
   const volume: ParsedVolume = { type: /^[./~]/.test(first) ? 'bind' : 'volume', source: first, target };
   // Some published Compose files have "roz" instead of "ro,z". Docker ignores that option, which leaves the mount
-  // writable.
+  // writable. We read it as it was meant.
   const optionList = options.replace(/^(r[ow])([zZ])$/, '$1,$2');
   for (const option of optionList === '' ? [] : optionList.split(',')) {
     const propagation = propagations.find((known) => known === option);

@@ -1,8 +1,9 @@
 /**
- * The top-level key `x-backup`: the backup policy of the whole stack. `to` names the backup target (the storage), and a
- * backup set is one backup of the whole stack. Files also use that name for a YAML template of their volumes' policies,
- * or for purposes of their own. Such values stay extension fields, with a warning wherever the user may expect backups
- * from them.
+ * The schema of the top-level key `x-backup`: the backup policy of the whole stack. `to` names the backup target (the
+ * storage), and a backup set is one backup of the whole stack.
+ *
+ * Some stack files use `x-backup` for something else, such as a YAML template for their volumes' policies. Such a value
+ * is treated like any unknown `x-` key, with a warning if the user may expect backups from it.
  */
 import { findNearestWords } from '../../lib/suggestion.js';
 import type { StackNode } from '../yaml/parse.js';

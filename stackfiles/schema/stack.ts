@@ -36,7 +36,10 @@ import { isStackPolicy, stackBackup, stackBackupField, type StackBackupConfig } 
 import { checkStrayPolicies } from './stray-policies.js';
 import { backup, onLoss } from './volume-policy.js';
 
-/** Reads `x-folder`. The argument `true` says that a deploy uploads this path, so the nodes need not have it. */
+/**
+ * Reads a volume's `x-folder`: a folder beside the stack file, whose files the volume holds. The argument `true` says
+ * that a deploy uploads this path, so the nodes need not have it.
+ */
 const projectFolder: ValueReader<string> = defineReader(text.form, (node, context) => {
   const path = text(node, context);
   if (path === undefined) return undefined;
@@ -137,8 +140,9 @@ function mapOfNamed<T>(value: ValueReader<T>): ValueReader<Record<string, T>> {
 }
 
 /**
- * Values that a service inherits with `extends` have the YAML path of the extended service. So an invalid `image` or
- * `build` is also recorded under the service's own path.
+ * Reads the services. A value that a service inherits with `extends` has the YAML path of the extended service, so its
+ * problem is recorded there. An invalid `image` or `build` is also recorded under the inheriting service, so that later
+ * checks do not report it as missing.
  */
 const services: ValueReader<Record<string, ServiceConfig>> = defineReader(namedForm(service.form), (node, context) => {
   const parsed = mapOfNamed(service)(node, context);
@@ -181,7 +185,10 @@ const topLevelKeys = extensible(fields);
 
 export const stackFileForm = withFields(topLevelKeys.form, { include: includeField, 'x-backup': stackBackupField });
 
-/** Reads a whole stack file. Also reports volume policy keys such as `x-backup` that are misplaced ("stray"). */
+/**
+ * Reads a whole stack file. Also reports services, and volume keys such as `x-backup`, that are in the wrong place
+ * ("stray").
+ */
 export const stackFile: ReadFunction<NonNullable<ReturnType<typeof topLevelKeys>> & { backup?: StackBackupConfig }> = (
   node,
   context,

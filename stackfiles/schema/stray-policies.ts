@@ -1,7 +1,7 @@
 /**
  * Finds the volume policy keys `x-on-loss`, `x-backup`, `x-shared` and `x-standby` where they are misplaced or
- * misspelled. Other unknown "x-" keys are ignored, but here the user would rely on protection that does not exist.
- * Files may use these names for their own purposes too, so only values that look like a policy count.
+ * misspelled. Other unknown "x-" keys are ignored, but if these were, the user would rely on backups or failover that
+ * do not exist. Files may use these names for their own purposes too, so only values that look like a policy count.
  */
 import { findNearestWords } from '../../lib/suggestion.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
@@ -46,7 +46,7 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
 
 /**
  * Returns why a top-level key has no effect. `keysUsedByVolumes`: the policy keys that volumes have, for which the top
- * level may hold a YAML template.
+ * level may define a YAML anchor.
  */
 function explainIgnoredTopLevelKey(
   { key, value }: MapEntry,

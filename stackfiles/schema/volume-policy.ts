@@ -1,8 +1,10 @@
 /**
- * The keys `x-on-loss` (what a task does if the node with its data is lost) and `x-backup` of a volume. A target is a
- * storage for backups, and a backup set is one backup of the whole stack. A reader turns a YAML node into a value, or
- * reports a problem and returns undefined. Its `form` describes the accepted syntax. Zero, false and empty values count
- * as unset, except within `withZero`.
+ * The stack file schema for a volume's keys `x-on-loss` (what a task does if the node with its data is lost) and
+ * `x-backup`. A target is a storage for backups, and a backup set is one backup of the whole stack.
+ *
+ * The schema is built from parsers (`ValueReader`). Each turns a YAML node into a value, or reports a problem and
+ * returns undefined, and its `form` describes the accepted syntax. Zero, false and empty values count as unset, unless
+ * the parser is wrapped in `withZero`.
  */
 import type { BackupMethodName } from '../../model/volume/methods/method.js';
 import {
@@ -126,8 +128,8 @@ const backupKeys = record({
 export type BackupConfig = NonNullable<ReturnType<typeof backupKeys>>;
 
 /**
- * Reads `x-backup`. Each backup method needs certain commands, and cannot use the keys of another method (their
- * `owner`).
+ * Reads `x-backup`, where `false` turns the volume's backups off. Each backup method needs certain commands, and
+ * rejects the keys that belong to another method (`owner`).
  */
 export const backup: ValueReader<BackupConfig | false> = withZero(
   defineReader(either(backupKeys.form, { ...flagForm, shown: ['false'] }), (node, context) => {

@@ -1,4 +1,7 @@
-/** `volumes_from`: the services whose mounts a service inherits. */
+/**
+ * The schema of the stack file key `volumes_from`: the services whose mounts a service inherits. A `ValueReader` turns
+ * a YAML node into a value, or reports a problem and returns undefined.
+ */
 import { scalar } from './form.js';
 import { defineReader, distinct, reportInvalid, list, text, type ValueReader } from './read.js';
 
@@ -13,6 +16,7 @@ export function parseVolumeSource(value: string): VolumeSource | undefined {
   return service === undefined ? undefined : { service, isReadOnly: mode === 'ro' };
 }
 
+/** With `skipInterpolation`, the text may still contain `${VARIABLE}`, so it is not validated. */
 const source: ValueReader<string> = defineReader(scalar('`SERVICE[:ro]`'), (node, context) => {
   const value = text(node, context);
   if (value === undefined || context.skipInterpolation) return value;

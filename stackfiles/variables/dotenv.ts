@@ -83,7 +83,10 @@ export function parseDotenv(
   return file;
 }
 
-/** Returns, by name, the variables whose values depend on other variables, directly or through earlier lines. */
+/**
+ * Finds the variables whose values depend on other variables, directly or through earlier lines. Returns, for each by
+ * name, its line and the variables that it depends on (`sources`).
+ */
 export function findDerivations(
   text: string,
   earlier: ReadonlyMap<string, string>,

@@ -17,15 +17,15 @@ export interface EnvFileError {
 
 /** How one item of a service's `env_file` was resolved. */
 export interface EnvFileUse {
-  /** The file's path in the project. */
+  /** The file's path, relative to the project folder. */
   file: string;
   /** The keys whose values were read from this machine. */
   localKeys: string[];
   /** For each key whose value refers to unset variables: their names. */
   unset: Map<string, string>;
   /**
-   * Set if the local file was not read. `file`: the cluster's stored variables replace it. `optional file`: it is
-   * optional and missing.
+   * Why the local file was not read, or undefined if it was. `file`: the variables that the cluster stores for the
+   * stack replace it. `optional file`: it is optional and missing.
    */
   gap: 'file' | 'optional file' | undefined;
 }

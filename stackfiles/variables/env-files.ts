@@ -11,8 +11,9 @@ const LINES_LISTED_MAX = 5;
 
 /**
  * Returns `base` with the variables of the files. A variable of `base` takes precedence over the files, and a later
- * file over an earlier one. A mistake in these files stops a stack only if the stack refers to that variable. Returns
- * `base` itself if the files add nothing. Throws FILE_UNREADABLE for a file that cannot be read to its end.
+ * file over an earlier one. A mistake in a variable's line is recorded in `diagnostics`, and is an error only if a
+ * stack file refers to that variable. Returns `base` itself if the files add nothing. Throws FILE_UNREADABLE for a file
+ * that cannot be read to its end.
  */
 export function addEnvFiles(base: VariableScope, files: readonly StackFile[], warnings: Set<string>): VariableScope {
   const values = new Map<string, string>();

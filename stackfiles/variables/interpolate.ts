@@ -126,7 +126,8 @@ class TemplateExpander {
   #expandOperator(dollar: number, name: string, operator: string, from: number): { value: string; end: number } {
     const value = this.#findValue(dollar, name);
     const isSet = value !== undefined && !(operator.startsWith(':') && value === '');
-    // As in a shell, an unused word causes no warnings about its variables, and does not require them.
+    // As in a shell, the word after the operator may go unused. Its variables then cause no warnings and are not
+    // required, so they get the dummy value 'set' below.
     const isWordUsed = operator.endsWith('+') ? isSet : !isSet;
     const depth = this.#depth + 1;
     if (depth > limits.interpolation_depth_max) {

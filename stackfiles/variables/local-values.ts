@@ -10,9 +10,9 @@ import { findDerivations, parseDotenv } from './dotenv.js';
 import { parseEnvFile } from './env-file.js';
 
 /**
- * A local value of a stored variable. `readings` has up to two values, since an env file may have been imported with or
- * without --raw. `origin` is one of:
- * - `login`: a standard variable of the shell, which the user may not mean for the stack.
+ * A local value of a stored variable. `readings` has up to two interpretations of the value, since an env file may have
+ * been imported with or without --raw, which keeps quotes and "$" literally. `origin` is one of:
+ * - `login`: a standard variable of the shell, such as USER, which the user may not mean for the stack.
  * - `shell`: any other variable of the shell. `dependents` are the stored variables in use that an import has computed
  *   from it.
  * - `derived`: a line of an imported file computes the value from the shell variables `sources`.
@@ -112,7 +112,10 @@ export function findLocalValues(input: LocalValueInput, project: Project): Local
   ];
 }
 
-/** A deploy does not need an imported file, so it may be unreadable. */
+/**
+ * Returns the file's text, or "" if it is missing or unreadable. That is no error, since a deploy does not need a file
+ * that has been imported.
+ */
 function readIfPresent({ readFile, fileExists }: LocalValueInput, path: string): string {
   try {
     return fileExists?.(path) ? readFile(path) : '';
@@ -122,7 +125,8 @@ function readIfPresent({ readFile, fileExists }: LocalValueInput, path: string):
 }
 
 /**
- * `ofShell`: the line's possible values, if the shell changes them. `ofFile`: its possible values without the shell.
+ * Parses an env file. For each key, `ofFile` has its possible values without the shell's variables, and `ofShell` those
+ * with them, if they differ.
  */
 function readEnvFileValues(text: string, env: Environment): { key: string; ofShell?: string[]; ofFile?: string[] }[] {
   const entries = Object.entries(env).map(([name, value = '']) => [name, value] as const);

@@ -1,8 +1,11 @@
 /**
- * The variables that the cluster stores for a stack, as its files see them. Each value is a placeholder, which nodes
- * fill in when they start a task. A plain variable can also be read here, and is inlined where nodes fill in nothing. A
- * sealed variable is secret, so it is an error in such places. A variable's `shape` tells, without revealing the value,
- * whether it is `empty`, one `word` or several `words`.
+ * Lets stack files use the variables that the cluster stores for their stack. A reference to such a variable becomes a
+ * placeholder, which a node replaces with the value when it starts a task. Nodes do that only in some settings, such as
+ * the environment and the command.
+ *
+ * In other settings, the value must be inlined now. That works for a plain variable, whose value the client can read. A
+ * sealed variable is secret, so it is an error there. A variable's `shape` tells, without revealing the value, whether
+ * it is `empty`, one `word` or several `words`.
  */
 import { relative, resolve } from 'node:path';
 import { splitVariableName } from '../../model/variables/names.js';
@@ -59,7 +62,7 @@ export class StoredVariables {
     return listPlaceholderNames(text).flatMap((name) => this.get(name) ?? []);
   }
 
-  /** Returns an env file's path relative to the project, which is the same in all checkouts. */
+  /** Returns an env file's path relative to the folder of the stack files, which is the same in all checkouts. */
   toProjectFile(path: string): string {
     return relative(this.#folder, resolve(this.#folder, path));
   }
@@ -93,7 +96,10 @@ export class StoredVariables {
    */
   inlineAt(keys: KeyPath, text: string): string {
     if (!isFilledByNodes(keys, text)) return this.withPlainValues(text);
-    /** A path of three keys, such as services.web.command, is a command that is written as one string. */
+    /**
+     * A path of three keys, such as services.web.command, is a command that is written as one string. It is split into
+     * arguments before it reaches a node, so a value with several words must be inlined now.
+     */
     const isSplitIntoWords = keys.length === 3;
     return this.withPlainValues(text, ({ shape }) => isSplitIntoWords && shape === 'words');
   }
@@ -117,6 +123,8 @@ export class StoredVariables {
 
   /**
    * Reports each value of the tree that has a sealed variable where nodes do not fill it in, and marks it as refused.
+   * Skips keys without effect: top-level `x-` keys except `x-backup`, and `build` unless images are built (`toBuild`).
+   * Also skips the `content` of secrets and configs, where sealed variables are allowed.
    */
   checkSealedUses<Node extends StackNode>(
     node: Node,

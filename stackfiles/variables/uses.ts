@@ -1,7 +1,11 @@
 /**
- * Records where the merged files of a stack use variables, since the interpolated values no longer show it. A gap is a
- * use of a missing variable or env file; deploys check the gaps, so that no running value is lost. A service's recipe
- * has the templates of its environment, so that a variable that the cluster stores can later change without the files.
+ * Records where a stack's files use variables, since that cannot be seen after interpolation. It records two things.
+ *
+ * A "gap" is a use of a variable or env file that is missing. A deploy checks the gaps, so that it does not
+ * accidentally drop a value that a running service has.
+ *
+ * A service's "recipe" has its environment before interpolation. When a variable that the cluster stores changes later,
+ * the environment is recomputed from the recipe, without the stack files.
  */
 import type { EnvironmentRecipe } from '../../proto/gen/swarm/v1/EnvironmentRecipe.js';
 import { getVariable } from '../origin.js';
@@ -75,8 +79,8 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
 }
 
 /**
- * Returns undefined if no stored variable could change the environment. `local_variables` and `local_keys`: what this
- * deploy takes from its own machine.
+ * Returns undefined if no stored variable could change the environment. `local_variables` and `local_keys` list the
+ * values that come from the deploying user's machine instead of the cluster.
  */
 function buildRecipe(
   environment: StackNode | undefined,

@@ -1,4 +1,7 @@
-/** The entry point of the web UI in the browser. The call `picture` streams the cluster summary that all views read. */
+/**
+ * The entry point of the web UI in the browser. It connects to the server, starts the clock that keeps displayed times
+ * current, and subscribes to the server call `picture`. That call streams the cluster summary, which all views read.
+ */
 import './style/tokens.css';
 import './style/base.css';
 import { render } from 'preact';

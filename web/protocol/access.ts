@@ -1,4 +1,7 @@
-/** The data of the Access view, which lists who may use the web UI. */
+/**
+ * The data of the Access view, which lists who may use the web UI. The web UI is served either by `swarm ui` on a
+ * user's own machine, or by the managers for a whole team.
+ */
 import type { CallSignature, EmptyRequest, Role } from './messages.js';
 
 /** A user who is signed in, or who has an unused sign-in link or a client certificate. */

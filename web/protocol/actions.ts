@@ -32,13 +32,14 @@ export type WebUiAction =
   /** Restores the last good backup of a volume whose data is lost. */
   | { kind: 'restore-volume'; volume: string; node: string }
   /**
-   * Makes a backup set, which is a backup of a whole stack. `accept`: count it as good, however much the data has
-   * shrunk.
+   * Makes a backup set, which is a backup of a whole stack. A backup whose data has shrunk a lot is normally treated as
+   * suspect. With `accept`, it counts as good anyway.
    */
   | { kind: 'back-up-stack'; stack: string; accept: boolean }
   | {
       kind: 'restore-stack';
       stack: string;
+      /** The backup set to restore: its id, the cluster that made it, and the backup target that stores it. */
       set: { id: string; cluster: string; target: string };
       mode: 'in-place' | 'copy' | 'test';
       /** The name of the new stack. Used only in the mode `copy`. */

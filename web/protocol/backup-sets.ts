@@ -1,6 +1,6 @@
 /**
- * The web UI's data about backup sets. A backup set is a backup of a whole stack at one moment. It is stored in a
- * backup target, such as an S3 bucket, and can be restored in place, as a copy under another name, or as a temporary
+ * The web UI's data about backup sets. A backup set is a backup of a whole stack at one point in time. It is stored in
+ * a backup target, such as an S3 bucket, and can be restored in place, as a copy under another name, or as a temporary
  * copy for a test.
  */
 import type { BackupSet, StackOperation } from '../../proto/types.js';
@@ -15,7 +15,10 @@ export interface ProtectedStack {
   name: string;
   policy: { target: string; schedule: string; nextAt: string; keep: string; testSchedule: string; excluded: string[] };
   lastGood: { id: string; time: string; bytes: number } | null;
-  /** The time of the last set, if that set is suspect: its data has shrunk so much that it does not count as good. */
+  /**
+   * The time of the last backup if it is "suspect", or else "". A suspect backup's data has shrunk so much that it does
+   * not count as good.
+   */
   suspectAt: string;
   testedAt: string;
   hasFailedTest: boolean;

@@ -20,7 +20,7 @@ export interface LogQuery {
   /** An RE2 regular expression. "" matches every line. */
   pattern: string;
   ignoresCase: boolean;
-  /** The range, as positions. `until` is exclusive. "" means no bound. */
+  /** The time range, as `LogEntryPosition`s. `until` is exclusive. "" means no bound. */
   since: string;
   until: string;
 }
@@ -30,7 +30,7 @@ export const isSearch = ({ of, pattern }: LogQuery): boolean => pattern !== '' |
 
 /**
  * Identifies an entry. It begins with a UTC time with nine fractional digits, and positions sort as text. An entry has
- * the same position on every read, so readers use positions to resume and to drop duplicates.
+ * the same position on every read, so clients use positions to resume and to drop duplicates.
  */
 export type LogEntryPosition = string;
 
@@ -99,7 +99,8 @@ export interface LogSubject {
   stack: string;
   isRemoved: boolean;
   /**
-   * Whether there is a request log. `none`: the source has no routes. `off`: it has routes, but none logs its requests.
+   * Whether there is a request log. `none`: the source has no HTTP routes. `off`: it has routes, but none logs its
+   * requests.
    */
   requests: 'none' | 'off' | 'on';
   /** The equivalent `swarm` command. */
@@ -126,7 +127,7 @@ export interface LogFollowRequest {
   query: LogQuery;
   /** Null: the beginning of the log. */
   from: LogEntryPosition | null;
-  /** For each task, the position of the last line that the tab already has. */
+  /** For each task, the position of the last line that the browser tab already has. */
   known: Pick<LogLine, 'task' | 'at'>[];
   /** The last `searchedAt` that the tab has received. */
   searchedAt: Millis;

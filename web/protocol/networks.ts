@@ -1,4 +1,4 @@
-/** The data of the network views. */
+/** The types of the data that the web UI's server sends to the browser for the views of networks. */
 import type { NetworkMember } from '../../proto/gen/swarm/v1/NetworkMember.js';
 import type { CallSignature, EmptyRequest } from './messages.js';
 

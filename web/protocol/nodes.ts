@@ -1,4 +1,4 @@
-/** The data about nodes that the cluster summary (picture.ts) does not contain. */
+/** The web UI's calls for details about nodes: the data that the cluster summary (picture.ts) does not contain. */
 import type { CallSignature, EmptyRequest } from './messages.js';
 
 export interface ResourceUtilization {
@@ -30,7 +30,7 @@ export interface NodeDetails {
   engineLabels: Record<string, string>;
   /** When the node's certificate expires. */
   certificateEnd: string;
-  /** The privileges that tasks may use on this node beyond a plain container (`swarmd --allow`). */
+  /** The extra privileges that tasks may use on this node beyond a plain container (`swarmd --allow`). */
   allowed: string[];
   /** The requirements that the host does not meet, as `swarm check` reports them there. */
   shortcomings: string[];

@@ -1,6 +1,6 @@
 /**
  * The web UI's data about HTTP routes, and about the reverse proxy on each node that serves them. A route sends the
- * requests for a host name and a path to a service, or redirects them.
+ * requests for a host name and a URL path to a service, or redirects them.
  */
 import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
@@ -15,7 +15,7 @@ export interface RouteSummary {
   target: RouteTaskTarget | RouteRedirectTarget;
   /** Null if the route is served only over plain HTTP. */
   certificate: RouteCertificateSummary | null;
-  /** The route's rules, written as options of the short syntax, such as "rate=10/s". */
+  /** The route's rules for requests, written as options of a one-line route definition, such as "rate=10/s". */
   rules: string[];
   isInMaintenance: boolean;
   /** Why the route rejects all requests. "" if it is open. */

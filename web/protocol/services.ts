@@ -1,4 +1,8 @@
-/** The data of a service's view in the web UI, beyond what the cluster summary (picture.ts) contains. */
+/**
+ * The data that the server sends for a service's view in the web UI, beyond the cluster summary that all views get.
+ * Times are RFC 3339 strings, or numbers of milliseconds. A job's "run" is one execution of it, and canaries are trial
+ * tasks of a new version.
+ */
 import type { SettingDifference } from '../../model/words/differences.js';
 import type { CallSignature } from './messages.js';
 

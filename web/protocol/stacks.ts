@@ -63,6 +63,7 @@ export interface ServiceProgress {
 
 type StackRef = { stack: string };
 
+/** The calls with which the browser requests this data from the server, each with its request and response type. */
 export interface StackCalls {
   /** The last revision of each stack that has one. */
   'stacks.last': CallSignature<EmptyRequest, (StackRef & StackRevisionSummary)[]>;
@@ -78,6 +79,6 @@ export interface StackCalls {
     StackRef & { from: number; to: number | null },
     (StackServiceChange & { differences: SettingDifference[] })[]
   >;
-  /** Ends when the revision has ended. */
+  /** Streams the progress of a revision, until that revision has ended. */
   'stack.progress': CallSignature<StackRef & { revision: number }, StackDeployProgress>;
 }

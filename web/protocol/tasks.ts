@@ -1,8 +1,8 @@
-/** The details of one task, which may have terminated. */
+/** The messages with which the web UI's server describes one task to the browser. The task may have terminated. */
 import type { CallSignature } from './messages.js';
 import type { TaskSummary } from './picture.js';
 
-/** 0 means not set. */
+/** CPUs and memory that a task reserves, or is limited to. 0 means not set. */
 export interface ResourceAmounts {
   cpus: number;
   memory: number;

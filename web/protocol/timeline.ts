@@ -18,6 +18,7 @@ export interface TimelineEvent {
   /** Ids sort as text, in chronological order. */
   id: string;
   kind: TimelineEntryKind | 'gap';
+  /** The severity, which decides the row's colour. */
   tone: EntryTone;
   text: string;
   /** A short addition to the text: what was changed, or how a deploy ended. */
@@ -36,7 +37,10 @@ export interface TimelineEvent {
   parts: TimelineEvent[];
   /** The number of differences or sub-events that were omitted. */
   leftOut: number;
-  /** Set if the event begins or ends a lasting condition, such as a node being down. Both events have the same `of`. */
+  /**
+   * Set if the event begins or ends a lasting condition, such as a node being down. `of` identifies the condition, and
+   * is the same in both events.
+   */
   edge?: { of: string; is: 'begin' | 'end' };
 }
 
@@ -54,7 +58,7 @@ export interface TimelineEventsRequest {
 }
 
 export interface TimelineEventsUpdate extends TableChange<TimelineEvent> {
-  /** Whether this update replaces all events that the tab has. */
+  /** Whether this update replaces all events that the browser tab has. */
   isWhole: boolean;
   /** Some events before this time were omitted, since there were too many. Null if none were. */
   cutAt: number | null;

@@ -1,6 +1,7 @@
 /**
  * Handles the web UI's calls for alert rules and alert channels (the URLs that alerts are sent to). `calm` is how long
- * a problem must be gone before its alert is resolved.
+ * a problem must be gone before its alert is resolved. A live query is a call that the server answers again when its
+ * result changes, and 'view' is the user role that it needs.
  */
 import { formatSpan } from '../../lib/format.js';
 import { compareNaturally } from '../../lib/human.js';
@@ -18,6 +19,7 @@ import { defineLiveQuery, emptySchema, type CallHandlerMap } from './call-handle
  */
 const REFRESH_INTERVAL = { minMs: 1_000, maxMs: 1_000 };
 
+/** `waiting` counts a channel's messages that are not delivered yet, and `lost` those that were given up. */
 export async function listChannels({ cluster, call }: WebUiCallContext): Promise<AlertChannelSummary[]> {
   const { channels, waiting } = await cluster.listAlertChannels({}, call);
   return channels

@@ -8,7 +8,9 @@ import type { ClusterSummaryPublisher } from './picture/publisher.js';
 export interface WebUiCallContext extends WebUiBackend {
   /** The signed-in user. */
   user: GrantHolder;
-  /** The options for calls to the manager. Its signal is aborted when the tab cancels the call or disconnects. */
+  /**
+   * The options for calls to the manager. Its signal is aborted when the browser tab cancels the call or disconnects.
+   */
   call: ClusterCall;
   /** The server's cached copy of the cluster state, which all tabs share. */
   mirror: ClusterMirror;
@@ -23,8 +25,8 @@ export const withoutCancellation = (context: WebUiCallContext): WebUiCallContext
 });
 
 /**
- * Returns call options with the user's own role, for responses that only a manager can redact. For example, the error
- * of a backup may quote the address of the storage that it was sent to.
+ * Returns call options that identify the signed-in user as the caller. Use them for responses that only a manager can
+ * redact for the user's role. For example, the error of a backup may quote the address of the backup storage.
  */
 export const createUserCall = ({ call, user }: WebUiCallContext): ClusterCall => ({
   ...call,

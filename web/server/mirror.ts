@@ -98,7 +98,10 @@ function requireByName<T>(kind: string, table: ReadonlyMap<string, T>, ref: stri
 /** Called without an event when the whole state has been replaced. */
 export type MirrorListener = (event?: WatchEvent) => void;
 
-/** Reads the manager's own copy of the store, so that the web UI has something to show while there is no quorum. */
+/**
+ * `own_copy` reads this manager's own copy of the cluster state, so that the web UI has something to show while there
+ * is no quorum.
+ */
 const WATCH_REQUEST = { service_ids: [], nodes: true, kinds: ['node', 'network', 'service', 'task'], own_copy: true };
 
 export class ClusterMirror {

@@ -1,6 +1,7 @@
 /**
  * Handles the web UI's network calls. They return what `swarm network ls` and `swarm network inspect` show, without
- * labels and driver options. `mirror` is the server's cache of the cluster state.
+ * labels and driver options. `mirror` is the server's cache of the cluster state. A live query needs the role `view`,
+ * and sends its result again when it changes; `minMs` and `maxMs` bound how often it is recomputed.
  */
 import * as v from 'valibot';
 import { hasCode } from '../../lib/errors.js';

@@ -110,8 +110,9 @@ export class TabConnection {
     try {
       const handler = this.#authorizeCall(name);
       const { user } = this.#context;
-      // Read-only handlers call the manager with full rights (`local`), and themselves hide the values that the user
-      // may not see. They compare the values first, so they can still show which hidden value has changed.
+      // A handler that needs only the role `view` calls the manager with full rights (`local`), and itself hides the
+      // values that the user may not see. That way it can compare the real values first, and still show which hidden
+      // value has changed. Other handlers call the manager with the user's own rights.
       const caller: Caller = handler.role === 'view' ? { kind: 'local' } : { kind: 'user', holder: user };
       const call = { caller, signal, author: user.name };
       await handler.serve(

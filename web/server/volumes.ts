@@ -1,10 +1,7 @@
 /**
- * Handles the web UI's volume calls. They return what `swarm volume ls`, `inspect` and `backups` show from the
- * managers' records. The address of a backup target is never sent.
- * A volume's `home` is the node with its authoritative copy, and `copies` are its other copies. Its record's `missing`
- * is `present` unless that copy has disappeared. A `standby` is a second PostgreSQL server that replicates the volume's
- * database. A backup is `suspect` if it was empty or had shrunk. A `span` is a time range in which any moment can be
- * restored.
+ * Handles the web UI's calls about volumes. They return what `swarm volume ls`, `inspect` and `backups` show from the
+ * managers' records. The address of a backup target is never sent. Each call names the role that it needs ('view'), and
+ * a live query is repeated at the given intervals.
  */
 import * as v from 'valibot';
 import { formatRfc3339 } from '../../lib/clock.js';
@@ -47,6 +44,10 @@ import { defineLiveQuery, nameSchema, emptySchema, defineQuery, type CallHandler
  */
 export const OPERATION_INTERVAL = { minMs: 500, maxMs: 1_000 };
 
+/**
+ * In the list of backups, a backup is `suspect` if it was empty or had shrunk, and `spans` are the time ranges in which
+ * any point in time can be restored.
+ */
 export const volumeHandlers: CallHandlerMap<VolumeCalls> = {
   volumes: defineLiveQuery(
     'view',
@@ -91,6 +92,10 @@ function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
   // A volume's record also lists services that were removed, so those are filtered out.
   const existingServices = new Set([...state.services.values()].map(({ spec }) => spec.name));
   const listTasks = ({ id }: Volume): Task[] => (usesById.get(id) ?? []).map(({ task }) => task);
+  /**
+   * `home` is the node with the volume's authoritative copy, and `copies` are its copies on other nodes.
+   * `volume.missing` is 'present' unless the authoritative copy has disappeared.
+   */
   const toSummary = (volume: Volume): VolumeSummary => {
     const services = new Set([...volume.services, ...listTasks(volume).map(({ service_name }) => service_name)]);
     return {
@@ -122,6 +127,7 @@ function toNodeLocation(nodeId: string, state: MirrorState): VolumeNodeLocation 
   };
 }
 
+/** Summarizes the volume's standby: a second PostgreSQL server that replicates its database. */
 function toStandbySummary(volume: Volume, state: MirrorState): StandbySummary {
   const { node_id = '', failovers = 0, switchovers = 0 } = volume.standby ?? {};
   const place = node_id === '' ? null : toNodeLocation(node_id, state);
@@ -154,6 +160,7 @@ const roundRestorableRange = ({ from, until }: RestorableSpan): RestorableSpan =
 
 export const formatOptionalTime = (time: number): string => (Number.isFinite(time) ? formatRfc3339(time) : '');
 
+/** In the result, `tests` are the scheduled test restores, and `log` is the archive of PostgreSQL's write-ahead log. */
 async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promise<VolumeDetail> {
   const { cluster, clock, mirror } = context;
   const call = createUserCall(context);

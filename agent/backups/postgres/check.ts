@@ -27,12 +27,13 @@ SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) FROM pg_class
   WHERE relkind = 'r' AND relpersistence = 'p'
   AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema') \\gexec`;
 
+/** Lists the shared libraries of a database's extensions. Objects with an oid below 16384 are built into PostgreSQL. */
 const LIST_LIBRARIES = `SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND probin <> ''`;
 
 /**
- * Restarts the server to preload each extension library that cannot be loaded later, such as VectorChord. The service
- * may preload such a library through its command, or through a file outside the data. A library that also fails to
- * preload is skipped, and the test fails if a table needs it.
+ * Restarts the server to preload each extension library that cannot be loaded later, such as VectorChord. The restored
+ * data may lack that setting, because the service may set it in its command, or in a file outside the data folder. A
+ * library that also fails to preload is skipped, and the test fails if a table needs it.
  */
 const PRELOAD_SCRIPT = `
 preloaded=$(sql -c 'SHOW shared_preload_libraries')

@@ -29,6 +29,7 @@ export const formatWaldumpTime = (time: string): string =>
 
 /** Where a WAL replay stops. If `settings` is empty, the replay runs to the end of the WAL. */
 export interface RecoveryTarget {
+  /** Command-line arguments for `postgres` that set the recovery target. */
   settings: string[];
   /** The time of the last commit to replay, in RFC 3339, or "". */
   lastCommit: string;

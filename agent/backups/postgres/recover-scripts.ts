@@ -49,11 +49,12 @@ for segment in $(ls -r pg_wal | ${FILTER_SEGMENTS}); do
 done || :`;
 
 /**
- * Prints the position and the time of the last commit up to the time $1, or "immediate" if the base backup already
- * contains that commit. Prints nothing if no commit is later than $1.
+ * Finds where a point-in-time recovery to the time $1 must stop. Prints the position and the time of the last commit up
+ * to $1, or "immediate" if the base backup already contains that commit. Prints nothing if no commit is later than $1.
  *
- * The server's own recovery_target_time fails if no commit follows. It also replays everything up to the following
- * commit, and so would repeat a DROP DATABASE, which removes its files before it commits.
+ * PostgreSQL's own recovery_target_time is not used, since it fails if no commit follows the target. It also replays
+ * everything up to the following commit, and so would repeat a DROP DATABASE, which removes its files before it
+ * commits.
  */
 export const FIND_STOP = `
 field() { sed -n "s|.*\\"$1\\": \\"*\\([0-9A-F/]*\\).*|\\1|p" backup_manifest; }

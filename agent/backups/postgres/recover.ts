@@ -83,8 +83,8 @@ async function locateDataFolder(
 }
 
 /**
- * Unpacks the base backup, and the restic snapshots ("parts") that hold its WAL. Returns the owner of the files, and as
- * `hole` the first segment that is missing between other segments, or "".
+ * Unpacks the base backup, and the restic snapshots ("parts") that hold its WAL. Returns the owner of the files, and
+ * the first WAL segment that is missing between other segments, or "".
  */
 async function unpack(job: RestoreJob, sandbox: Sandbox, path: string): Promise<{ user: string; hole: string }> {
   const { restic, request } = job;
@@ -101,8 +101,8 @@ async function unpack(job: RestoreJob, sandbox: Sandbox, path: string): Promise<
 }
 
 /**
- * Replays the WAL up to the requested time `at`, or to its end. `hole` is the first missing segment, or "". It does not
- * matter if the available WAL already has a commit after `at` (`isPastMoment`).
+ * Replays the WAL up to the requested time `at`, or to its end if `at` is "". `isPastMoment` means that the available
+ * WAL has a commit after `at`, so replay stops before it would need `missingSegment` (the first gap in the WAL, or "").
  */
 async function replayWal(job: RestoreJob, database: ScriptLocation, hole: string): Promise<WalReplayResult> {
   const { at = '' } = job.request.replay ?? {};
@@ -119,7 +119,8 @@ async function replayWal(job: RestoreJob, database: ScriptLocation, hole: string
   const args = [...stop.settings, ...(job.request.test ? LOW_MEMORY_SETTINGS : [])];
   const reached = (await runScript(job, database, { script: RECOVER, args, onError })).trim();
   if (!isWalPosition(reached)) throw createNotLoadedError('PostgreSQL has not recorded where its recovery has ended');
-  // The server does not log the commit at which it stops as completed.
+  // If replay got beyond the target's position, use the commit that pg_waldump found. The server's log omits the commit
+  // at which replay stops.
   const lastCommit = (parseWalOffset(reached) > parseWalOffset(stop.position) && stop.lastCommit) || loggedCommit;
   if (at && parseTime(lastCommit) > parseTime(at))
     throw createNotLoadedError(`pg_waldump has not found ${at} in its WAL`);

@@ -1,4 +1,4 @@
-/** Runs a shell script in the data folder of a database that is being restored. */
+/** Runs a shell script in the data folder of a PostgreSQL database that is being restored. */
 import { text } from 'node:stream/consumers';
 import { streamExec, type ExecRequest } from '../../exec/exec.js';
 import { createNotLoadedError, type RestoreJob } from '../restorer.js';
@@ -14,7 +14,10 @@ interface ScriptOptions extends Pick<ExecRequest, 'input' | 'onError'> {
   args?: string[];
 }
 
-/** Returns the script's output. Throws BACKUP_NOT_LOADED, with the server's reason if it has logged one. */
+/**
+ * Returns the script's output. If the script fails, throws BACKUP_NOT_LOADED, with the fatal error that PostgreSQL has
+ * logged, if any. The shell gets the data folder as `$0`, and `args` from `$1` on.
+ */
 export function runScript(
   { deps, context }: RestoreJob,
   { folder, ...location }: ScriptLocation,

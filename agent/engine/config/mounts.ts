@@ -38,18 +38,19 @@ interface EngineMount {
   TmpfsOptions?: { SizeBytes?: number; Mode?: number };
 }
 
-/**
- * Before API 1.42, engines create a missing host folder only for legacy binds. That form separates its parts with
- * colons, and has no option for non-recursive binds.
- */
+/** Before this API version, engines create a missing host folder only for legacy binds. */
 const CREATE_MOUNTPOINT_SINCE = '1.42';
+/**
+ * Whether the mount can be written as a legacy bind. That form separates its parts with colons, and has no option for
+ * non-recursive binds.
+ */
 export const fitsLegacyBind = ({ source, target, bind_options: bind }: Mount): boolean =>
   !`${source}${target}`.includes(':') && !bind?.non_recursive;
 
 /**
- * Plans how a task that mounts Docker's socket reaches swarmd's Docker API instead. The plan lists the folders with
- * swarmd's socket to mount, and the symlinks to create in the container. `socket` is the path of that API's socket, or
- * undefined if this host does not serve it.
+ * A task that mounts Docker's socket is connected to the Docker API of swarmd (our node daemon) instead. Returns what
+ * that requires: the folders with swarmd's socket to mount, and the symlinks to create in the container. `socket` is
+ * the path of swarmd's socket, or undefined if this host does not serve that API.
  */
 export function planDockerSockets(
   { read_only: isReadOnly, mounts }: ContainerSpec,
@@ -111,8 +112,8 @@ export function buildMountOptions(
 }
 
 /**
- * `Mounts` accepts no tmpfs options before API 1.46, and only "exec" and "noexec" since then. In the text form (`docker
- * run --tmpfs`), all options of mount(8) work.
+ * A tmpfs with mount options is passed in the text form (`docker run --tmpfs`), in which all options of mount(8) work.
+ * `Mounts` accepts no tmpfs options before API 1.46, and only "exec" and "noexec" since then.
  */
 const hasTmpfsOptions = ({ tmpfs_options: tmpfs }: Mount): boolean => (tmpfs?.options.length ?? 0) > 0;
 

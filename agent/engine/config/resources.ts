@@ -24,7 +24,10 @@ export function buildResourceLimits(
   };
 }
 
-/** Leaves out unset values, so that the engine chooses them. Zero is a valid value, and does not mean unset. */
+/**
+ * Leaves out unset values, so that the engine chooses them. Zero is a valid value, and does not mean unset. A negative
+ * `swap_bytes` means unlimited swap, and a negative swappiness means unset.
+ */
 export function buildSwapLimits(
   resources: ResourceRequirements | null,
 ): Pick<Docker.HostConfig, 'MemorySwap' | 'MemorySwappiness'> {

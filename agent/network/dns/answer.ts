@@ -1,6 +1,6 @@
 /**
- * Decides how the node's DNS server responds to a query: with the cluster's own records, or by forwarding it. Pure,
- * except for the random order of several addresses.
+ * Decides how the node's DNS server responds to a container's query: with the cluster's own records (from the
+ * `NameTable`), or by forwarding the query. Pure, except for the random order of several addresses.
  */
 import { isIPv6 } from 'node:net';
 import type { Random } from '../../../lib/random.js';
@@ -10,7 +10,7 @@ import { type DnsClient, parseReverseName, type NameTable } from './names.js';
 export interface QuerySource {
   /** The address of the container that sent the query. */
   source: string;
-  /** Our address that received the query. */
+  /** The address at which this node's DNS server received the query: the gateway of one of the container's networks. */
   gateway: string;
   overTcp: boolean;
 }
@@ -28,8 +28,8 @@ export function resolveQuery(
   if (!client) return reply(rcodes.REFUSED);
   const localRecords = findRecords(query.name, client, table);
   if (localRecords) {
-    // As with Docker, the name of a service without healthy tasks does not exist. The name is ours, so the query is not
-    // forwarded.
+    // As with Docker, the DNS name of a service without healthy tasks does not exist. The name belongs to the cluster,
+    // so the query is not forwarded.
     if (localRecords.length === 0) return reply(rcodes.NXDOMAIN);
     return reply(rcodes.NOERROR, shuffle(filterByQueryType(query, localRecords), random));
   }
@@ -45,8 +45,9 @@ export const filterByQueryType = (query: DnsQuery, records: readonly ResourceRec
 export const toAddressRecord = (data: string): ResourceRecord => ({ type: isIPv6(data) ? 'AAAA' : 'A', data });
 
 /**
- * Returns all records of a name, or undefined if the name is not ours. In some cases, a task that is not healthy yet
- * gets its own addresses for its service's name (`findOwnAddresses`).
+ * Returns all records of a DNS name, or undefined if the name does not belong to the cluster. `findOwnAddresses`
+ * answers a task that is not healthy yet with its own addresses, for example so that its health check can call its
+ * service by name.
  */
 function findRecords(name: string, client: DnsClient, table: NameTable): ResourceRecord[] | undefined {
   const address = parseReverseName(name);

@@ -21,7 +21,10 @@ import { OPTIONAL_PARTS } from '../../../host/network/optional-parts.js';
 export class DnsFallback {
   readonly #faults: FaultTracker;
   readonly #commands: CommandRunner;
-  /** Its message, `loss`, says what does not work without these rules. */
+  /**
+   * Logs that these rules cannot be installed. They are an optional part of networking, called `names` (for DNS names),
+   * and that part's `loss` text says what does not work without them.
+   */
   readonly #warning: DedupedWarning;
   /** The table as the kernel listed it after this process had created it. */
   #createdListing: string | undefined;
@@ -36,8 +39,9 @@ export class DnsFallback {
   }
 
   /**
-   * Creates or repairs the table, which empties its sets. Removes the table if there are no gateways. Call it when the
-   * name server listens. A failure is only reported, to the log and to the managers.
+   * Creates or repairs the table; that also empties its nftables sets. `gateways` are the addresses to which containers
+   * send DNS queries. If there are none, removes the table. Call this method once our name server listens. It does not
+   * throw: an error is reported to the log and to the managers.
    */
   async reconcile(gateways: readonly string[]): Promise<void> {
     const errors: string[] = [];
@@ -66,9 +70,10 @@ export class DnsFallback {
     return code === 0 ? stdout : undefined;
   }
   /**
-   * If the table is missing, so were the rules that redirect queries from port 53 to our name server's port: somebody
-   * has flushed all rules, or an earlier version ran here. The kernel would keep sending the flows of that time to port
-   * 53, for as long as clients use them.
+   * Deletes the conntrack entries of DNS queries that were not redirected from port 53 to our name server's port. Such
+   * entries can exist if our table is missing, because the redirect rules were then missing too: somebody has flushed
+   * all rules, or an earlier version ran here. With such an entry, the kernel would keep sending a client's queries to
+   * port 53, for as long as the client uses that flow.
    */
   async #deleteUnredirectedFlows(gateways: readonly string[]): Promise<void> {
     const flowFilter = ['-p', 'udp', '--dport', '53', '--reply-port-src', '53'];

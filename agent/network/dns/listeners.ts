@@ -21,7 +21,10 @@ export class DnsListenerSet {
     this.#options = options;
   }
 
-  /** Resolves with the errors, or "" if there are none. The next call retries the addresses that have failed. */
+  /**
+   * Listens at exactly these addresses, which are the gateways of the overlay networks. Resolves with an error message,
+   * or "" on success. The next call retries the addresses that have failed.
+   */
   listen(gateways: readonly string[]): Promise<string> {
     const desired = new Set(gateways);
     this.#desired = desired;

@@ -10,8 +10,8 @@ export const rcodes = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP
 export type Rcode = (typeof rcodes)[keyof typeof rcodes];
 
 /**
- * In seconds. A task may exit at any moment, and clients that cache its address for longer would send to nothing. Not
- * 0, so that several processes behind one cache need only one query.
+ * In seconds. A task may exit at any moment, and clients that cache its address for longer would connect to a task that
+ * is gone. Not 0, so that several processes behind one cache need only one query.
  */
 const TTL = 1;
 const HEADER_BYTES = 12;
@@ -170,8 +170,8 @@ function buildHeader(query: Buffer, { rcode, flags, questions, answers, addition
 }
 
 /**
- * Returns the end of the first question. Undefined if it is incomplete, or if its name is invalid. A pointer is invalid
- * too, because nothing precedes it.
+ * Returns the end of the first question. Undefined if it is incomplete, or if its name is invalid. A compression
+ * pointer is invalid too, because there is no earlier name to which it could point.
  */
 function findQuestionEnd(bytes: Buffer): number | undefined {
   let offset = HEADER_BYTES;

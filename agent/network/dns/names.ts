@@ -71,8 +71,8 @@ export class NameTable {
     const hasGateway = ({ ipam }: NodeNetwork): boolean => ipam.some((config) => config.gateway === gateway);
     networks.sort((a, b) => Number(hasGateway(b)) - Number(hasGateway(a)) || (a.name < b.name ? -1 : 1));
     const stacks = this.#getStacksByService();
-    // The service is removed if no record has it. A one-off task (`swarm run`) never has one: its service id is its
-    // task id.
+    // A service without a record has been removed. The exception is a one-off task (`swarm run`), which never has a
+    // service record, and whose service id is its task id.
     const isRemoved =
       localEndpoint.stack !== '' &&
       localEndpoint.service_id !== localEndpoint.task_id &&
@@ -157,10 +157,10 @@ export class NameTable {
   }
 
   /**
-   * Returns the client's own addresses, if the client does not serve yet and asks for its own service's name. That is
-   * needed if its health check calls the service by name (`checked_by_name`): the check would find no task, or would
-   * pass because of another task. Without such a check, the name leads to the serving tasks as long as there are any: a
-   * new task may want to join them.
+   * Returns the client's own addresses if it is not serving yet and looks up the name of its own service, in two cases.
+   * (1) Its health check calls the service by name (`checked_by_name`), and would otherwise find no task, or test
+   * another task. (2) No other task of the service is serving. In all other cases returns undefined, so that the name
+   * resolves to the serving tasks, which a new task may want to join.
    */
   findOwnAddresses({ id, stack, networks }: DnsClient, name: string): readonly string[] | undefined {
     const endpoints = this.#getEndpointIndex().byOwner.get(id) ?? [];

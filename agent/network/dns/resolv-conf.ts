@@ -24,6 +24,10 @@ export class HostResolvConf {
   readonly #log: Log;
   #checkedAt: Millis = -Infinity;
   #lastCheck: Promise<readonly string[]> = Promise.resolve([]);
+  /**
+   * `version` identifies the state of the file (inode, modification time and size). After a failed read it is the error
+   * message, so that each error is logged once.
+   */
   #cached: { version: string; nameservers: readonly string[] } = { version: '', nameservers: [] };
 
   constructor(options: { path: string; clock: Clock; log: Log }) {

@@ -1,6 +1,7 @@
 /**
- * The DNS names that follow from the services and endpoints that the managers have sent: those of one stack, or of all
- * stacks. The names of each network are computed at its first query.
+ * Resolves the DNS names of services and tasks for this node's DNS server. A scope covers one stack, or all stacks. Its
+ * "records" are not DNS records, but the services and endpoints (tasks in networks) that the managers have sent. The
+ * DNS names of each network are computed from them at the network's first query.
  */
 import { buildNameTables, type NetworkRecords } from '../../../model/network/facts.js';
 
@@ -18,13 +19,16 @@ export interface PendingNameChanges {
 
 type AddressesByName = ReadonlyMap<string, readonly string[]>;
 
+/** Matches the slot number in a DNS name such as "3.tasks.db". */
 const NUMBERED_TASK = /^\d+\.(?=tasks\.)/;
 
 export class NameScope {
   readonly records: NetworkRecords;
   readonly #isAssigned: (address: string) => boolean;
   readonly #pendingChanges: PendingNameChanges | undefined;
+  /** The addresses of each DNS name, by network id. */
   readonly #names = new Map<string, AddressesByName>();
+  /** Like `#names`, but without the changes that the kernel does not have yet. */
   readonly #appliedNames = new Map<string, AddressesByName>();
 
   /** `isAssigned` tells whether an address still belongs to a task or a service. */

@@ -30,7 +30,8 @@ const NO_RECORDS: NetworkRecords = {
 };
 
 /**
- * Returns the addresses of a name in networks that only the engine has, for the container with the address `source`.
+ * Resolves a DNS name in the engine's local networks, which the cluster does not manage. `source` is the address of the
+ * container that asks.
  */
 type EngineNameLookup = (source: string, name: string) => Promise<readonly string[]>;
 
@@ -85,8 +86,9 @@ export class NameServer {
     return this.#listeners.listen(gateways);
   }
   /**
-   * Replaces the managers' records (networks, services and endpoints) from which names are resolved. `changes`
-   * describes those that the kernel does not have yet. This is cheap, because names are computed at the first query.
+   * Replaces the managers' records (networks, services and endpoints) from which DNS names are resolved. `changes`
+   * describes the record changes that are not yet applied to this node's kernel. The call is cheap, because the table
+   * of DNS names is only computed at the first query.
    */
   update(records: NetworkRecords, nodeId: string, changes?: PendingNameChanges): void {
     this.#table = new NameTable(records, nodeId, changes);
@@ -121,8 +123,9 @@ export class NameServer {
     });
   }
   /**
-   * Resolves a name that is not the cluster's. Of the name servers in a task's specification, we query `byNode`. Only
-   * the container can reach `byEngine`, so the engine's resolver queries those.
+   * Forwards a query for a DNS name that is not the cluster's. The upstream servers in a task's specification fall into
+   * two groups: this server queries those in `byNode`, and leaves those in `byEngine` to the engine's resolver, since
+   * only the container can reach them.
    */
   async #forward(query: DnsQuery, client: DnsClient, { source, overTcp }: QuerySource): Promise<Buffer> {
     const { id, isStandalone } = client;
@@ -132,7 +135,8 @@ export class NameServer {
         overTcp,
       });
     const { byNode, byEngine } = await this.#taskUpstreams.getUpstreams(id, client.networks);
-    // After SERVFAIL, the engine's resolver asks its next server.
+    // A container that has only internal networks gets no forwarding. SERVFAIL makes the engine's resolver ask its next
+    // server.
     if (!canReachOutside(client)) return buildReply(query, byEngine.length > 0 ? rcodes.SERVFAIL : rcodes.NXDOMAIN);
     if (byNode.length === 0 && byEngine.length > 0) return buildReply(query, rcodes.SERVFAIL);
     const candidates = byNode.length > 0 ? byNode : await this.#resolvConf.getNameservers();

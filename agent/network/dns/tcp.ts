@@ -16,7 +16,10 @@ const IDLE_TIMEOUT: Millis = 10_000;
 const CONCURRENT_QUERIES_MAX = 16;
 const UNREAD_BYTES_MAX = 64 * 1024;
 
-/** `pool` limits the connections of all addresses together. Rejects if it cannot listen at the address. */
+/**
+ * Listens for DNS queries at `gateway`, an IP address of this node in a container network. `pool` limits the total
+ * number of connections of all listeners. Rejects if it cannot listen at the address.
+ */
 export async function listenTcp(
   gateway: string,
   options: DnsListenerOptions,
@@ -68,6 +71,7 @@ class DnsConnection {
     this.#resetIdleTimer();
     socket.on('data', (chunk) => {
       this.#resetIdleTimer();
+      /** Undefined if the client has sent a message that is too long. */
       const messages = this.#decoder.push(chunk);
       if (!messages) return void socket.destroy();
       this.#queued.push(...messages);

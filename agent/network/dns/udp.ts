@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import type { DnsListener, DnsListenerOptions } from './transport.js';
 
-/** Rejects if it cannot listen at the address. */
+/** Listens at `gateway`, this node's address in a container network. Rejects if it cannot listen there. */
 export async function listenUdp(gateway: string, { port, serve, log }: DnsListenerOptions): Promise<DnsListener> {
   const socket = createSocket(isIPv6(gateway) ? { type: 'udp6', ipv6Only: true } : { type: 'udp4' });
   let isOpen = true;

@@ -1,7 +1,10 @@
 /**
- * Decides who queries the name servers in a task's specification (`--dns`). This node cannot reach servers in the
- * task's networks or in its container. The engine's resolver can, because it sends from within the container. So the
- * container lists those servers after our gateway, and the engine's resolver moves on to them when we answer SERVFAIL.
+ * Decides who queries the name servers in a task's specification (`--dns`): this node's DNS server, which listens on
+ * the gateway address of each network ("our gateway"), or the Docker engine's embedded resolver.
+ *
+ * The node cannot reach servers in the task's networks or in its container. The engine's resolver can, because it sends
+ * from within the container. So the container lists those servers after our gateway, and the engine's resolver moves on
+ * to them when the node's DNS server answers SERVFAIL.
  */
 import { getErrorMessage } from '../../../lib/errors.js';
 import { containsAddress } from '../../../lib/ip.js';
@@ -60,7 +63,7 @@ export class TaskUpstreamCache {
     this.#log = log;
   }
 
-  /** Never rejects. */
+  /** Never rejects. If the container cannot be inspected, it is assumed to list the extra servers. */
   async getUpstreams(taskId: string, networks: readonly NodeNetwork[]): Promise<SplitUpstreams> {
     const split = splitUpstreams(this.#servers.specified(taskId), networks);
     if (split.byEngine.length === 0 || (await (this.#hasExtraServers.get(taskId) ?? this.#inspect(taskId))))

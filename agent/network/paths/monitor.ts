@@ -1,9 +1,8 @@
 /**
- * Probes the paths from this node to other nodes, in rounds. A path is the connection to one peer over one transport
- * (plain VXLAN or WireGuard). The monitor tells the node which paths to avoid, and the managers which are broken. A
- * path is "suspect" while its health may be about to change, and "needed" if the peer runs tasks that get connections.
- * `carried` is the largest packet that gets through a broken path. Unanswered probes are not "conclusive" if a firewall
- * may merely drop the ICMP replies.
+ * Tests this node's network connectivity to other nodes, by sending probes in rounds. A network path is the connection
+ * to one peer over one transport (plain VXLAN or WireGuard). The monitor tells the node which paths to avoid, and the
+ * managers which are broken. A path is "suspect" while its health may be about to change, and "needed" if the peer runs
+ * tasks that get connections.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -161,8 +160,8 @@ export class PathMonitor {
     return moveToFront(neededFirst, (path) => tested.has(path)).slice(0, limits.network_paths_probed_max);
   }
   /**
-   * Peers without a path use up a slot of the rotation too. Otherwise a node that is the only needed peer of all others
-   * would get all their probes.
+   * Returns the next paths of the rotation. The rotation has a position for every peer, even for one to which this node
+   * has no path. Otherwise, if one node were the only needed peer of all others, it would get all their probes.
    */
   #selectRoutinePaths(): WatchedPath[] {
     const slots = Math.max(this.#paths.length, this.#options.countPeers());
@@ -179,6 +178,10 @@ export class PathMonitor {
       test.end();
     }
   }
+  /**
+   * Reports the broken paths, except those where a firewall may merely drop the ICMP replies to the probes
+   * (`isConclusive` is false).
+   */
   #reportAvoided(): void {
     const avoided = this.#paths.filter((watched) => isBroken(watched) && watched.isConclusive).map(({ path }) => path);
     if (isSameMessage(avoided, this.#avoided)) return;
@@ -203,6 +206,10 @@ const isBroken = ({ state, path }: WatchedPath): boolean => state.verdict === 'b
 
 function computePathStatus(paths: readonly WatchedPath[]): PathStatus | undefined {
   const broken = paths.filter(isBroken).slice(0, limits.network_paths_reported_max);
+  /**
+   * Whether nothing at all gets through. `carried` is the size of the largest packet that does. `isConclusive` is false
+   * if a firewall may merely drop the ICMP replies to the probes.
+   */
   const isDead = ({ state, isConclusive }: WatchedPath): boolean =>
     state.verdict === 'broken' && state.carried === 0 && isConclusive;
   const reaches_nobody =

@@ -1,6 +1,7 @@
 /**
- * Connects the monitor that probes the paths to other nodes with this node's network records, kernel and proxy. New
- * connections avoid the tasks behind a broken path. Also reports on the paths for `swarm network verify`.
+ * A "path" is the network connection from this node to one peer node, either plain or encrypted. A monitor probes these
+ * paths. This controller passes the results on to the node's network state (`records`), kernel and reverse proxy, so
+ * that new connections avoid the tasks behind a broken path. It also reports on the paths for `swarm network verify`.
  */
 import { safeLine } from '../../../host/network/safe-line.js';
 import type { Clock } from '../../../lib/clock.js';
@@ -28,7 +29,7 @@ export interface PathProbeOptions {
   sendProbe?: SendProbe | undefined;
   /** Called when `status` or `mtu` has changed. */
   onPaths?: () => void;
-  /** Called when `avoidedTasks` have changed without a change of the records. */
+  /** Called when `avoidedTasks` have changed because of a probe's result, and not because of a change in `records`. */
   onAvoided?: () => void;
 }
 
@@ -74,7 +75,7 @@ export class PathController {
   get mtu(): number {
     return this.#mtu;
   }
-  /** The ids of the tasks that this node's proxy cannot reach. */
+  /** The ids of the tasks that this node's proxy cannot reach over the ingress network. */
   get avoidedTasks(): ReadonlySet<string> {
     const { unreachableEndpoints: avoided, networks } = this.#options.records;
     return new Set(avoided.flatMap(({ network_id, task_id }) => (networks.get(network_id)?.ingress ? task_id : [])));
@@ -121,8 +122,8 @@ interface PathReport {
 }
 
 /**
- * Turns the results of a test into the facts and notes of `swarm network verify`. `vtepAddress` is this node's VTEP
- * address.
+ * Turns the results of a test into the findings of `swarm network verify`. A result's `carried` is the largest packet
+ * size that got through, or 0 if no probe was answered. `vtepAddress` is this node's VXLAN tunnel endpoint address.
  */
 async function buildPathReport(
   tested: readonly TestedPath[],

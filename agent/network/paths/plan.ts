@@ -1,8 +1,9 @@
 /**
- * Derives from the managers' network records which paths this node has to other nodes, and how to probe each. A probe
- * is a UDP datagram that the peer's kernel answers with an ICMP error. The "mesh" is the ingress network, with the
- * networks that extend it by more addresses. An endpoint (a container in a network) is "serving" if it gets new
- * connections. Pure.
+ * Lists the network paths from this node to the other nodes (peers), and says how to test each with a probe: a UDP
+ * datagram that the peer's kernel answers with an ICMP error. Pure.
+ *
+ * The input is the network records that the managers send. In them, `mesh` is the ingress network plus the networks
+ * that extend its address range, and an endpoint (a container in a network) is `serving` if it gets new connections.
  */
 import { stripPrefixLength, canonicalizeAddress } from '../../../lib/ip.js';
 import { isEncrypted, computeTunnelAddress, usesTunnel, getWireguardPort } from '../../../model/network/encryption.js';
@@ -19,7 +20,7 @@ import type { PathProbe } from './probe.js';
 
 /** The connection to one peer node over one transport: plain VXLAN, or the WireGuard tunnel. */
 export interface PeerPath {
-  /** Changes when earlier results no longer apply. */
+  /** Identifies the path. It changes when earlier probe results no longer apply. */
   key: string;
   peer: NetworkPeer;
   encrypted: boolean;
@@ -78,8 +79,9 @@ export function planPaths(
         Math.min(getNetworkMtu(network), computeTcpPacketMax(network, underlay, peer)),
       );
       return {
-        // The key survives a change of the two nodes' transport, so that a fallback does not hide a broken path for a
-        // while.
+        // The key does not say whether the path is encrypted, only whether it uses the two nodes' current transport. So
+        // probe results survive a fallback from the tunnel to plain VXLAN, and a broken path does not look healthy for
+        // a while.
         key: [peer.node_id, peer.addr, peer.wireguard_key, encrypted === hasTunnel, neededNetworks.length > 0].join(
           ' ',
         ),
@@ -96,7 +98,10 @@ export function planPaths(
   });
 }
 
-/** TCP adapts to the smaller MTU of the two hosts. A peer that reports no MTU may have the smallest that we support. */
+/**
+ * Returns the largest TCP packet that a container sends to the peer. TCP adapts to the smaller MTU of the two hosts. If
+ * the peer reports no MTU, assume the smallest that we support.
+ */
 function computeTcpPacketMax(network: NodeNetwork, ownUnderlay: Underlay, peer: NetworkPeer): number {
   const mtu = Math.min(ownUnderlay.mtu, Math.max(peer.mtu, IPV6_MIN_MTU));
   if (usesTunnel(network)) return computeTunnelPacketMax(mtu) - VXLAN_BYTES.ipv6;
@@ -137,7 +142,8 @@ const DISCARD_PORT = 9;
 export function buildProbe(path: PeerPath, size: number): PathProbe {
   const { via, from, peer, port } = path;
   switch (via) {
-    // Every node opens this port in its host's firewall, and listens on it only at the gateways.
+    // Probe the DNS port. Every node opens it in its host's firewall, but listens on it only at the gateway addresses,
+    // so the kernel answers with an ICMP error.
     case 'overlay':
       return { from, to: peer.ingress_address, port: NAME_SERVER_PORT, size };
     case 'tunnel':

@@ -1,6 +1,7 @@
 /**
- * Sends a probe to another node: a UDP datagram that the peer's kernel rejects with an ICMP error, whatever its swarmd
- * is doing. That error is the probe's answer.
+ * Tests whether packets of a given size reach another node. A probe is a UDP datagram to a closed port, which the
+ * peer's kernel rejects with an ICMP error, even if the peer's daemon is not running. That error (ECONNREFUSED) is the
+ * probe's answer. It proves that the network path works.
  */
 import { createSocket } from 'node:dgram';
 import type { Cancel } from '../../../lib/clock.js';
@@ -14,7 +15,10 @@ export interface PathProbe {
   size: number;
 }
 
-/** `unsent`: this host could not send the probe, for a reason that says nothing about the packets of containers. */
+/**
+ * `unsent`: a local problem kept this host from sending the probe. That does not show whether the packets of containers
+ * would get through.
+ */
 export type PathProbeResult = 'answered' | 'unsent';
 
 /** Calls `onResult` later, at most once, and never for a lost probe. */
@@ -22,7 +26,10 @@ export type SendProbe = (probe: PathProbe, onResult: (result: PathProbeResult) =
 
 /** The IP and UDP headers together. */
 const HEADER_BYTES = { udp4: 28, udp6: 48 };
-/** The host's firewall restricts the traffic of programs, or the process lacks resources. */
+/**
+ * The errors that mean `unsent`: the host's firewall blocks packets from local programs, or this process lacks
+ * resources.
+ */
 const LOCAL_ERROR_CODES = new Set(['EPERM', 'EMFILE', 'ENFILE', 'ENOMEM']);
 const ZEROS = Buffer.alloc(65_535);
 

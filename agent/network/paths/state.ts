@@ -1,8 +1,9 @@
 /**
- * The state machine for the health of a path to another node: what its probes have shown, and which sizes to probe
- * next. A full-size probe has the path's `mtu`. If that is lost, smaller probes find out whether the path is dead or
- * only drops large packets. It counts rounds of probes instead of time, so a process that was stalled has missed one
- * round at most. Pure.
+ * The state machine for the health of the network path to another node, which is tested with probe packets in periodic
+ * rounds. It records what the probes have shown, and chooses the packet sizes to probe next. A full-size probe is as
+ * large as the path's `mtu`. If that probe is lost, smaller probes find out whether the path is dead or only drops
+ * large packets. The state counts rounds instead of time, so a process that was stalled has missed one round at most.
+ * Pure.
  */
 
 /** A path is broken after this many consecutive rounds without an answer to a full-size probe. */
@@ -22,6 +23,7 @@ export interface PathState {
   carried: number;
   /** For a broken path, the number of consecutive answers to full-size probes. */
   answers: number;
+  /** Set while unanswered full-size probes are being investigated. */
   search?: SizeSearch;
 }
 
@@ -44,7 +46,10 @@ export const markSuspect = (state: PathState, mtu: number): Required<PathState> 
   search: state.search ?? { rounds: 0, silentRounds: 0, largestAnswered: 0, smallestLost: mtu },
 });
 
-/** The largest size comes first, because a kernel answers about one datagram a second (net.ipv4.icmp_ratelimit). */
+/**
+ * Returns the packet sizes for the next round. The largest size comes first, because the peer's kernel answers only
+ * about one probe a second (net.ipv4.icmp_ratelimit).
+ */
 export function listProbeSizes({ verdict, search }: PathState, mtu: number): number[] {
   if (search && search.largestAnswered > 0) return [mtu, computeMidpoint(search), SMALL_PROBE_BYTES];
   return verdict === 'broken' || search?.rounds ? [mtu, SMALL_PROBE_BYTES] : [mtu];

@@ -1,7 +1,8 @@
 /**
- * Probes one path (the connection to another node, over plain VXLAN or WireGuard) in rounds, and feeds the results into
- * the path's health state. A probe is a UDP datagram, and its answer an ICMP error from the peer's kernel. It goes
- * `via` an overlay network, the WireGuard tunnel, or the hosts' own network (the underlay).
+ * Checks the health of the network path to one other node, over plain VXLAN or WireGuard. In each round, it sends
+ * probes of one or more sizes, and records the largest one that is answered. A probe is a UDP datagram, and its answer
+ * an ICMP error from the peer's kernel. It goes `via` an overlay network, the WireGuard tunnel, or the hosts' own
+ * network (the underlay).
  */
 import type { Cancel } from '../../../lib/clock.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
@@ -18,7 +19,10 @@ export class WatchedPath {
   readonly #onAnswer: () => void;
   #state = UNKNOWN_PATH_STATE;
   #hasAnswered = false;
-  /** The largest answered size of this round. Undefined if no probe of this round is open. */
+  /**
+   * The size of the largest probe that was answered in this round, or 0 if none was. Undefined while no round is in
+   * progress.
+   */
   #largestAnswered: number | undefined;
   #openProbes: { cancel: Cancel; rounds: number }[] = [];
 
@@ -36,8 +40,8 @@ export class WatchedPath {
     return this.path.via === 'underlay' && !this.#hasAnswered;
   }
   /**
-   * Whether unanswered probes are a reason to act. A fallback path is unencrypted because the WireGuard handshake has
-   * failed, which is a second sign that it is broken.
+   * Whether unanswered probes show that the path is broken. They do even without any ICMP reply so far if `isFallback`
+   * is set: the path is then unencrypted because its WireGuard handshake has failed, which is a second sign of a fault.
    */
   get isConclusive(): boolean {
     return !this.#mayLackIcmp || this.path.isFallback;
@@ -52,7 +56,7 @@ export class WatchedPath {
   markSuspect(): void {
     this.#state = markSuspect(this.#state, this.path.mtu);
   }
-  /** Does nothing while probes of this round are open. */
+  /** Starts a round by sending its probes. Does nothing if a round is in progress. */
   probe(): void {
     if (this.#largestAnswered !== undefined) return;
     this.#largestAnswered = 0;
@@ -75,8 +79,9 @@ export class WatchedPath {
 
   #handleResult(size: number, result: PathProbeResult): void {
     if (result === 'unsent') {
-      // This host could not send the probe, so the path's health is unknown. But in the underlay, probes use the port
-      // of VXLAN, so a firewall blocks both alike, and the probe counts as lost.
+      // This host could not send the probe, which normally says nothing about the path, so its health becomes unknown.
+      // In the underlay, the probe counts as lost instead: it uses VXLAN's port, so a local firewall that blocks the
+      // probe also blocks real traffic.
       if (this.path.via !== 'underlay') this.#finishRound(UNKNOWN_PATH_STATE);
       return;
     }

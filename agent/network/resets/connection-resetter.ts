@@ -1,9 +1,11 @@
 /**
- * Resets the TCP connections from and to tasks that are gone without closing them, as after a power loss. The other end
- * would wait for a response, or keep a lock, for hours. The kernel's connection tracking still lists these connections
- * as established. Each remaining socket gets a "tickle", a segment that provokes an ACK, and a rule answers that ACK
- * with a reset. This process sends a SYN to a loopback port for each socket, and temporary nftables rules rewrite it
- * into the tickle (host/network/resets-table.ts).
+ * Resets the TCP connections from and to tasks that are gone without closing them, as after a power loss. Otherwise the
+ * surviving end would wait for a response, or keep a lock, for hours. The kernel's connection tracking still lists
+ * these connections as established.
+ *
+ * For each surviving socket, this process sends a SYN to a loopback port. Temporary nftables rules
+ * (host/network/resets-table.ts) rewrite the SYN into a "tickle": a segment that makes the socket send an ACK. Another
+ * rule answers that ACK with a reset.
  */
 import { pause, type Clock, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
@@ -33,7 +35,7 @@ const ROUND_WAIT: Millis = 600;
 export interface ConnectionResetterOptions {
   commands: CommandRunner;
   sendSyn: SendSyn;
-  /** Whether the address is still without a new owner. */
+  /** Whether the address belonged to a task that is gone, and has not been given to a new owner since. */
   isEnded: (address: string) => boolean;
   clock: Clock;
   log: Log;

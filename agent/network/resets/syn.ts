@@ -1,7 +1,10 @@
 import { connect } from 'node:net';
 import { nextTurn } from '../../../lib/clock.js';
 
-/** Sends the first packet of a TCP connection, and no other. Rejects if the host cannot send it. */
+/**
+ * Sends the first packet (SYN) of a TCP connection, and closes the socket in the next turn of the event loop, without
+ * waiting for an answer. Rejects if the host cannot send the packet.
+ */
 export type SendSyn = (address: string, port: number) => Promise<void>;
 
 export const sendSyn: SendSyn = async (address, port) => {

@@ -76,7 +76,7 @@ export function chooseEndpoint(
 
 /**
  * Returns the index of the candidate that replaces the endpoint, if the managers report that the peer has moved. Behind
- * NAT, this node cannot wait for a packet from the new address, because its router would drop that.
+ * NAT, this node cannot wait for a packet from the new address, because its NAT router would drop that packet.
  */
 function findMovedCandidate(
   previous: readonly string[],
@@ -91,7 +91,7 @@ function findMovedCandidate(
 
 const parseEndpointHost = (endpoint: string): string => endpoint.replace(/^\[|\]?:\d+$/g, '');
 
-/** Returns the candidate at which the peer responds, unless that is the address which the peer announces. */
+/** Returns the candidate at which the peer responds, unless that is the peer's main address (the first candidate). */
 export const findDetourAddress = (
   { candidates, isConnected }: EndpointSearch,
   { endpoint }: WireguardPeer,

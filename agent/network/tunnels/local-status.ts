@@ -15,6 +15,10 @@ import { getTunnelVxlanName, getVxlanName } from '../../../host/network/device-n
 import type { LocalNetworkInfo } from '../plan-devices.js';
 import type { HostDevice } from '../readback.js';
 
+/**
+ * Omits the fields about other nodes: those reached without encryption (`plain_peers`), or at an alternative address
+ * (`detours`).
+ */
 export type LocalTunnelStatus = Omit<EncryptionStatus, 'plain_peers' | 'detours'>;
 
 export const IDLE_TUNNEL_STATUS: LocalTunnelStatus = { state: 'idle', problem: '', addresses: [] };

@@ -6,12 +6,18 @@ import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { TunnelState } from '../wireguard.js';
 import { chooseEndpoint, type EndpointSearch } from './endpoint.js';
 
-/** NAT gateways and stateful firewalls let packets in only for a while after one has left, often for 30 s. */
+/**
+ * The interval of keepalives. NAT gateways and stateful firewalls let packets in only for a while after an outgoing
+ * packet, often for 30 s.
+ */
 const KEEPALIVE_SECONDS = '25';
 
 export interface PeerPlanInput {
   device: TunnelState;
-  /** The progress of trying each peer's addresses until one responds, by the peer's public key. */
+  /**
+   * A peer may have several addresses, which are tried in turn until one responds. This is the state of that search, by
+   * the peer's public key.
+   */
   searches: ReadonlyMap<string, EndpointSearch>;
   isBehindNat: boolean;
   now: Millis;
@@ -35,8 +41,8 @@ export function planPeers(
     const { search, endpoint } = chooseEndpoint(searches.get(key), { peer, port: device.port, found: devicePeer, now });
     plan.searches.set(key, search);
     const allowedIps = `${computeTunnelAddress(key)}/128`;
-    // A peer that has set up its tunnel (`ready`) but is not connected gets keepalives too, because they trigger the
-    // handshake. Two nodes that still use unencrypted VXLAN have no other traffic that would.
+    // A peer that has set up its WireGuard device (`ready`) but is not connected gets keepalives too, because
+    // keepalives trigger the handshake. While two nodes still use unencrypted VXLAN, no other traffic would trigger it.
     const keepalive =
       sendsKeepalivesToAll || (peer.encryption === 'ready' && !search.isConnected) ? KEEPALIVE_SECONDS : 'off';
     const args = [
@@ -51,8 +57,8 @@ export function planPeers(
 }
 
 /**
- * Indexes the peers by their public keys. A host that has joined again may share its key with its earlier node. That
- * node is down, so the peer whose tunnel is `ready` wins.
+ * Indexes the peers by their public keys. A host that has left the cluster and joined again may be listed as two nodes
+ * with the same key. The old node is down, so the one whose WireGuard device is set up (`ready`) wins.
  */
 function indexPeersByKey(peers: Iterable<NetworkPeer>, ownKey: string): Map<string, NetworkPeer> {
   const peersByKey = new Map<string, NetworkPeer>();

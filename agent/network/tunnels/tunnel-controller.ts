@@ -1,8 +1,9 @@
 /**
- * Manages this node's WireGuard tunnels to its peers. It configures the peers of the device, and advances the "stage"
- * of each pair of nodes: from `new` to `encrypted` after a handshake, or else to `plain` (unencrypted VXLAN), and after
- * a later handshake through `switching` to `encrypted`. Each node's end of the tunnels is `ready`, `idle` (not set up)
- * or `unable`. A "detour" is a peer that responds at another address than it announces.
+ * Manages this node's WireGuard tunnels to the other nodes (its peers), which encrypt the overlay traffic. It
+ * configures the peers of the WireGuard device, and advances the "stage" of each pair of nodes. A `new` pair becomes
+ * `encrypted` after a handshake, or else `plain` (unencrypted VXLAN). After a later handshake, a `plain` pair goes
+ * through `switching` to `encrypted`. Each node also has an encryption state of its own: `ready`, `idle` (not set up)
+ * or `unable`.
  *
  * WireGuard does not announce handshakes, so the device is polled, and frequently only while a handshake is expected.
  */
@@ -47,7 +48,9 @@ export interface TunnelControllerOptions {
 export class TunnelController {
   readonly #options: TunnelControllerOptions;
   #localStatus = IDLE_TUNNEL_STATUS;
+  /** The ids of the nodes with which this node's traffic is unencrypted. */
   #plainPeers: string[] = [];
+  /** The peers that respond at another address than the one they announce. */
   #detours: TunnelDetour[] = [];
   /** The progress of trying each peer's addresses until one responds, by the peer's public key. */
   #searches: ReadonlyMap<string, EndpointSearch> = new Map();

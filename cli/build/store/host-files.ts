@@ -1,6 +1,7 @@
 /**
- * Reads files on the host of an engine, wherever that is: here, in a virtual machine or remote. The files' folders are
- * mounted read-only in a container that never starts, and the engine sends them as it does for `docker cp`.
+ * Reads files on the host of a Docker engine, wherever that is: here, in a virtual machine or remote. The files'
+ * folders are mounted read-only in a placeholder container, which never starts, and the engine sends them as it does
+ * for `docker cp`.
  */
 import { randomBytes } from 'node:crypto';
 import { readTarEntries, type TarEntry } from '../../../engine/archives/tar-entries.js';
@@ -21,8 +22,9 @@ export interface EngineHostFiles {
 const MOUNT_ROOT = '/.swarm-layers';
 
 /**
- * Runs `use` with access to folders of the engine's host. `folders` maps a name of the caller's choice to a path on the
- * host. The engine rejects a missing path, and does not create it.
+ * Runs `use` with access to folders of the engine's host. `image` is any image that the engine has, for the placeholder
+ * container. `folders` maps a name of the caller's choice to a path on the host. The engine rejects a missing path, and
+ * does not create it.
  */
 export async function withHostFiles<Result>(
   engine: EngineClient,

@@ -1,6 +1,7 @@
 /**
- * The on-disk layouts of Docker's image stores (overlay2 and containerd). No engine guarantees a layout, so everything
- * that is read is verified against its digest.
+ * Reads an image's configuration and layers directly from the files of Docker's image stores (overlay2 and containerd),
+ * instead of through `docker save`. No engine guarantees its on-disk layout, so everything that is read is verified
+ * against its digest.
  */
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
@@ -28,7 +29,10 @@ export interface StoredImageParts {
 }
 
 export interface ImageStoreLayout {
-  /** The folders to read on the engine's host, each under a name with which the paths given to `files` begin. */
+  /**
+   * The folders to read on the engine's host, by alias. Each path that `open` passes to `files` begins with one of
+   * these aliases.
+   */
   folders: Record<string, string>;
   open(files: EngineHostFiles): StoredImageParts | Promise<StoredImageParts>;
 }

@@ -21,7 +21,8 @@ export interface DockerApiAddresses {
 export async function findDockerApiAddresses(app: App): Promise<DockerApiAddresses> {
   const { node_id: connectedNodeId, advertise_addr: advertiseAddr } = await callUnary(app.local, 'GetStatus', {});
   const { nodes } = await app.cluster.listNodes({});
-  // Managers that are down are listed too, but last: credentials outlive an outage.
+  // Managers that are down are listed too, but last. The addresses go into a user's credentials, which are still in use
+  // when those managers are back.
   const [up, down] = [nodes.filter(isReady), nodes.filter((node) => !isReady(node)).map(withReadyState)];
   const [first, ...others] = listServedAddresses([...up, ...down], 'docker_api', connectedNodeId).map(formatAddr);
   if (first !== undefined) return { addresses: [first, ...others], warning: '' };

@@ -28,7 +28,7 @@ export function formatDockerContextCommand(name: string, manager: string, folder
   return `docker context create ${shellQuote(name)} --docker ${endpoint}`;
 }
 
-/** Refuses to replace files of another swarm: they may be the user's only access to it. */
+/** Refuses to replace files of another swarm: they may be the user's only access to that swarm. */
 function ensureNoForeignFiles(folder: string, rootCertificate: string): void {
   const existing = Object.keys(FILES).filter((file) => existsSync(join(folder, file)));
   const existingSwarm = existing.includes('ca.pem') ? getSwarmSubject(readFileSync(join(folder, 'ca.pem'))) : undefined;

@@ -1,7 +1,7 @@
 /**
- * The flags that set what the holder of a certificate or sign-in may do: --role, --stack (the stacks that the holder
- * may change) and --share (objects outside these stacks that they may use). The managers store these rights in a
- * `Grant`.
+ * The flags that set what the holder of a client certificate, or of a sign-in to the web UI, may do: --role, --stack
+ * (the stacks that the holder may change) and --share (objects outside these stacks that they may use). The managers
+ * store these rights in a `Grant`.
  */
 import type { Command } from 'commander';
 import { ROLES } from '../../../lib/roles.js';

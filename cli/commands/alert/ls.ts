@@ -1,6 +1,7 @@
 /**
  * `swarm alert ls`: lists the alert channels (the receivers of alerts) and the state of their deliveries. A "deadman"
- * channel is a dead man's switch, which gets a ping every minute.
+ * channel is a dead man's switch, which gets a ping every minute. WAITING counts the messages that are queued for a
+ * channel, and LOST those that were dropped undelivered. Columns marked `extra` appear only with --format.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatHumanDuration } from '../../../lib/human.js';

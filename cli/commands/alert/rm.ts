@@ -1,3 +1,4 @@
+/** `swarm alert rm`: removes alert channels (the destinations to which alerts are sent), each given by name or id. */
 import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {

@@ -1,3 +1,4 @@
+/** `swarm alert test`: sends a test message to alert channels (the destinations that receive the cluster's alerts). */
 import { swarmError } from '../../../lib/errors.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import { listChannels } from './channels.js';

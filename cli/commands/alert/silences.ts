@@ -1,3 +1,7 @@
+/**
+ * `swarm alert silences`: lists the silences, each of which mutes the alerts about a service, a stack, a node or the
+ * whole cluster for some time.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Silence } from '../../../proto/gen/swarm/v1/Silence.js';
 import { formatHumanDuration, compareNaturally } from '../../../lib/human.js';

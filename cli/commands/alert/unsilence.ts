@@ -1,3 +1,7 @@
+/**
+ * `swarm alert unsilence`: ends a silence, so that alerts about a service, stack or node, or about the whole cluster,
+ * are sent again.
+ */
 import { describeSilenceScope } from '../../../model/health/muting.js';
 import type { AddCommand } from '../shared.js';
 import { parseSilenceTarget } from './silence.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm api revoke`: revokes all client certificates for the Docker API. `checkCommand` is suggested to the user if
+ * the call's outcome is unknown.
+ */
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {

@@ -1,6 +1,6 @@
 /**
- * `swarm volume target inspect`: prints backup targets, the places that store backups, as JSON or by a template. It has
- * no --pretty, which the argument `false` turns off.
+ * `swarm volume target inspect`: prints backup targets, the places that store backups, as JSON or by a template. The
+ * argument `false` below leaves out the option --pretty.
  */
 import { renderInspect } from '../../render/inspect.js';
 import { toRawOutput } from '../../render/escape.js';

@@ -28,7 +28,7 @@ export interface BackupTargetFlags {
   node?: string;
 }
 
-/** For calls that are slow because a node runs restic against the target. */
+/** Options for API calls that are slow because a node runs the backup tool restic against the backup target. */
 export const RESTIC_CALL_OPTIONS = {
   timeoutMs: limits.backup_answer_ms,
   notice: 'Waiting for a node to reach the target.',
@@ -115,7 +115,10 @@ async function readSecret(io: Io, file: string): Promise<string> {
   return secret;
 }
 
-/** Returns "" if --recovery-key-file is not given. */
+/**
+ * Reads the recovery key: a second password of the backup target, which encrypts the secrets in backups of stacks.
+ * Returns "" if --recovery-key-file is not given.
+ */
 export async function readRecoveryKey(
   { io, cluster }: App,
   { recoveryKeyFile: file }: BackupTargetFlags,

@@ -1,3 +1,7 @@
+/**
+ * `swarm volume target rm`: removes backup targets, which are the places that store backups (S3, SFTP or a folder). If
+ * the response is lost, the error suggests `checkCommand` to see whether the removal has happened.
+ */
 import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {

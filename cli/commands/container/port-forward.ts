@@ -64,7 +64,8 @@ async function forward(
         socket.destroy();
       });
     });
-    // Subscribe right after `listen`, because one server may fail while the next one starts.
+    // `begun` resolves when the server listens on this host; `there` is the container's port. Subscribe right after
+    // `listen`, because one server may fail while the next one starts.
     return { server, there: containerPort, begun: once(server.listen({ host, port: localPort }), 'listening') };
   });
   const [failed] = (await Promise.allSettled(servers.map(({ begun: listening }) => listening))).filter(isRejected);

@@ -108,7 +108,8 @@ function parseCommandLine(words: string[], flags: readonly Option[]): string[] {
 }
 
 async function createRunTask(app: App, request: PrepareRunRequestInput): Promise<Task> {
-  // If the response is lost, the prepared task never starts, so the call is safe to repeat.
+  // The call is safe to repeat: if the response is lost, nobody starts the task that it has prepared. In the response,
+  // `read_only` lists the mounts that were made read-only because the `writers` may write to them.
   const { task, read_only, writers, is_earlier_version } = await app.cluster
     .prepareRun(request, { isIdempotent: true })
     .catch((error: unknown) => {
@@ -167,7 +168,7 @@ async function attachAndRun(app: App, run: RunFollower, terminal: Terminal): Pro
     });
     if (State.Running) throw createConnectionLostError();
   }
-  /** If its status is `unheard`, the task's node is down, and the status is only the last known one. */
+  /** `status.unheard` below means that the task's node is down, so that the status is only the last known one. */
   const finalTask = await run.waitUntil((task) => isTerminal(task.status.state) || isAborted(task));
   if (run.isInterrupted) return exitCodes.interrupted;
   if (finalTask.status.reason_code === 'start_failed') throw createRunError('did not start', finalTask);
@@ -185,5 +186,9 @@ const isAborted = ({ status, desired_state }: Task): boolean =>
   status.state === 'rejected' ||
   status.reason_code === 'start_failed';
 
+/**
+ * Builds the error for a task that did not start or was stopped. A task's `run` field is set for one-off tasks, and its
+ * `end_reason` says why the managers stopped the task.
+ */
 const createRunError = (what: string, { run, status }: Task): Error =>
   swarmError('RUN_FAILED', { what, why: run?.end_reason || status.err || status.message });

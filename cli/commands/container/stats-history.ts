@@ -20,7 +20,10 @@ export interface StatsHistoryOptions {
 }
 
 const WIDTH_DEFAULT = 80;
-/** One point for each minute of a day, plus a margin because the start time is rounded. */
+/**
+ * The number of data points to request for JSON output: one for each minute of a day, plus a margin because the start
+ * time is rounded.
+ */
 const JSON_POINTS = 1_500;
 
 export async function showUsageHistory(app: App, refs: readonly string[], options: StatsHistoryOptions): Promise<void> {

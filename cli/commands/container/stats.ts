@@ -33,7 +33,10 @@ interface StatsRow {
 const REDRAW_INTERVAL: Millis = 1_000;
 /** How often to list the tasks again. */
 const RELIST_INTERVAL: Millis = 5_000;
-/** The stats request never returns for a container that its engine cannot reach, for example because its disk hangs. */
+/**
+ * Timeout of one stats request. Without it, the request would never return for a container that its engine cannot
+ * reach, for example because the disk hangs.
+ */
 const SAMPLE_TIMEOUT: Millis = 20_000;
 
 const usageCell = (format: (usage: ContainerUsage) => string) => (row: StatsRow) =>
@@ -134,6 +137,7 @@ async function streamStats(app: App, refs: readonly string[], options: Options):
   const stop = new AbortController();
   const removeListener = app.io.onInterrupt(() => stop.abort());
   const rows = new Map<string, StreamedRow>();
+  /** On a terminal, the table is redrawn in place. Otherwise each new table is appended to the output. */
   const isRedrawn = terminalSize !== undefined && (await app.io.terminal()).size() !== undefined;
   const display = isRedrawn && new TerminalDisplay((text) => app.io.out(toRawOutput(text)), terminalSize);
   let listedAt = -Infinity;

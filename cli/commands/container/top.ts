@@ -1,3 +1,7 @@
+/**
+ * Defines the `top` command, which lists the processes in a task's container, like `docker top`, on whichever node the
+ * task runs.
+ */
 import { NodeEngineClient } from '../../containers/engine.js';
 import { findContainer } from '../../containers/find-containers.js';
 import { renderTable } from '../../render/table.js';

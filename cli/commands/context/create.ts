@@ -1,3 +1,7 @@
+/**
+ * `swarm context create`: saves the addresses of a swarm's managers, and optionally credentials, under a name. Like a
+ * Docker or kubectl context, it selects the swarm that later commands talk to.
+ */
 import { ContextStore } from '../../endpoint/contexts.js';
 import type { AddCommand } from '../shared.js';
 import { addContextOptions, applyContextFlags, type ContextFlags } from './settings.js';

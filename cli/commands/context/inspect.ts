@@ -1,6 +1,6 @@
 /**
- * `swarm context inspect`: prints contexts, which are named connections to a swarm, as in kubectl. It has no --pretty,
- * which the argument `false` turns off.
+ * `swarm context inspect`: prints contexts, which are named connections to a swarm, as in kubectl. The argument `false`
+ * leaves out the --pretty flag. `app.direct` makes an action that loads no API client.
  */
 import { ContextStore } from '../../endpoint/contexts.js';
 import { renderApiObjects } from '../../render/inspect.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm context ls`: lists the CLI's contexts. As in Docker or kubectl, a context is a saved, named connection to a
+ * swarm.
+ */
 import { ContextStore, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
 import { renderList, type ListColumn } from '../../render/list.js';
 import { toRawOutput, escapeToOneLine } from '../../render/escape.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm context rm`: removes contexts, which are the saved connections to daemons, as in `docker context`. The handler
+ * runs through `app.direct`, since it needs no daemon.
+ */
 import { ContextStore, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
 import { runForEach, type AddCommand } from '../shared.js';
 

@@ -1,4 +1,7 @@
-/** Contexts as `context ls` and `context inspect` show them: without their credentials. */
+/**
+ * Describes a context for `context ls` and `context inspect`, without its credentials. As in Docker, a context is a
+ * named set of daemon addresses and credentials that the CLI can connect with.
+ */
 import { SwarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { DEFAULT_HOST } from '../../connect.js';

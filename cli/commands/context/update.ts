@@ -1,3 +1,6 @@
+/**
+ * `swarm context update`: changes a context, which is a named set of manager addresses and credentials on this machine.
+ */
 import { ContextStore } from '../../endpoint/contexts.js';
 import type { AddCommand } from '../shared.js';
 import { addContextOptions, applyContextFlags, type ContextFlags } from './settings.js';

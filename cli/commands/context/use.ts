@@ -1,3 +1,7 @@
+/**
+ * `swarm context use`: selects the context (a saved connection to a cluster) that later commands use. `app.direct`
+ * wraps an action that does not connect to a daemon.
+ */
 import { ContextStore, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
 import type { AddCommand } from '../shared.js';
 

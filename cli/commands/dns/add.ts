@@ -1,8 +1,8 @@
 /**
- * `swarm dns add`: gives the swarm access to a DNS zone at a provider, so that the leader maintains the address records
- * of names in it. The zone's `keeps` says of which names: 'names' means only those of --name, and 'routes' also the
- * hosts of the reverse proxy's routes. `deploy_names` are the names that users with the restricted role "deploy" may
- * claim.
+ * `swarm dns add`: gives the swarm access to a DNS zone at a provider, so that the leader maintains address records in
+ * it. The zone's setting `keeps` selects the DNS names to maintain: with 'names' only those given by --name, and with
+ * 'routes' also the host names that the reverse proxy serves. `deploy_names` are the DNS names that users with the
+ * restricted role "deploy" may claim.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { findDnsZone } from '../../../model/dns/names.js';
@@ -59,7 +59,8 @@ Examples:
         const { routes } = await app.cluster.listRoutes({});
         const hosts = [...spec.names, ...(spec.keeps === 'routes' ? routes.map(({ route }) => route.host) : [])];
         /**
-         * Whether this is the new zone, and it has names to manage on which the leader has not yet reported a result.
+         * Whether this is the new zone, and the leader's first result for it is still to come: the zone has DNS names
+         * to maintain, but its status shows neither names nor a failure.
          */
         const isPending = ({ status, ...zone }: DnsZone, allZones: DnsZone[]): boolean =>
           zone.id === id &&

@@ -1,3 +1,4 @@
+/** `swarm dns ls`: lists the DNS names in the DNS zones whose records the swarm manages at a DNS provider. */
 import { dnsNameColumns, toDnsNameRows, listZoneNotes } from '../../render/dns.js';
 import { renderList } from '../../render/list.js';
 import { toRawOutput } from '../../render/escape.js';

@@ -49,8 +49,8 @@ export const ZONE_FLAGS: readonly FlagDefinition<DnsZoneDraft>[] = [
 ];
 
 /**
- * `names`: names that the leader maintains, whether or not a route has them. `deploy_names`: names that users with the
- * restricted role "deploy" may claim.
+ * The zone's lists of DNS names. `names`: the leader maintains their address records, even if no HTTP route of a
+ * service uses them. `deploy_names`: users with the restricted role "deploy" may claim them.
  */
 type NameListField = 'names' | 'deploy_names';
 

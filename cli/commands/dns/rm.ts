@@ -1,3 +1,4 @@
+/** `swarm dns rm`: makes the cluster stop managing DNS zones. The records at the DNS provider stay as they are. */
 import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {

@@ -47,7 +47,8 @@ async function takeOverName(app: App, name: string, { dryRun, yes }: Options): P
   await app.cluster.takeDnsName({ name, plan: preview.plan });
 
   /**
-   * A takeover is pending while the zone still lists it. The state 'kept' means that the leader now maintains the name.
+   * A takeover is pending (`isOpen`) while the DNS zone still lists it. The state 'kept' means that the leader now
+   * maintains the name's records.
    */
   const getTakeoverStatus = ({ zones }: DnsZoneList) => {
     const zone = findDnsZone(name, zones);

@@ -1,3 +1,7 @@
+/**
+ * Helps the `swarm dns` commands wait for the leader, which updates the records of DNS zones at their providers in the
+ * background.
+ */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import type { MethodResponse } from '../../../model/cluster-api.js';
 import type { App } from '../../app.js';
@@ -8,8 +12,8 @@ const WAIT_TIMEOUT: Millis = 30_000;
 const POLL_INTERVAL: Millis = 250;
 
 /**
- * Polls the DNS zones until the leader's work satisfies `isDone`, or until the timeout. Returns the latest state in
- * both cases.
+ * Polls the DNS zones until `isDone` accepts their status, or until the timeout. Returns the latest state in both
+ * cases.
  */
 export async function waitForZones(app: App, isDone: (response: DnsZoneList) => boolean): Promise<DnsZoneList> {
   const { clock } = app.io;

@@ -64,7 +64,10 @@ Example: remove images without a container that were created more than a week ag
       const userFilters = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
       const passes = planPrunePasses(all, Object.fromEntries(userFilters), await listNeverPulledImages(app));
       const { images } = revisions ? { images: [] } : await fetchRevisionNeeds(createClusterContext(app));
-      /** An image that was copied between nodes has lost its registry digest, and has a special tag instead. */
+      /**
+       * An image that was copied from node to node has lost its registry digest, and has a tag derived from that digest
+       * instead. Those tags must be kept too.
+       */
       const copyTags = images.filter((image) => getImageDigest(image) !== '').map(toImageCopyName);
       let reclaimed = 0;
       const code = await forEachNode(app, await findReadyNodes(app, names), async (node) => {

@@ -1,3 +1,4 @@
+/** `swarm image push`: copies images from this machine's engine to the nodes, without a registry. */
 import { withExportTools } from '../../build/exported-image.js';
 import { pushImage } from '../../build/push-image.js';
 import { ImageSender } from '../../build/sender.js';

@@ -106,7 +106,8 @@ function printWithOldManager(job: PrintJob): Promise<void> {
   const usesNewFilters = pattern !== '' || until !== '';
   if (!source.live) throw swarmError('NO_KEPT_LOGS', { what: 'the lines of what was removed' });
   if (requests) throw swarmError('NO_KEPT_LOGS', { what: '--requests' });
-  // Engines apply the tail before this command filters, so the count would be wrong.
+  // An engine would cut the log to its last lines before this command applies the filters, so fewer lines than
+  // requested would be printed.
   if (usesNewFilters && query.tail > 0) throw swarmError('NO_KEPT_LOGS', { what: '--tail with --grep or --until' });
   if (usesNewFilters)
     app.io.err('Note: the manager runs an older version, so only containers that still exist are searched\n');
@@ -129,8 +130,8 @@ async function printContainerLogs(job: PrintJob, isNew: (line: LogLine) => boole
     AbortSignal.any([job.signal, untilReached.signal]),
   );
   /**
-   * Sorts the lines that already existed by time. Undefined after the marker 'end of past', when lines are printed as
-   * they arrive.
+   * Sorts the lines that already existed by time. The marker 'end of past' in the stream says that all of those have
+   * arrived. This variable then becomes undefined, and later lines are printed as they arrive.
    */
   let backlog: LogLineSorter | undefined = new LogLineSorter();
   try {

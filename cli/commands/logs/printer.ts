@@ -61,7 +61,8 @@ export async function createLogPrinter(
   const initialTasks = live?.tasks ?? [];
   const tasks = new Map<string, LineOrigin['task']>(initialTasks.map((task) => [task.id, task]));
   const { timestamps = false, raw = false, trunc } = flags;
-  // The access log lines of a node's proxy belong to no task.
+  // With --requests, the lines are the access log of the nodes' reverse proxies. They belong to no task, so no task ids
+  // are shown.
   const format: LogLineFormat = { timestamps, raw, trunc, taskIds: flags.taskIds && !flags.requests };
   const getOrigin = (id: string, nodeId: string): LineOrigin => ({
     id,

@@ -1,6 +1,6 @@
 /**
- * `logs --purge`: deletes the log lines that the nodes store for services, and explains which copies remain: in the
- * containers' own logs, and in the timeline (the cluster's event history).
+ * `logs --purge`: deletes the log lines and the HTTP request logs that the nodes store for services. Then explains
+ * which copies remain: in the containers' own logs, and in the timeline (the cluster's event history).
  */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -12,7 +12,10 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { joinLines } from '../../render/escape.js';
 import { confirm } from '../shared.js';
 
-/** `tasks` are the tasks that the services still have. */
+/**
+ * `names` are the services' names, and `tasks` are the tasks that they still have. The exit code is `failed` if a node
+ * has not answered (`pending`).
+ */
 export async function purgeLogs(
   app: App,
   { names, tasks, force }: { names: string[]; tasks: readonly Task[]; force: boolean },

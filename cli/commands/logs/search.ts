@@ -40,7 +40,7 @@ export class StoredLogSearch {
   }
 
   async print({ filter, tail }: Pick<ParsedLogQuery, 'filter' | 'tail'>, signal: AbortSignal): Promise<void> {
-    /** A `tail` of -1 means all lines. */
+    /** A `tail` of -1 means all lines. In the request, a `task_limit` (lines for each task) of 0 means no limit. */
     const isTail = tail >= 0;
     const request = { scope: this.#scope, filter, newest_first: isTail, task_limit: isTail ? Math.max(1, tail) : 0 };
     const isNew = this.createNewLineFilter();

@@ -1,3 +1,4 @@
+/** `swarm network create`: creates an overlay network, with the flags of `docker network create`. */
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import type { NetworkSpecInput } from '../../../proto/gen/swarm/v1/NetworkSpec.js';

@@ -1,6 +1,6 @@
 /**
- * `swarm network inspect`: prints networks in Docker's JSON format, or by a template. It has no --pretty, which the
- * argument `false` turns off.
+ * `swarm network inspect`: prints networks in Docker's JSON format, or by a template. The argument `false` of
+ * `addInspectOptions` leaves out the option --pretty.
  */
 import { Option } from 'commander';
 import type { GetNetworkResponse } from '../../../proto/gen/swarm/v1/GetNetworkResponse.js';

@@ -1,3 +1,4 @@
+/** `swarm network ls`: lists the swarm's networks. */
 import { compareNaturally } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
 import { buildNetworkColumns } from '../../render/network.js';

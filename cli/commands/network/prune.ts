@@ -1,3 +1,4 @@
+/** `swarm network prune`: removes the cluster's networks that no service or container uses. */
 import { Option } from 'commander';
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -34,7 +35,10 @@ export const addCommand: AddCommand = (command, app) => {
       }),
     );
 
-  /** The managers decide whether a network is unused, at the moment of its removal. */
+  /**
+   * Tries to remove the network, and returns whether it was removed. The managers refuse if it is in use, so no check
+   * is needed here.
+   */
   async function removeUnused(id: string): Promise<boolean> {
     try {
       await app.cluster.removeNetwork({ ref: id });

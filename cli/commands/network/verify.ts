@@ -1,3 +1,7 @@
+/**
+ * `swarm network verify`: compares the networking that each node has really set up with what the managers have stored,
+ * and probes the network paths between nodes.
+ */
 import { exitCodes } from '../../exit-codes.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { isNetworkStateCorrect, renderNetworkVerification } from '../../render/network-verify.js';

@@ -76,8 +76,9 @@ export const addCommand: AddCommand = (command, app) => {
 };
 
 /**
- * Installs the managers' version on each host that is not yet a member, opens the ports that are needed there and on
- * the existing nodes, and joins the hosts. `hosts` opens the SSH connections.
+ * Installs the managers' version on each host that is not yet a member, opens the firewall ports that are needed there
+ * and on the existing nodes, joins the hosts, and tests their network connections to the other nodes. `hosts` opens the
+ * SSH connections.
  */
 async function addHosts(
   app: App,
@@ -89,6 +90,7 @@ async function addHosts(
   const { io } = app;
   const customPackage = options.package === undefined ? undefined : await readPackage(io, options.package);
   const cluster = await app.cluster.getCluster({});
+  /** The swarm's nodes, and which features its managers support. */
   const swarmView = await fetchSwarmView(app.cluster);
   const newHosts: ManagedHost[] = [];
   const members: Node[] = [];
@@ -160,7 +162,10 @@ function checkAddresses(options: Options, hostCount: number): void {
   }
 }
 
-/** Returns the `options` that the user has given, as command-line arguments. */
+/**
+ * Returns the `options` that the user has given, as command-line arguments. A boolean flag is left out if its value is
+ * the same as without the flag.
+ */
 function toCommandLineArgs(command: Command, options: readonly Option[]): string[] {
   return options.flatMap((option) => {
     const name = option.attributeName();

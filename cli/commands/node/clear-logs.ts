@@ -1,3 +1,4 @@
+/** `swarm node clear-logs`: frees disk space by emptying the engine's log files of the tasks on one node. */
 import { CLEAR_LOGS_PATH, type ClearedLogs } from '../../../engine/log-files.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';
@@ -28,6 +29,7 @@ Example: swarm node clear-logs worker-2 shop_web`,
     )
     .action(
       app.action<{ force?: boolean }>(async ([ref = '', ...services], { force = false }) => {
+        /** Undefined for "self": the request then goes directly to the daemon, and needs no manager. */
         const node = ref === 'self' ? undefined : toNodeTarget(await app.cluster.getNode({ ref }));
         const nodeLabel = node?.name ?? 'this node';
         const serviceList = services.length > 0 ? services.join(', ') : 'all services';

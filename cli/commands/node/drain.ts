@@ -24,8 +24,9 @@ export interface DrainFlags {
 }
 
 /**
- * Extra time to wait after the deadline (when the remaining tasks are told to stop) and the tasks' grace period.
- * Managers wait for a stopping task until a minute after its grace period.
+ * How much longer the command waits after the drain's deadline and the tasks' stop grace period have passed. At the
+ * deadline, the remaining tasks are told to stop. The managers then wait for each task until a minute after its grace
+ * period, so this margin must be longer.
  */
 const STOP_MARGIN_MS: Millis = 90_000;
 
@@ -43,7 +44,7 @@ export function addDrainOptions(command: Command): Command {
  * Sets the drain deadline in `spec` from the flags. Without --deadline, clears the deadline of an earlier drain if this
  * command sets the availability.
  * Returns the duration of --deadline, if given, which the managers count on their own clock. The absolute deadline in
- * `spec` is for managers that cannot do so.
+ * `spec` is for older managers, which do not support the duration.
  */
 export function applyDrainFlags(
   spec: NodeSpec,
@@ -91,6 +92,7 @@ export async function waitForDrain(
   const drainMonitor = new DrainMonitor(initialTasks);
   let remainingTasks = initialTasks;
   const maxStopTime = computeMaxStopTime(remainingTasks);
+  /** When this command gives up. `remainingMs` is NaN if the drain has no deadline. */
   const deadline = Number.isNaN(remainingMs)
     ? Infinity
     : clock.monotonic() + Math.max(0, remainingMs) + maxStopTime + STOP_MARGIN_MS;

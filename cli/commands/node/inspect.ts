@@ -1,6 +1,6 @@
 /**
- * `swarm node inspect`: prints nodes as JSON, by a template, or with --pretty (which the argument `true` offers) as
- * text.
+ * `swarm node inspect`: prints nodes as JSON, by a Go template, or as text with --pretty. The arguments of
+ * `addInspectOptions` enable --pretty, and give an example template for the help.
  */
 import type { Node } from '../../../proto/types.js';
 import { renderInspect } from '../../render/inspect.js';

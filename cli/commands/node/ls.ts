@@ -28,8 +28,8 @@ export const addCommand: AddCommand = (command, app) => {
       for (const node of rows) {
         const notice = node.description?.notice ?? '';
         /**
-         * Why the node is in its state. 'refused': it has reported something impossible. 'copied': another machine also
-         * runs as this node.
+         * Why the node is in its state. 'refused': the managers reject the node, since it has reported something
+         * impossible. 'copied': another machine also runs as this node.
          */
         const reason = getNodeReason(node.status);
         if (reason === 'refused' || reason === 'copied' || reason === 'in_another_swarm')
@@ -47,8 +47,9 @@ export const addCommand: AddCommand = (command, app) => {
 };
 
 /**
- * Warns here because no certificate authority sends an email before a certificate expires, and `node ls` is the list
- * that people look at most.
+ * Warns about the TLS certificates of HTTP routes that have expired, or whose renewal is overdue. `node ls` does this
+ * because it is the list that people look at most, and no certificate authority sends an email before a certificate
+ * expires.
  */
 async function warnAboutCertificates(app: App): Promise<void> {
   const { routes } = await app.cluster.listRoutes({}).catch((error: unknown) => {

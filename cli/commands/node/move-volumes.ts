@@ -13,7 +13,10 @@ import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { followVolumeOperations, type FollowFlags, type StartedVolumeOperation } from '../volume/follow.js';
 
-/** Warns about the data that tasks will leave behind when they follow the node's volumes. */
+/**
+ * Warns about data that does not move: the tasks follow the node's volumes to another node, and may leave other data
+ * behind.
+ */
 export async function warnAboutMoves(app: App, node: Node): Promise<void> {
   const context = createClusterContext(app);
   /** The volumes on this node that tie a service to it. */

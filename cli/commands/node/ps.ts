@@ -1,3 +1,4 @@
+/** `swarm node ps`: lists the tasks on the given nodes, by default on this node ("self"). */
 import { addPsOptions, printTasks, type PsOptions } from '../service/ps.js';
 import { runForEach, buildListRequest, listTasks, type AddCommand } from '../shared.js';
 import { findNode } from './self.js';

@@ -60,6 +60,7 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
   if (refs.length > 0 === (options.all === true))
     throw swarmError('USAGE', { why: `name the nodes to reboot, or use --all${options.all ? ', but not both' : ''}` });
   const timeout = parseTimeout(options.timeout);
+  /** The swarm's state, with all its nodes, before any host is contacted. */
   const initialView = await fetchInitialView(app, options);
   const [namedIds, skippedIds] = [await resolveNodeIds(app, refs), await resolveNodeIds(app, options.skip)];
   const nodes = initialView.nodes.filter(
@@ -117,8 +118,8 @@ function parseTimeout(text: string): Millis {
 }
 
 /**
- * Runs the reboots. The first Ctrl-C cancels a reboot that is only prepared, and the command reports which nodes
- * remain. A second Ctrl-C exits at once.
+ * Runs the reboots. The first Ctrl-C cancels the current node's reboot if it is still being prepared, and the command
+ * reports which nodes remain. A second Ctrl-C exits at once.
  */
 async function runInterruptibly(
   { io }: App,

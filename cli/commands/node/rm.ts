@@ -1,3 +1,7 @@
+/**
+ * `swarm node rm`: removes nodes from the cluster, and warns about the data in volumes and folders that is lost with
+ * them.
+ */
 import { hasCode } from '../../../lib/errors.js';
 import { listRemovedNodeFolderWarnings } from '../../../model/warnings/data-left.js';
 import { listNodeRemovalWarnings, listRescueAdvice } from '../../../model/warnings/node-removal.js';

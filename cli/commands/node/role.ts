@@ -1,7 +1,8 @@
 /**
- * `node promote` and `node demote`, and the code for changing a node that they share with `node update`. A node is a
- * `former_manager` if the cluster was rebuilt without it as a manager. Placement constraints treat it as a manager
- * until its role is set again, which clears the flag.
+ * `node promote` and `node demote`, and the code for changing a node that they share with `node update`.
+ *
+ * A node has the flag `former_manager` if it was a manager before the cluster was rebuilt without it in that role.
+ * Placement constraints keep treating it as a manager until its role is set again, which clears the flag.
  */
 import { Option, type Command } from 'commander';
 import type { Nanos } from '../../../lib/clock.js';
@@ -20,7 +21,7 @@ import { announceDowntimes } from '../downtime.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import { findNode } from './self.js';
 
-/** A new manager must first receive the whole state, which takes seconds for a few megabytes. */
+/** A new manager must first receive the whole cluster state, which takes seconds for a few megabytes. */
 const ROLE_TIMEOUT_MS = 60_000;
 
 export interface RoleChangeFlags {
@@ -39,7 +40,11 @@ export function addForceOption(command: Command): Command {
   );
 }
 
-/** Warns about downtime and about tasks whose data would stay behind, and then writes the node's specification. */
+/**
+ * Warns about downtime and about tasks whose data would stay behind, and then writes the node's specification.
+ * `drainTime` is the time until a drain's deadline. The leader computes that deadline, so `isApplied` ignores it when
+ * it checks whether an unanswered update was stored.
+ */
 export async function updateNode(
   app: App,
   node: Node,
@@ -87,7 +92,8 @@ export async function waitForRoleChange(
 
 /**
  * Adds `node promote` or `node demote`, which are `node update --role` for several nodes. If any name is not found, no
- * node is changed: ending up with two managers instead of three is worse than having one, because neither may fail.
+ * node is changed: a typo could otherwise leave two managers instead of three. That is worse than one manager, because
+ * the failure of either would lose the quorum.
  */
 function addRoleCommand(command: Command, app: App, role: NodeRole, formatSuccess: (ref: string) => string): void {
   command.argument('<node...>', '"self", host names, ids or beginnings of ids');

@@ -1,7 +1,9 @@
 /**
  * `swarm node update`: changes a node's availability, labels or role. For a drain, it can also move the node's local
- * volumes to other nodes, and wait until all tasks have left. Setting the role clears `former_manager`, the flag of a
- * node that was a manager until the cluster was rebuilt without it.
+ * volumes to other nodes, and wait until all tasks have left.
+ *
+ * `former_manager` marks a node that was a manager until the cluster was rebuilt without it. Setting a role explicitly
+ * clears that mark.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { makeVolumesLeftError, drainWithMoves } from '../../../model/volume/drain-moves.js';
@@ -60,7 +62,11 @@ export const addCommand: AddCommand = (command, app) => {
       const initialTasks = options.wait ? await fetchRemainingTasks(app, node.id) : [];
       const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
       if (options.moveVolumes) await warnAboutMoves(app, node);
-      /** Both branches run `update`. Undefined without --move-volumes. */
+      /**
+       * With --move-volumes, `drainWithMoves` runs `update` and starts the moves. The plan lists each move with the
+       * managers' `answer`, which is the volume's record, and the volumes that cannot move. Without the flag, there is
+       * no plan.
+       */
       const volumeMovePlan = options.moveVolumes
         ? await drainWithMoves(createClusterContext(app), node, update)
         : void (await update());

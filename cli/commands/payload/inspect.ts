@@ -1,4 +1,7 @@
-/** `secret inspect` and `config inspect`. "Payload" is the common term for a secret and a config. */
+/**
+ * `secret inspect` and `config inspect`. "Payload" is the common term for a secret and a config. `kind` says which of
+ * the two the command is for, and fetches such objects.
+ */
 import { renderInspect } from '../../render/inspect.js';
 import { renderSecretOrConfigPretty } from '../../render/payload.js';
 import { toRawOutput } from '../../render/escape.js';

@@ -1,4 +1,4 @@
-/** `secret ls` and `config ls`. "Payload" is the common term for a secret and a config. */
+/** `secret ls` and `config ls`. A "payload" is either a secret or a config. */
 import { compareNaturally } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
 import { buildSecretOrConfigColumns } from '../../render/payload.js';

@@ -1,7 +1,7 @@
 /**
- * `secret rm` and `config rm`. "Payload" is the common term for a secret and a config. Warns if a revision (a stored
- * earlier version of a stack or service) uses the one that is removed, since a rollback to that revision will no longer
- * work.
+ * `swarm secret rm` and `swarm config rm`. "Payload" is the common term for a secret and a config. The cluster stores
+ * earlier versions (revisions) of stacks and services for rollbacks. The command warns if a revision uses the removed
+ * secret or config, since a rollback to that revision will no longer work.
  */
 import { pluralize } from '../../../lib/format.js';
 import type { RevisionNumbers } from '../../../proto/gen/swarm/v1/RevisionNumbers.js';

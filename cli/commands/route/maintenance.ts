@@ -1,6 +1,7 @@
 /**
  * `swarm route maintenance on|off`: has the cluster's reverse proxy answer all requests for some host names with a
- * maintenance page. That needs a minimum feature level, the number that says which options all managers know.
+ * maintenance page. The command fails if the managers' version is too old for that, which their "feature level" tells.
+ * Afterwards it prints notes about the affected services' routes and about the proxies.
  */
 import { Argument, Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';

@@ -30,6 +30,7 @@ import { applyDefaultOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { submitService } from './submit.js';
 
+/** The command's flags. `DataConsent` is the flag --accept-older-data. */
 interface Options extends WaitFlags, ModeFlags, ImageFlags, DataConsent {
   name?: string;
   envFile?: string[];
@@ -83,7 +84,7 @@ Examples:
       const isNamed = options.name !== undefined;
       if (!isNamed) spec.name = await pickDefaultName(context, image); // warnings need the name before the service exists
       /**
-       * `consent` says whether the user accepts that the service gets older data than it has last written
+       * `olderDataConsent` says whether the user accepts that the service gets older data than it has last written
        * (--accept-older-data).
        */
       const send = (_: ServiceSpec, consent: DataConsent): Promise<Service> =>
@@ -100,7 +101,8 @@ function createBaseSpec(image: string, args: string[], options: Options, io: Io)
   return makeServiceSpec({
     name: options.name ?? deriveServiceName(image),
     mode: parseServiceMode(options),
-    // `docker service create` also sends --init=false. The engines' own default applies only to `docker run`.
+    // Set `init` to false explicitly, as `docker service create` does. The default in an engine's configuration applies
+    // only to `docker run`.
     task_template: { container_spec: { image: withTag(image), args, env: envFromFiles, init: false } },
   });
 }

@@ -1,3 +1,4 @@
+/** `swarm service inspect`: prints services as JSON, or with --pretty as text in which passwords are masked. */
 import { maskSpec } from '../../../model/access/passwords.js';
 import { makeRestartPolicy } from '../../../proto/blank.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';

@@ -1,7 +1,6 @@
 /**
- * `swarm logs` and `swarm service logs`: shows the logs of a service or task. The nodes store log lines, so a search
- * also finds those of removed services and tasks. A target's `scope` selects its stored lines, and `live` its existing
- * containers.
+ * `swarm logs` and `swarm service logs`: shows the logs of a service or task. Lines come from two sources: the existing
+ * containers, and the log archive of each node, which also has the lines of removed services and tasks.
  */
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { hasSuggestion, suggestName } from '../../../lib/suggestion.js';
@@ -58,6 +57,10 @@ Examples:
     );
 };
 
+/**
+ * The service or task whose logs are shown. The inherited `scope` selects its lines in the archives. `live` selects its
+ * containers, and is undefined if it has been removed.
+ */
 interface ServiceLogTarget extends Omit<LogTarget, 'createMarker'> {
   tty: boolean;
   /** The highest slot number, which decides how wide the prefix of each line is. */

@@ -1,3 +1,7 @@
+/**
+ * `swarm service ls`: lists services with their task counts, followed by notes on problems with their updates and
+ * volumes.
+ */
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isUpdateDeferred, isUpdatePaused } from '../../../model/service/update-state.js';
 import { isDesiredToRun } from '../../../model/task/state.js';

@@ -39,8 +39,9 @@ export async function applyDefaultOrder(
       });
   }
 
-  // The start-first default no longer applies once the user chooses stop-first for updates, or once two of its tasks
-  // can no longer run at the same time, for example because it has data.
+  // The rest handles an update of a service that qualified for start-first by default. If the user now chooses
+  // stop-first for updates, or two tasks of the service can no longer run at once (for example because it now has
+  // data), the orders that this command does not set switch to stop-first, with a warning.
   if (!previous || !shouldDefaultToStartFirst(previous, { cluster })) return;
   const mustStopFirst = isGiven('update_config')
     ? spec.update_config?.order === 'stop_first'

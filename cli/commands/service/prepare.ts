@@ -1,4 +1,7 @@
-/** Completes a specification: ids of secrets and configs, credentials, and the digest of the image. */
+/**
+ * Completes a service's specification before the CLI sends it to the managers: adds the ids of its secrets and configs,
+ * the registry credentials, and the digest of its image.
+ */
 import { Option, type Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { suggestName } from '../../../lib/suggestion.js';

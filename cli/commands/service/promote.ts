@@ -1,6 +1,6 @@
 /**
- * `swarm service promote`: lets an update continue that waits after starting its canaries. Canaries are tasks of the
- * new version that run beside the old tasks.
+ * `swarm service promote`: continues an update that has started its canaries and waits for approval. Canaries are tasks
+ * of the new version that run beside the old tasks.
  */
 import type { Promotion } from '../../../proto/gen/swarm/v1/Promotion.js';
 import type { Service } from '../../../proto/types.js';
@@ -9,6 +9,7 @@ import { parseCount } from '../../flags/units.js';
 import { addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 
+/** The number of the stored version, of the service or of its stack, that the canaries must run. */
 type ExpectedRevision = Pick<Promotion, 'revision' | 'stack_revision'>;
 
 /**

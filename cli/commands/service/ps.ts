@@ -1,3 +1,4 @@
+/** `swarm service ps`: lists the tasks of services. Other `ps` commands share its options and its table. */
 import type { Command } from 'commander';
 import { describeStoppedServices } from '../../../model/service/stopped.js';
 import { listEngineWarnings } from '../../../model/warnings/engine.js';
@@ -47,7 +48,10 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
-/** Prints the tasks of the services, followed by notes about the services that the table does not show. */
+/**
+ * Prints the table of the services' tasks. Then prints what the table does not show: problems of updates, and which
+ * services are stopped.
+ */
 export async function printServiceTasks(app: App, services: readonly Service[], options: PsOptions): Promise<void> {
   const serviceIds = services.map(({ id }) => id);
   await printTasks(

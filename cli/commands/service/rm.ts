@@ -1,3 +1,4 @@
+/** `swarm service rm`: removes services. */
 import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {

@@ -1,7 +1,10 @@
 /**
- * `swarm service rollback`: returns a service to an earlier revision (a stored version of its specification). It first
- * warns about downtime and about changes of the service's data, and asks for consent if the service would get older
- * data than it has last written. Afterwards it warns about rules that the service's proxy routes have lost.
+ * `swarm service rollback`: returns a service to an earlier revision (a stored version of its specification).
+ *
+ * Before the rollback, it warns about downtime and about changes to the service's data directories. If the service
+ * would get older data than it has last written, the user must agree to that (`DataConsent`, `runWithConsent`).
+ * Afterwards, the command warns about rules that the service's HTTP routes have lost, and reports the HTTP requests
+ * that the rollback has disrupted.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';

@@ -1,3 +1,4 @@
+/** `swarm service scale`: sets the number of replicas of one or more services, and waits until they have converged. */
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { buildScaledSpec } from '../../../model/service/scaling.js';

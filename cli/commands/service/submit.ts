@@ -25,8 +25,8 @@ interface Submission {
   /** The service to update. Undefined if the command creates a service. */
   current?: Service;
   /**
-   * Sends the specification, and returns the stored service. `consent` says whether the user accepts that the service
-   * gets older data than it has last written.
+   * Sends the specification, and returns the stored service. The managers refuse a change that would start the service
+   * on older data than it has last written, unless `consent` says that the user accepts that.
    */
   send: (spec: ServiceSpec, consent: DataConsent) => Promise<Service>;
   /** The name to print instead of the service's id. */
@@ -53,8 +53,8 @@ export async function submitService(
   const change = { spec, before: current?.spec ?? null };
   const warnings = await collectWarnings({ services: [change] }, context);
   announceDowntimes(app, await forecastServiceChange(context, change));
-  // Port warnings are printed only after the service is stored, since a rejected service takes no port from another
-  // program.
+  // Port warnings are printed only after the service is stored, since they say that it takes a port from another
+  // program, which a rejected service does not.
   const portWarnings = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
   warn(warnings.filter(({ topic }) => topic !== 'ports').map(({ text }) => text));
   const stored = await runWithConsent(app, flags, (consent) => send(spec, consent));

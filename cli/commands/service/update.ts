@@ -1,7 +1,6 @@
 /**
  * `swarm service update`: applies the flags to a service's current specification, submits it, and waits for the rolling
- * update. While a deploy moves proxy routes between services, `former_routes` are those that may still be served
- * instead of the specification's.
+ * update.
  */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
@@ -70,6 +69,10 @@ const updateFlags: readonly FlagDefinition<ServiceDraft>[] = [
   ...commonFlags,
 ];
 
+/**
+ * The command's flags. `DataConsent` is the flag --accept-older-data: the user accepts that the service gets older data
+ * than it has last written.
+ */
 interface Options extends DataConsent, WaitFlags, ImageFlags {
   rollback?: boolean;
   ignoreQuorum?: boolean;
@@ -111,6 +114,11 @@ Examples:
   );
 };
 
+/**
+ * Handles an ordinary update. While a stack deploy moves HTTP routes between services, the proxies may still serve the
+ * service's `former_routes` instead of those in its specification, so the flags get to see these too. If the user has
+ * chosen no update order (stop-first or start-first), a default is filled in.
+ */
 async function updateService(app: App, command: Command, ref: string, options: Options): Promise<ExitCode> {
   checkHealthFlags((flag) => isFlagGiven(command, flag));
   checkReadyFlags((flag) => isFlagGiven(command, flag));
@@ -132,8 +140,8 @@ async function updateService(app: App, command: Command, ref: string, options: O
 }
 
 /**
- * For --ignore-quorum. The members of a clustered store, such as etcd, normally stop only while all others are up. This
- * lets the update in progress continue regardless.
+ * For --ignore-quorum. The members of a clustered database, such as etcd, normally stop only while all others are up.
+ * This lets the update in progress continue regardless.
  */
 async function continueIgnoringQuorum(app: App, ref: string, options: Options): Promise<ExitCode> {
   const { id, version } = await app.cluster.getService({ ref });

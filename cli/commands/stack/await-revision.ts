@@ -23,7 +23,13 @@ import { printFailedTaskLogs } from './last-lines.js';
 
 const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a minute';
 
-/** `deployed` are the desired specifications of the revision, or empty if they are unknown. */
+/**
+ * Shows the revision's progress until it ends, and returns the exit code. `deployed` are the desired specifications of
+ * the revision, or empty if they are unknown.
+ *
+ * A revision that is still in progress at the end has canaries that wait for a user to promote them. If a deploy with a
+ * timeout (0 means none) fails and is not rolled back, its tasks may still start later, so the user is told that.
+ */
 export async function waitForRevision(
   app: App,
   startedRevision: StackRevision,

@@ -1,6 +1,7 @@
 /**
  * `swarm stack backups`: lists or deletes backup sets. A backup set is the backup of a whole stack as of one moment,
- * and a target is the place that stores it: S3, SFTP or a folder.
+ * and a target is the place that stores it: S3, SFTP or a folder. A stack file names its target under `x-backup`. A
+ * target needs a recovery key, which encrypts the stack's secrets, to store backup sets.
  */
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
@@ -121,9 +122,10 @@ async function describeBackupStatus({ cluster, io }: App, stack: string): Promis
 
 /**
  * `stack backups --delete`: lists what would be deleted, asks for confirmation, and then deletes exactly that. A
- * request without `confirmed` only lists. Each restic repository holds the backups of one volume, or, if `volume` is
- * "", the stack's backup sets (backups of the whole stack). `kept` are notes about backups that stay, and an empty
- * `cluster_id` means this cluster.
+ * request without `confirmed` only lists. An empty `cluster_id` means this cluster.
+ *
+ * The response lists restic repositories. Each holds the backups of one volume or, if `volume` is "", the stack's
+ * backup sets. `kept` has notes about backups that are not deleted.
  */
 async function deleteBackups(
   app: App,

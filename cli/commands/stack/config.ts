@@ -1,3 +1,7 @@
+/**
+ * `swarm stack config`: prints the Compose project that results from merging the stack files and interpolating their
+ * variables.
+ */
 import { Option } from 'commander';
 import { renderConfig } from '../../../stackfiles/render.js';
 import { createFormatOption } from '../../flags/scripting.js';

@@ -1,6 +1,7 @@
 /**
  * `swarm stack deploy`: reads the stack's Compose files, computes a plan (the objects to create, update and remove),
  * and executes it. The managers store each deploy as a numbered revision, which the help also calls a release.
+ * Afterwards, the command prints the status of the stack's routes, the URLs that the swarm's reverse proxy serves.
  */
 import { Option } from 'commander';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';

@@ -48,11 +48,20 @@ export function executePlan(app: App, planned: PlannedDeploy, flags: DeployFlags
   );
 }
 
+/**
+ * Submits the deploy, and waits for its result. `flags.focus` is set for brief output, and has the names of the changed
+ * services. With `endsEarly`, the wait ends once the tasks have passed their first health checks. `isStored` means that
+ * all services have their new specifications, which even `--detach` waits for.
+ */
 async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlags): Promise<ExitCode> {
   const { io } = app;
   const { stack, restores } = planned.plan;
   const startedAt = io.clock.now();
   const report = createProgressPrinter(app, { isBrief: flags.focus !== undefined });
+  /**
+   * If the managers refuse because a service would get older data than it has last written, a user at a terminal is
+   * asked for consent, and the deploy is repeated.
+   */
   const deployResult = await runWithConsent(app, flags, (consent) =>
     deploy(createClusterContext(app), planned, { ...flags, ...consent }, report),
   );
@@ -85,7 +94,7 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
       await printFailedTaskLogs(app, specs, { since: startedAt });
     } else if (code === exitCodes.done && flags.focus?.size === 0 && !flags.quiet)
       io.err(`No service of stack ${stack} has changed\n`);
-    /** Its `fault` is a problem that appeared after its tasks had started, such as crashes. */
+    /** The last revision may have a `fault`: a problem that appeared after its tasks had started, such as crashes. */
     const lastRevision = planned.history.revisions.at(-1);
     if (lastRevision?.fault) await warnAboutFault(app, lastRevision);
     return code;

@@ -1,7 +1,8 @@
 /**
- * Follows a backup or restore of a stack, which the leader runs. A backup produces a "set", which has the id of its
- * operation. A set is `suspect` if its data has shrunk so much that it is stored, but does not count as good. A 'test'
- * restores a set under another stack name, and removes it again.
+ * Shows the progress and the result of a stack's backup, restore or restore test, which the leader runs. A backup
+ * produces a backup set (`set`): the backup of the whole stack, which has the id of its operation. A backup set is
+ * `suspect` if its data has shrunk so much that it does not count as good, although it is stored. A restore test
+ * ('test') restores a backup set under another stack name, and then removes that stack.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';

@@ -41,7 +41,7 @@ export async function printFailedTaskLogs(
   const read = async (spec: ServiceSpec): Promise<TaskLogTail | undefined> =>
     (await ignoreSwarmError(readFromTask(app, spec, failure))) ??
     (await ignoreSwarmError(readFromTimeline(app, spec, failure)));
-  // Read concurrently, since a rollback may be removing the tasks.
+  // Skips scheduled (cron) jobs. Reads the others concurrently, since a rollback may be removing their tasks.
   for (const tail of await Promise.all(specs.filter(({ schedule }) => schedule === '').map(read)))
     if (tail) app.io.err(joinLines([`Last lines of ${tail.name}:`, ...tail.lines.map((line) => `  ${line}`)]));
 }
@@ -53,8 +53,8 @@ const ignoreSwarmError = (reading: Promise<TaskLogTail | undefined>): Promise<Ta
   });
 
 /**
- * For a job, returns its last run unless that completed. For a service, returns a task that has crashed, or else a task
- * that is not ready.
+ * For a job, returns its newest task unless that completed. For a service, returns a task that has crashed, or else a
+ * task that is not ready, or else the newest task of `faultyService`.
  */
 function findFailedTask(
   tasks: readonly Task[],

@@ -99,8 +99,8 @@ export async function createLoadInput(
 }
 
 /**
- * With `storedOf`, the files are loaded with the variables that the cluster stores for the stack, which that function
- * returns.
+ * `storedOf` returns the variables that the cluster stores for a stack. If it is given, the stack files are
+ * interpolated with those variables too.
  */
 type ReadOptions = StackFileFlags & { storedOf?: Parameters<typeof loadStackWithStoredVariables>[1] };
 
@@ -126,7 +126,7 @@ export async function readStack(
 
 /**
  * Returns the stack name that a folder implies, or "" if it implies none. A file such as /dev/fd/63 is a pipe, so its
- * folder is not a project.
+ * folder says nothing about the stack.
  */
 export const getDefaultStackName = (folder: string): string =>
   /^\/(dev|dev\/fd|proc\/[^/]+\/fd)$/.test(folder) ? '' : deriveStackName(basename(folder));

@@ -1,6 +1,7 @@
 /**
- * `swarm stack logs`: shows the logs of a stack's services. The nodes store log lines, so a search also finds those of
- * removed services. The `scope` selects stored lines, and `live` the existing containers.
+ * `swarm stack logs`: shows the logs of a stack's services. Lines come from two sources: the existing containers
+ * (selected by `live`), and the logs that the nodes store on disk (selected by `scope`), which also cover removed
+ * services.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { suggestWord } from '../../../lib/suggestion.js';

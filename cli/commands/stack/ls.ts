@@ -1,3 +1,4 @@
+/** `swarm stack ls`: lists the stacks, by grouping the services that have a stack label. */
 import { renderList } from '../../render/list.js';
 import { toStackRows, stackColumns } from '../../render/stack.js';
 import { STACK_LABEL } from '../../../model/labels.js';

@@ -1,4 +1,7 @@
-/** The flags of the commands that compute a plan: the list of changes that a deploy or rollback would make. */
+/**
+ * The flags of the commands that compute a plan: the list of changes that a deploy or rollback of a stack would make.
+ * In the help texts, the project is the folder of the stack file, and a revision is the stored record of a deploy.
+ */
 import { Option, type Command } from 'commander';
 import { collectValues } from '../../flags/define.js';
 import { createFormatOption, createChoiceParser, createShowPasswordsOption } from '../../flags/scripting.js';

@@ -1,6 +1,7 @@
 /**
- * Read-only commands default to the stack of the project in the current folder. Commands that change a stack by its
- * name require the name.
+ * Finds the stack's name for commands that were given none. As in Docker Compose, a "project" is a folder with stack
+ * files (compose files), and has a name. Read-only commands default to the name of the project in the current folder.
+ * Commands that change a stack by its name require the name.
  */
 import { dirname, resolve } from 'node:path';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -57,8 +58,9 @@ function findProjectName(io: Io): string | undefined {
 }
 
 /**
- * For `[stack] <from> [to]`: returns the operands with the stack's name first, inserting the default if it was omitted.
- * Of two numbers, the first counts as a stack's name if such a stack exists. Throws USAGE.
+ * For commands with the operands `[stack] <from> [to]`, where `from` and `to` are revision numbers. Returns the
+ * operands with the stack's name first, inserting the default if it was omitted. Two numbers are ambiguous: the first
+ * counts as a stack's name only if such a stack exists. Throws USAGE.
  */
 export async function withStackOperand(app: App, operands: readonly string[]): Promise<string[]> {
   const [first = '', ...rest] = operands;

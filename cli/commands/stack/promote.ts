@@ -1,6 +1,6 @@
 /**
- * `swarm stack promote`: lets a stack's deploy continue that waits after starting its canaries. Canaries are tasks of
- * the new version that run beside the old tasks. A revision is one stored deploy of the stack.
+ * `swarm stack promote`: resumes a deploy that has started its canaries and is waiting for approval. Canaries are tasks
+ * of the new version that run beside the old tasks. A revision is one stored deploy of the stack.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';

@@ -1,3 +1,7 @@
+/**
+ * `swarm stack ps`: lists the tasks of a stack's services. Without an argument, the stack is that of the Compose
+ * project in the current folder.
+ */
 import { addPsOptions, printServiceTasks, type PsOptions } from '../service/ps.js';
 import type { AddCommand } from '../shared.js';
 import { requireStackServices } from './load.js';

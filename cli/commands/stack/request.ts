@@ -29,7 +29,10 @@ export async function buildDeployRequest(
   const context = createClusterContext(app);
   /** The variables of --set-env, which the cluster stores together with this deploy. */
   let settings = parseSetEnv(options.setEnv ?? [], io.env);
-  /** Returns the variables that the cluster stores for the stack, as they will be once `settings` are applied. */
+  /**
+   * Returns the variables that the cluster stores for the stack, as they will be once `variableChanges` are applied. It
+   * also decides for each change whether the value is stored as a secret.
+   */
   const previewStoredVariables = async (name: string, input: LoadInput) => {
     settings = await resolveSetEnvVisibility(app, name, input, settings);
     return previewSettings(context, name, settings);
@@ -49,8 +52,8 @@ export async function buildDeployRequest(
   const { convertFolders, editable } = options;
   const reader = createProjectReader(io, workingDir);
   /**
-   * The project's files and folders that services mount. Its `convert` turns the Compose project into the desired
-   * specifications.
+   * The local files and folders that the Compose project's services mount. `convert` turns the Compose project into the
+   * desired specifications of the stack's objects.
    */
   const files = await resolveProjectFiles(context, { stack, project, isRemote, reader, convertFolders, editable });
   const credentials = createCredentialsLookup(io, options);
@@ -73,7 +76,8 @@ export async function buildDeployRequest(
   if (builds.length === 0) return createRequest([]);
   const { buildStack, listCurrentImages } = await import('../../build/build-stack.js');
   // A build may take minutes, so fail early: the managers first validate a plan with the images that are known without
-  // building. If a service would get older data than it has last written, the user is asked later, for the real plan.
+  // building. `acceptOlderData` skips one question in this trial: whether a service may start on older volume data than
+  // it has last written. The user is asked that later, for the real plan.
   const requestBeforeBuild = {
     ...createRequest(await listCurrentImages(app, stack, builds)),
     resolveImage: 'never',

@@ -1,6 +1,7 @@
 /**
- * `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one moment), which is
- * read from a target (the place that stores backups).
+ * `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one point in time),
+ * which is read from a target (the place that stores backups). If the managers refuse because services would run on
+ * older data, `runWithConsent` asks the user to allow that, and repeats the request.
  */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';
@@ -73,7 +74,8 @@ Examples:
 
 function buildRestoreRequest({ io }: App, stack: string, options: Options): RestoreStackRequest {
   const { set = '', cluster = '', target = '', at, as, test = false, replace = false } = options;
-  // An unset shell variable in a script must not select the default, such as the latest set.
+  // Rejects empty values: an unset shell variable in a script must not select the default, such as the latest backup
+  // set.
   for (const flag of ['set', 'cluster', 'at', 'as'] as const)
     if (options[flag]?.trim() === '') throw swarmError('USAGE', { why: `--${flag} is empty` });
   return {

@@ -109,8 +109,9 @@ async function removeStack(app: App, stack: string, removedServices: Service[]):
 }
 
 /**
- * Removes the stack for good. Begins with a dry run, so that a refusal by the managers comes before anything is
- * removed.
+ * Removes the stack for good. With `volumes`, also deletes its volumes on all nodes (a "copy" is one node's volume of a
+ * name), except those that must be `kept`. Begins with a dry run, so that a refusal by the managers comes before
+ * anything is removed.
  */
 async function purgeStack(
   app: App,
@@ -179,7 +180,7 @@ async function removeObjects(
     if (await removeObject(app, { kind: 'service', id, name: spec.name }, 0)) removedServices.push(service);
     else code = exitCodes.failed;
   }
-  if (code !== exitCodes.done) return code; // a remaining service still needs them
+  if (code !== exitCodes.done) return code; // a remaining service still needs the resources
   const maxGracePeriod = getMaxStopGracePeriod(services.map(({ spec }) => spec.task_template));
   for (const resource of resources) if (!(await removeObject(app, resource, maxGracePeriod))) code = exitCodes.failed;
   return code;

@@ -1,3 +1,7 @@
+/**
+ * `swarm stack services`: lists the services of a stack. Without an argument, it takes the stack of the project in the
+ * current folder.
+ */
 import { renderList } from '../../render/list.js';
 import { serviceColumns } from '../../render/service.js';
 import { STACK_LABEL } from '../../../model/labels.js';

@@ -51,12 +51,15 @@ export async function resolveSetEnvVisibility(
 }
 
 /**
- * Throws USAGE for a variable that the stack files do not use. With a misspelt name, the deploy would otherwise succeed
- * with the old value.
+ * Throws USAGE for a variable that the loaded stack files (`project`) do not use, either directly or in the value of
+ * another variable. With a misspelt name, the deploy would otherwise succeed with the old value.
  */
 export function checkSettingsUsed(settings: readonly VariableSetting[], project: Project): void {
   const { source } = project;
-  /** The env files that the services list. A variable that belongs to one of them counts as used. */
+  /**
+   * The env files that the services list (`recipes` says for each service where its environment comes from). A stored
+   * variable whose name assigns it to one of these files counts as used.
+   */
   const envFiles = new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files));
   const expandedNames = new Set(listDerivedVariables(project).flatMap(({ sources: expandedNames }) => expandedNames));
   for (const { name } of settings)

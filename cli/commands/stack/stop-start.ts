@@ -1,3 +1,6 @@
+/**
+ * `swarm stack stop` and `swarm stack start`: stop all services of a stack without removing them, and start them again.
+ */
 import { addWaitOptions, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 import { startServices, stopServices, type StopStartAction } from '../stop-start.js';

@@ -1,6 +1,7 @@
 /**
- * Prints the "Target:" line that begins a plan, a deploy and a rollback, and names the stack, the cluster and the
- * files. The line goes to stderr, since scripts read stdout.
+ * Prints the "Target:" line with which `stack plan`, `stack deploy` and `stack rollback` begin. It names the stack, the
+ * cluster and the stack files, so that the user notices a wrong one. A revision is the stored record of an earlier
+ * deploy. The line goes to stderr, since scripts read stdout.
  */
 import { join, relative, resolve } from 'node:path';
 import { fetchStackHistory } from '../../../client/history.js';
@@ -58,8 +59,8 @@ export function printDeployTarget(
 }
 
 /**
- * Calls `load` to read the stack files, and holds back their warnings until the target line is printed. The returned
- * `warnings` are for the plan.
+ * Calls `load` to read the stack files, and holds back their warnings until the target line is printed. The caller
+ * shows the returned `warnings` with the deploy's plan.
  */
 export async function loadWithTarget<Stack extends LoadedStackFiles>(
   app: App,
@@ -79,7 +80,8 @@ export async function loadWithTarget<Stack extends LoadedStackFiles>(
       ...listChangedSourceWarnings(stack, revisions, sources),
       ...(app.endpoint.isLocal ? [] : listOverrideWarnings(found)),
     ];
-    // The plan is printed only after the build. Warn now, so that the user can press Ctrl-C during the build.
+    // The plan is printed only after the images are built. Warn now, so that the user can press Ctrl-C during the
+    // build.
     if (builds.length > 0) app.warn(warnings);
     return { ...loaded, sources, warnings };
   } finally {
@@ -88,6 +90,7 @@ export async function loadWithTarget<Stack extends LoadedStackFiles>(
   }
 }
 
+/** Warns that a Compose override file, which was found by its default name, is being deployed to a remote cluster. */
 function listOverrideWarnings({ files: [file = ''], override }: StackFilePaths): string[] {
   if (override === undefined) return [];
   return [
@@ -100,7 +103,8 @@ const SHELL_SOURCE = 'shell';
 
 /**
  * Lists the stack files and the sources of variables (env files, the shell, and the variables stored in the cluster)
- * that a deploy has read. The deploy prints and records this list.
+ * that a deploy has read. The deploy prints and records this list. `absent` has the variables and optional env files
+ * that the stack files name, but that were missing.
  */
 function listDeploySources(io: Io, { services, source }: Project, { files, envFile }: StackFilePaths): DeploySources {
   const exists = (path: string): boolean => fileExists(io, path);

@@ -1,3 +1,7 @@
+/**
+ * `swarm ca`: prints the certificate of the swarm's root CA, or rotates the root CA and waits until all nodes use the
+ * new one.
+ */
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { computeRotationProgress } from '../../../model/node/root-rotation.js';
@@ -102,7 +106,11 @@ async function checkRotation(app: App): Promise<PollResult<string>> {
 /** Limits the list of pending nodes, which has hundreds of entries at first in a large cluster. */
 const LISTED_NODES_MAX = 10;
 
-/** Describes the progress of a root CA rotation. It is `done` when every node that is up trusts only the new root. */
+/**
+ * Describes the progress of a root CA rotation. First each node gets a certificate from the new root (until then it is
+ * `uncertified`), and then the nodes stop trusting the old root. It is `done` when every node that is up trusts only
+ * the new root.
+ */
 function describeRotationProgress(cluster: Cluster, nodes: readonly Node[]): PollResult<string> {
   const { digest, uncertified, trustingOtherRoots } = computeRotationProgress(cluster, nodes);
   const isRotating = cluster.root_ca.rotation !== null;

@@ -149,6 +149,7 @@ async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
   const others = nodes.filter(({ id }) => id !== status.node_id);
   return others.map((node) => {
     const host = node.description?.data_path_addr || node.status.addr;
+    /** Whether the node has set up WireGuard, through which the nodes encrypt their overlay traffic. */
     const isInTunnel = getEncryptionState(node) === 'ready';
     // A node behind NAT initiates its WireGuard tunnels itself, so it needs no open port.
     const hasOpenPort = isInTunnel ? !isBehindNat(node) : nodesByEncryption?.encrypted.has(node.id);
@@ -186,8 +187,9 @@ async function findNodesByEncryption({
 }
 
 /**
- * Returns a lazy lookup of each node's network state (how many expected kernel settings, or `facts`, were checked, and
- * which are missing): the managers are asked once for all nodes, and only if a check needs the result.
+ * Returns a function that gives a node's network state: the number of expected kernel settings that were checked
+ * (`facts`), and those that are missing. Its first call asks the managers about all nodes, and later calls reuse the
+ * answer.
  */
 function createNetworkStateLookup({ cluster }: App): (nodeId: string) => Promise<PeerNetworkState> {
   let cached: Promise<(nodeId: string) => PeerNetworkState> | undefined;

@@ -26,7 +26,7 @@ interface DockerEvent {
   timeNano: number;
 }
 
-/** Types of cluster events. `docker events` shows the events of an engine. */
+/** The types of cluster events, which `swarm events` streams. `docker events` shows the events of an engine. */
 const EVENT_TYPES = ['service', 'node', 'network', 'secret', 'config', 'task'];
 /** Valid filter values. Any other value would match nothing, and the command would wait forever. */
 const FILTER_VALUES: Readonly<Record<string, readonly string[]>> = {

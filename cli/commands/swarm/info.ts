@@ -40,13 +40,14 @@ interface ClusterSettings {
   default_addr_pool: string[];
   subnet_size: number;
   data_path_port: number;
-  /** Says which options all managers know. It rises with upgrades. */
+  /** A version number that says which features all managers support. It rises when they are upgraded. */
   feature_level: number;
   /**
-   * What a task does if the node with its volume is lost: wait, or start elsewhere with an empty volume. 'inherit':
-   * nobody has chosen.
+   * What a task does if the node with its volume is lost: wait, or start elsewhere with an empty volume. 'inherit'
+   * means that nobody has chosen, and acts like the latter.
    */
   on_loss: OnLoss;
+  /** How long the nodes store the logs of tasks, as text for display. */
   keep_logs: string;
   encryption: EncryptionMode;
   /** The version of swarm-ts whose default settings services get. */

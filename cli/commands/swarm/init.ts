@@ -44,8 +44,8 @@ interface Options extends DaemonFlags, AddressFlags, AddressPoolFlags {
 
 const PROBE_TIMEOUT_MS: Millis = 5_000;
 /**
- * Error codes with which another program on the Docker API socket responds when asked for this node. An engine sends no
- * code.
+ * The error codes that show that another program, and not this node's swarmd, listens on the Docker API socket. Such a
+ * program cannot find this node. `undefined` stands for a Docker engine, which sends no code.
  */
 const FOREIGN_SERVER_CODES: readonly (string | undefined)[] = [undefined, 'NOT_FOUND', 'NO_MANAGER', 'NOT_A_MANAGER'];
 

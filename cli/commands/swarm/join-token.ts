@@ -1,3 +1,7 @@
+/**
+ * `swarm join-token`: prints the token with which a worker or a manager joins the swarm. With --rotate, replaces the
+ * token first.
+ */
 import { Argument } from 'commander';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
@@ -17,6 +21,10 @@ export const addCommand: AddCommand = (command, app) => {
           const { version, spec, root_ca: previous } = cluster;
           const request = { version: version.index, spec, [`rotate_${role}_token`]: true };
           const key = `${role}_join_token` as const;
+          /**
+           * If the response is lost, `isApplied` tells whether the rotation has happened. `checkCommand` is how the
+           * user can find that out.
+           */
           const options = {
             isApplied: (current: { root_ca: { [key in typeof key]: string } | null }) =>
               current.root_ca?.[key] !== previous[key],

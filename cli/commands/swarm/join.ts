@@ -1,3 +1,7 @@
+/**
+ * `swarm join`: makes this host a node of an existing swarm, and starts the local daemon first if needed. If the host
+ * already belongs to that swarm (`known_already`), it only learns the given manager's address.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { callUnary } from '../../call.js';
 import type { AddCommand } from '../shared.js';

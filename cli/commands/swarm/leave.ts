@@ -1,3 +1,4 @@
+/** `swarm leave`: makes this node leave the swarm, and waits until its containers have stopped. */
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { callUnary } from '../../call.js';
 import { followStoppingTasks } from '../../stopping-tasks.js';
@@ -27,6 +28,7 @@ export const addCommand: AddCommand = (command, app) => {
       ]).finally(() => finished.abort());
       for (const warning of [...(notice ? [notice] : []), ...warnings]) app.io.err(`Warning: ${warning}\n`);
       app.io.out('Node left the swarm.\n');
+      /** The systemd unit of the local swarmd, if there is one. The user is told how to remove it. */
       const unit = ssh || app.io.unitFolder === undefined ? undefined : findUnitBySocket(app.io.unitFolder, socket);
       if (unit) {
         const removeCommand = `systemctl disable --now ${shellQuote(unit.name)} && rm ${shellQuote(unit.path)}`;

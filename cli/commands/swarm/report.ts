@@ -1,3 +1,4 @@
+/** `swarm report`: prints diagnostics about the swarm and one host, without secrets, for a bug report. */
 import { DEFAULT_ENGINE } from '../../../engine/address.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -57,8 +58,8 @@ async function printReport(app: App, options: ReportOptions): Promise<ExitCode> 
 }
 
 /**
- * If the target lists several managers, chooses the manager that other commands would use. Throws HOST_NOT_ONE or
- * HOST_NEEDS_SSH if no single host can be reached locally or by SSH.
+ * Returns the host to report on. If the CLI is configured with several managers, that is the one that other commands
+ * would use. Throws HOST_NOT_ONE or HOST_NEEDS_SSH if no single host can be reached locally or by SSH.
  */
 async function chooseMachine({ endpoint }: App): Promise<Machine> {
   const chosen = endpoint.canFailOver && (await endpoint.isReachable()) ? endpoint.machineInUse : undefined;

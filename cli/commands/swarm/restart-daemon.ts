@@ -1,3 +1,7 @@
+/**
+ * `swarm restart-daemon`: restarts swarmd, the daemon of a node, on this machine or over SSH. The flags change on which
+ * address the daemon serves its API from then on.
+ */
 import { callUnary } from '../../call.js';
 import { restartDaemon } from '../../daemon.js';
 import { exitCodes } from '../../exit-codes.js';

@@ -84,6 +84,10 @@ export const addCommand: AddCommand = (command, app) => {
   }
 };
 
+/**
+ * Tells the user how the other nodes rejoin. `known_addrs` are the managers' addresses at the time of the backup, which
+ * the nodes keep trying.
+ */
 function formatNextSteps({
   node_id,
   advertise_addr,

@@ -1,3 +1,7 @@
+/**
+ * `swarm start-daemon`: starts swarmd on this host, unless it is running already. `app.direct` makes an action that
+ * loads no API client.
+ */
 import type { AddCommand } from '../shared.js';
 import { addDaemonOptions, startDaemonIfNeeded, type DaemonFlags } from './options.js';
 

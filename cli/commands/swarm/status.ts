@@ -1,6 +1,7 @@
 /**
  * `swarm status`: prints the problems (`troubles`) of the whole cluster, as the managers report them. On a worker,
- * prints only those of this node.
+ * prints only those of this node. The "holds" in the help are planned, time-limited stops of a volume's tasks, as for a
+ * backup.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -44,7 +45,9 @@ export async function fetchHealth(app: App): Promise<Health> {
   if (localStatus.state === 'inactive') throw swarmError('NO_MANAGER', {});
   const localProblem = findLocalProblem(localStatus);
   const troubles = localProblem ? [localProblem] : [];
-  /** Returns a report with only this node's problems, for when no manager can supply the other fields. */
+  /**
+   * Returns a report with only this node's problems. The other fields stay empty, since only a manager can supply them.
+   */
   const createLocalHealth = (note: string): Health => ({
     time: formatRfc3339(app.io.clock.now()),
     troubles,

@@ -149,8 +149,8 @@ interface TimelineQuerySummary {
 }
 
 /**
- * Prints why entries may be missing, or why there are none. The feature level says which features all managers support.
- * Throws NOT_FOUND for an unknown name.
+ * Prints why entries may be missing, or why there are none. One reason is a low feature level, the number that says
+ * which features all managers support. Throws NOT_FOUND if the user has named an unknown object.
  */
 async function explainMissingEntries(app: App, summary: TimelineQuerySummary): Promise<void> {
   const { subjects, types, problems, since, until, seenNames, hasMajority } = summary;
@@ -181,13 +181,14 @@ async function explainMissingEntries(app: App, summary: TimelineQuerySummary): P
 
 async function findLastEntry(app: App, name: string, types: string[]): Promise<TimelineEntry | undefined> {
   let last: TimelineEntry | undefined;
-  // Gap entries match every name, so the very last entry may not be about this name.
+  // An entry that marks a gap in the history matches every name. So request several entries, and take the last one that
+  // is not a gap.
   for await (const { entries } of streamTimeline(app, { subjects: [name], types, limit: 20 }))
     last = entries.findLast(({ type }) => type !== 'gap') ?? last;
   return last;
 }
 
-/** Entries of these types are few, and contain all names that a user may mean. */
+/** There are few entries of these types, and together they name all services, stacks and nodes that a user may mean. */
 const NAME_SOURCE_TYPES: EntryType[] = ['service.created', 'service.removed', 'node.joined', 'node.removed'];
 
 async function ensureNameExists(app: App, ref: string, hasMajority: boolean): Promise<void> {

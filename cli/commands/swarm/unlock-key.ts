@@ -10,8 +10,8 @@ export const addCommand: AddCommand = (command, app) => {
         if (rotate) {
           const { spec, version } = await app.cluster.getCluster({});
           const request = { version: version.index, spec, rotate_unlock_key: true };
-          // The cluster object does not contain the key, so after a lost response only the user can tell whether the
-          // key has changed.
+          // If the response is lost, the client cannot tell whether the rotation was applied, since the cluster object
+          // does not contain the key. So `isApplied` says no, and the error tells the user to run `checkCommand`.
           await app.cluster.updateCluster(request, { isApplied: () => false, checkCommand: 'swarm unlock-key' });
           if (!quiet) app.io.out('Successfully rotated manager unlock key.\n\n');
         }

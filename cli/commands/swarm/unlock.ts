@@ -1,3 +1,6 @@
+/**
+ * `swarm unlock`: prompts for the unlock key, and sends it to a manager that autolock has left locked after a restart.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { parseUnlockKey } from '../../../proto/unlock-key.js';
 import type { App } from '../../app.js';

@@ -1,6 +1,6 @@
 /**
  * `swarm update`: changes the cluster's settings, including those of the reverse proxy's routes and their ACME
- * certificates.
+ * certificates. EAB is ACME's External Account Binding. The "timeline" is the cluster's event history.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -130,6 +130,10 @@ async function warnAboutNodesWithoutEncryption(app: App, cluster: Cluster): Prom
   app.io.err(joinLines(describeNodesUnableToEncrypt(cluster, nodes).map((text) => `Warning: ${text}`)));
 }
 
+/**
+ * Warns about volumes whose backups run commands in a container (`x-backup` in a stack file), since --exec=off forbids
+ * those.
+ */
 async function warnAboutFailingBackups(app: App): Promise<void> {
   const failing = (await listVolumes(app)).filter(
     ({ in_use, policy: { backup } }) => in_use && backup && runsCommands(backup),

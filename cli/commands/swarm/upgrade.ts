@@ -59,6 +59,10 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
   const {
     archive,
     bytes,
+    /**
+     * The package's release. Its `build` is the exact version, such as "0.7.0+1a2b3c4d". Undefined for packages before
+     * 0.7.0.
+     */
     release: targetRelease,
   } = await (file === undefined ? readOwnPackage(io) : readPackage(io, file));
   if (!targetRelease)

@@ -1,3 +1,7 @@
+/**
+ * `swarm version`: prints the versions of this client and of the daemon. `result` collects the same values for JSON
+ * output.
+ */
 import { callUnary } from '../../call.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import type { AddCommand } from '../shared.js';

@@ -1,6 +1,6 @@
 /**
- * `swarm task inspect`: prints tasks with their network attachments, as JSON or by a template. It has no --pretty,
- * which the argument `false` turns off.
+ * `swarm task inspect`: prints tasks with their network attachments, as JSON or by a template. The command has no
+ * --pretty option, which is what the argument `false` of `addInspectOptions` means.
  */
 import type { Task } from '../../../proto/types.js';
 import { renderInspect } from '../../render/inspect.js';

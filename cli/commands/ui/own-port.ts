@@ -1,7 +1,7 @@
 /**
- * Makes sure that `swarm ui` really receives the connections to its port. Listening is not enough: the kernel redirects
- * a published port to its service, no matter who listens there. So the command tests the port by connecting to itself.
- * ("Page" in error codes and limits means the web UI.)
+ * Makes sure that `swarm ui`, which serves the web UI on localhost, really receives the connections to its port.
+ * Listening is not enough: the kernel redirects a published port to its service, no matter who listens there. So the
+ * command tests the port by connecting to itself. ("Page" in error codes and limits means the web UI.)
  */
 import { once } from 'node:events';
 import { connect, type AddressInfo, type Server, type Socket } from 'node:net';
@@ -80,8 +80,8 @@ function reachesServer(server: Server, port: number, clock: Clock): Promise<bool
     const onConnection = ({ remotePort }: Socket): void => {
       if (remotePort === probe.localPort) finish(true);
     };
-    // The timeout has two halves, because a process that was suspended runs its expired timers before it accepts
-    // connections.
+    // The timeout is two timers in a row. If this process was suspended, it runs an expired timer before it accepts the
+    // waiting connection, and a single timer would report a false failure.
     const half = limits.page_probe_ms / 2;
     let cancel = clock.after(half, () => (cancel = clock.after(half, () => finish(false))));
     server.prependListener('connection', onConnection);

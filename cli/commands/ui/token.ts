@@ -1,6 +1,6 @@
 /**
  * `swarm ui token`: prints a one-time link that signs a browser in to the web UI that the managers serve. The managers
- * record its name, role and expiry as a "grant".
+ * record the user's name, rights (a role, and the stacks that it may change) and expiry as a "grant".
  */
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -61,7 +61,10 @@ Example:
     );
 };
 
-/** Returns an origin at which a manager serves the web UI, preferring the connected manager. Throws PAGE_NOT_SERVED. */
+/**
+ * Returns an origin at which a manager serves the web UI, preferring the connected manager. Throws PAGE_NOT_SERVED if
+ * no manager serves it.
+ */
 async function findWebUiOrigin({ cluster, local, io, host }: App): Promise<string> {
   const { nodes } = await cluster.listNodes({});
   const { node_id: connectedNodeId } = await callUnary(local, 'GetStatus', {});

@@ -1,6 +1,8 @@
 /**
- * `swarm volume backup`: has the leader back up a volume now, and follows its progress. A backup that is empty or has
- * shrunk a lot is "suspect": it is stored, but does not count as good without --accept.
+ * `swarm volume backup`: has the leader back up a volume now, and follows its progress. First it announces the
+ * downtimes that the backup will cause. A backup that is empty or has shrunk a lot is "suspect": it is stored, but does
+ * not count as good without --accept. The command fails if the operation that the manager returns has not recorded
+ * --accept.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';

@@ -43,8 +43,8 @@ export const addCommand: AddCommand = (command, app) => {
 };
 
 /**
- * Also returns `doubts` for all volumes, including those without backups: warnings that a volume's data is uncertain,
- * for example because it is missing, or because copies on two nodes have diverged.
+ * Returns the backup status of the volumes, and `doubts`: warnings that a volume's data is uncertain, for example
+ * because it is missing, or because copies on two nodes have diverged. Doubts also cover volumes that have no backups.
  */
 export async function readBackupStates(app: App): Promise<{ states: BackupStateRow[]; doubts: VolumeDoubt[] }> {
   const [{ volumes }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
@@ -72,6 +72,10 @@ async function showBackupStates(app: App, format: string): Promise<void> {
 async function showStoredBackups(app: App, options: Required<Options> & { ref: string }): Promise<ExitCode> {
   const { ref, target, cluster: cluster_id, format } = options;
   const { repositories } = await app.cluster.listBackups({ ref, target, cluster_id }, RESTIC_CALL_OPTIONS);
+  /**
+   * Whether the list shows the backups of one volume from one repository, so that no column needs to say where each
+   * backup comes from.
+   */
   const hasSingleOrigin = ref !== '' && target + cluster_id === '' && repositories.length === 1;
   app.io.out(toRawOutput(renderSnapshots(repositories, { format, withOrigin: !hasSingleOrigin }, app.io.clock.now())));
   if (format === '') app.io.out(joinLines(formatRestorableSpans(repositories, !hasSingleOrigin)));

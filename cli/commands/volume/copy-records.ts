@@ -1,6 +1,7 @@
 /**
- * Connects `swarm volume cp` with the managers' records of volumes. A record names the node with the true copy (the
- * authoritative copy, which tasks use). A stale copy is one that another copy has replaced.
+ * Connects `swarm volume cp` with the managers' records of volumes. A local volume may have copies on several nodes.
+ * Its record names the node with the authoritative copy, which tasks use; that is called the true copy (state 'true').
+ * A stale copy is one that another copy has replaced.
  */
 import { hasCode, getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { involvesNode } from '../../../model/volume/activity.js';
@@ -31,7 +32,10 @@ export async function checkDestination(app: App, { node, name }: VolumeOnNode): 
       ensureVolumeAllows({ stackBackups: new Map() }, volume, 'copy');
 }
 
-/** Registers the new copy with the managers. Returns their errors as warnings, since the copy itself has succeeded. */
+/**
+ * Registers the new copy with the managers. Returns a warning if tasks will keep using a copy on another node, unless
+ * the data came from that copy. Errors also become warnings, since the copy itself has succeeded.
+ */
 export async function recordCopy(
   app: App,
   { node, name }: VolumeOnNode,

@@ -1,6 +1,6 @@
 /**
- * Follows the operations that the leader runs on volumes: moves, backups and restores. A backup is `suspect` if it is
- * stored, but does not count as good, because it is empty or has shrunk a lot.
+ * Waits for the operations that the leader runs on volumes (moves, backups and restores), and prints their progress and
+ * results. A backup is `suspect` if it is stored, but does not count as good, because it is empty or has shrunk a lot.
  */
 import type { Command } from 'commander';
 import { must } from '../../../lib/assert.js';
@@ -92,6 +92,7 @@ export async function followVolumeOperations(
   return outcome === 'interrupted' ? exitCodes.interrupted : code;
 }
 
+/** Returns where the data is after a successful operation: the snapshot of a backup, or else the volume's node. */
 function getDataLocationFields(
   { kind, state, node_id }: VolumeOperation,
   { suspect, last_snapshot }: BackupStatus,

@@ -1,6 +1,7 @@
 /**
- * `swarm volume inspect`: prints the managers' records of local volumes. With --pretty (which the argument `true`
- * offers), also prints "doubts": warnings that a volume's data is uncertain, for example missing.
+ * `swarm volume inspect`: prints the managers' records of local volumes. With --pretty, also prints "doubts": warnings
+ * that a volume's data is uncertain, for example missing. The argument `true` of `addInspectOptions` adds the flag
+ * --pretty.
  */
 import { formatDoubt } from '../../../model/volume/doubts.js';
 import type { Volume } from '../../../proto/types.js';

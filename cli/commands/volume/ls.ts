@@ -1,8 +1,8 @@
 /**
  * `swarm volume ls`: combines the managers' records of volumes with the volumes that each node's engine reports. A
- * local volume may have copies on several nodes, and tasks use only its "true copy". Below the table come "doubts"
- * (warnings that a volume's data is uncertain), problems of backups, and a warning if nobody has chosen what happens
- * when a volume's node is lost (--on-loss).
+ * local volume may have copies on several nodes, and tasks use only its "true copy". Below the table come warnings that
+ * a volume's data is uncertain ("doubts"), problems of backups, and a warning if nobody has chosen what happens when a
+ * volume's node is lost (--on-loss).
  */
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { SwarmError } from '../../../lib/errors.js';
@@ -90,7 +90,10 @@ async function readClusterState(app: App): Promise<Omit<VolumeListInput, 'volume
   };
 }
 
-/** Measuring sizes is slow, so all nodes are queried concurrently. */
+/**
+ * Lists the volumes of each node. `withSizes` is set only if the output format shows sizes. Measuring them is slow, so
+ * all nodes are queried concurrently.
+ */
 async function queryNodes(app: App, refs: readonly string[], withSizes: boolean) {
   const engine = new NodeEngineClient(app);
   const nodes = await findReadyNodes(app, refs);

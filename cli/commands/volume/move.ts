@@ -11,6 +11,7 @@ import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, followVolumeOperations, showPreview, type FollowFlags } from './follow.js';
 
+/** Adds the command. The error MOVE_NEEDLESS means that the volume is already on that node, which counts as success. */
 export const addVolumeMove: AddCommand = (command, app) => {
   command
     .argument('<volume>', 'its name, or NODE:VOLUME if several nodes have separate data under that name')

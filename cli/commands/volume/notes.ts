@@ -15,8 +15,8 @@ import { buildListRequest, listTasks, type ListOptions } from '../shared.js';
 import { fetchVolumeDoubts, listVolumes } from './records.js';
 
 /**
- * Reports tasks that wait for their volume, "doubts" (warnings that a volume's data is uncertain, for example missing),
- * and failed backups. Prints nothing for scripts, which pass --format or --quiet.
+ * Reports tasks that wait for their volume, volumes whose data is in doubt (for example because it is missing), and
+ * failed backups. Prints nothing for scripts, which pass --format or --quiet.
  */
 export async function printVolumeNotes(
   app: App,
@@ -27,7 +27,10 @@ export async function printVolumeNotes(
   const names = new Set(rows.map(({ service }) => service.spec.name));
   const volumes = await listVolumes(app);
   if (volumes.length === 0) return;
-  /** `spread_services` were bound to the volume's node while they had one task, and now run several tasks at a time. */
+  /**
+   * `volume.services` must run on the volume's node. `volume.spread_services` had to while they had one task, but now
+   * run several tasks at a time.
+   */
   const usedVolumes = volumes.filter((volume) =>
     [...volume.services, ...volume.spread_services].some((name) => names.has(name)),
   );
@@ -55,8 +58,8 @@ async function describeTasksAwaitingData(app: App, rows: readonly ServiceRow[]):
 }
 
 /**
- * If nobody has set the swarm's --on-loss policy (it is 'inherit'), warns about the services that would start without
- * their data after the loss of a node.
+ * The swarm's --on-loss policy says what a task does when the node with its volume is lost. If nobody has set it (the
+ * value 'inherit'), warns about the services that would then start without their data.
  */
 export async function warnAboutUnsetOnLoss(app: App): Promise<void> {
   const volumeContext = await fetchVolumeContext(createClusterContext(app));

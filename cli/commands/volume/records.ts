@@ -1,6 +1,6 @@
 /**
- * Reads the managers' records of local volumes, which say on which nodes a volume has copies, and which of these tasks
- * use.
+ * Reads the managers' records of local volumes. A record says which nodes have a copy of the volume, and which of these
+ * copies the tasks use.
  */
 import { hasCode } from '../../../lib/errors.js';
 import { listDoubtKinds, listVolumeDoubts, createDoubtView, type VolumeDoubt } from '../../../model/volume/doubts.js';

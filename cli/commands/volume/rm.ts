@@ -1,5 +1,6 @@
 /**
- * `swarm volume rm`: removes copies of volumes from nodes. A stale copy has been replaced by another copy. A split copy
+ * `swarm volume rm`: removes copies of volumes from nodes. A local volume can exist on several nodes, for example after
+ * a move, but tasks use only one copy. Another copy is "stale" if the copy in use has replaced it, and "split" if it
  * may have data that the copy in use lacks.
  */
 import { checkVolumeName } from '../../../engine/archives/volume-name.js';

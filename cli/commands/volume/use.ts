@@ -51,8 +51,8 @@ Examples:
 };
 
 /**
- * For "spread" services: they were bound to the volume's node while they had one task, and now run several tasks at a
- * time.
+ * Returns a note about `spread_services`: services that were pinned to the volume's node while they had one task, but
+ * now run several tasks, which may be on other nodes.
  */
 const formatSpreadServicesNote = (services: readonly string[]): string =>
   `Replicas of ${formatShortList(services)} on other nodes go on with their own copies, until the volume has "x-shared: true".`;

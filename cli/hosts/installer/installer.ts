@@ -32,8 +32,8 @@ interface DaemonSetup {
 }
 
 /**
- * Stored on disk from before a restart until the upgrade is finished or rolled back. It includes the setup, since a
- * daemon that has exited cannot report its flags.
+ * Describes an upgrade in progress. It is written to disk before the daemon restarts, and deleted when the upgrade is
+ * finished or rolled back. It includes the setup, since a daemon that has exited cannot report its flags.
  */
 interface UpgradeRecord {
   from: Release;
@@ -102,7 +102,8 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
 
   /** Adds a package, given in base64, next to the existing builds. Returns its build. */
   async unpack(archive: string): Promise<string> {
-    // A release that was unpacked by hand is copied in first: after a restart, nothing shows where it was.
+    // If the running daemon comes from a release that was unpacked by hand, that release is first copied to the
+    // installed builds. After a restart, nothing would show where its folder is.
     const unpackedFolder = findUnpackedFolder(this.#setup?.program ?? '');
     if (unpackedFolder !== undefined)
       await this.#versions.add(readPackageFolder(unpackedFolder), findBundledNodejs(unpackedFolder));
@@ -156,7 +157,8 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
     const swarmd = [resolveNodejs(folder), ...DAEMON_FLAGS, join(folder, PROGRAMS.swarmd)] as const;
     await restartDaemon({ ...io, swarmd }, socket, { lastLaunch: this.#setup?.launch });
     if (unlockKey === '') return;
-    // A failure is ignored here: the command will find the manager locked.
+    // A failure to unlock is ignored here: the `swarm` command that drives the upgrade will see that the manager is
+    // still locked.
     await io.runHelper(
       resolveNodejs(folder),
       ['--', join(folder, PROGRAMS.swarm), '--host', socket, 'unlock'],

@@ -1,7 +1,7 @@
 /**
- * The entry point of the installer: the program that a command uploads to a host, and runs once for each request (JSON
- * on stdin, JSON on stdout). So the installer always has the command's version, whatever the host has installed, and
- * whatever is wrong with a new package.
+ * The entry point of the installer: a program that the CLI uploads to a host to install or upgrade swarm-ts there. The
+ * CLI runs it once for each request (JSON on stdin, JSON on stdout). Because it is uploaded, the installer always has
+ * the CLI's version, and depends neither on what the host has installed nor on a new package that may be broken.
  */
 import { existsSync } from 'node:fs';
 import { json } from 'node:stream/consumers';
@@ -40,6 +40,7 @@ async function handleRequest({ socket, runtime, method, argument }: InstallerReq
   return installer[method](argument as never);
 }
 
+/** Returns undefined if the daemon does not answer, or answers with an error. */
 async function fetchStatus(socket: string): Promise<LocalStatus | undefined> {
   const client = connect<LocalNodeClient>(LocalNode, { unix: parseSocketPath(socket) });
   try {
@@ -67,7 +68,7 @@ function fetchView(socket: string): Promise<SwarmView> {
   }).finally(() => client.close());
 }
 
-// A request runs to completion even if the command disconnects: a host must not be left without a daemon.
+// A request runs to completion even if the CLI disconnects: a host must not be left without a daemon.
 process.on('SIGHUP', () => undefined);
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
 process.umask(0o022); // users other than root run `swarm` too

@@ -1,7 +1,7 @@
 /**
- * The protocol between a command and the installer that it uploads to a host. All messages are JSON, with archives in
- * base64. A "build" is an exact version of swarm-ts, and a `Release` is a build with its feature level (a number that
- * says which options it supports).
+ * The protocol between the CLI and the installer, a program that the CLI uploads to a host in order to install or
+ * upgrade swarm-ts there. All messages are JSON, with archives in base64. A "build" is an exact version of swarm-ts,
+ * and a `Release` is a build with its feature level (a number that says which options it supports).
  */
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Release } from '../release.js';
@@ -11,9 +11,9 @@ import type { SwarmView } from '../view.js';
 export interface InstallationSurvey {
   /** The builds whose files are on the host. */
   builds: string[];
-  /** Whether the state directory belongs to a node of some swarm. */
+  /** Whether swarmd's state directory has a node identity, that is, the host is a node of some swarm. */
   hasIdentity: boolean;
-  /** Set if the installer cannot replace the daemon, with the reason. */
+  /** The reason why the installer cannot replace the daemon. Undefined if it can. */
   obstacle?: string;
   /** The free disk space for the programs, and for the daemon's state. */
   room: Record<'programs' | 'state', { folder: string; bytes: number }>;
@@ -56,7 +56,7 @@ export interface Installer {
   switchTo(request: SwitchBuildRequest): Promise<string>;
   /** Undoes `switchTo`. */
   goBack(request: RestartRequest): Promise<void>;
-  /** Makes a build the host's `swarm` and `swarmd` commands. Returns the folder that contains both. */
+  /** Points the host's `swarm` and `swarmd` commands to a build. Returns the folder that contains both commands. */
   adopt(build: string): Promise<string>;
   /** Deletes the record of what ran before `switchTo`, which ends the upgrade. */
   finish(): Promise<void>;

@@ -12,7 +12,10 @@ import {
 } from '../../../host/distributions.js';
 import { FIREWALLS, type FirewallDriver } from './firewalls.js';
 
-/** The host's Docker Engine. 'snap' means that it is installed as a snap package. */
+/**
+ * The host's Docker Engine. 'snap' means that it is installed as a snap package. `runs` says whether its daemon is
+ * running.
+ */
 export type EngineState =
   | { kind: 'missing' }
   | { kind: 'snap' }

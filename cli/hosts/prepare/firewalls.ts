@@ -49,9 +49,9 @@ const FIREWALLD: FirewallDriver = {
   listScript: 'firewall-cmd --permanent --list-rich-rules',
   formatRule: (rule) =>
     `rule ${formatSource(rule)}port port="${formatPortRange(rule)}" protocol="${rule.protocol}" accept`,
-  // A node's packets may arrive in any zone. A reload would drop the engine's rules, so each rule is added twice: to
-  // the running and to the permanent configuration. The default zone's permanent rules, which `listScript` reads, are
-  // written last.
+  // Adds the rules to the default zone and to the active zones of firewalld, since another node's packets may arrive in
+  // any of them. A reload would drop Docker's rules, so each rule is added twice: to the running and to the permanent
+  // configuration. The default zone's permanent rules, which `listScript` reads, are written last.
   addScript: `for rule; do shift; set -- "$@" "--add-rich-rule=$rule"; done
 default=$(firewall-cmd --get-default-zone) || exit
 for zone in $(firewall-cmd --get-active-zones | sed -n 's/^\\([^ ]\\+\\).*/\\1/p' | grep -vx -e docker -e trusted -e "$default") "$default"; do

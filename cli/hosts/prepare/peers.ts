@@ -39,8 +39,9 @@ export function listNodePorts(
 }
 
 /**
- * Returns the ports of `listNodePorts` that are safe to open to everybody: mutual TLS and WireGuard, but not VXLAN.
- * That is the last port of each range.
+ * Returns the ports of `listNodePorts` that are safe to open to everybody: the managers' ports (mutual TLS) and
+ * WireGuard's, but not VXLAN's. Keeping only the last port of each range does that, since the UDP range is VXLAN
+ * followed by WireGuard.
  */
 export const selectAuthenticatedPorts = (ports: readonly FirewallPorts[]): FirewallPorts[] =>
   ports.map((entry) => ({ ...entry, first: entry.last }));
@@ -57,7 +58,10 @@ export function listNodeAddresses({ status, manager_status, description }: Node)
   ]);
 }
 
-/** Returns the addresses that a host will have as a node. `manager` is the IP address of the manager that it joins. */
+/**
+ * Returns the addresses that a host will have as a node. `manager` is the IP address of the manager that it joins, and
+ * `sourceAddress` is the address from which the host's routing table reaches that manager.
+ */
 export function listJoiningHostAddresses(
   { addresses, sourceAddress }: HostPreparationFacts,
   manager: string,
@@ -68,8 +72,8 @@ export function listJoiningHostAddresses(
     const { host } = splitHostPort(flag);
     return [host, ...usable.filter((entry) => host !== '' && entry.interface === host).map(({ address }) => address)];
   });
-  // A host without the `ip` program cannot report its route. Only its first address is used then, since later ones may
-  // belong to the engine's bridges.
+  // A host without the `ip` program reports no `sourceAddress`. Only its first address is used then, since later ones
+  // may belong to the engine's bridges.
   return filterIpAddresses([sourceAddress ?? usable[0]?.address ?? '', ...chosen]);
 }
 

@@ -43,7 +43,10 @@ export interface FirewallPeers {
 }
 
 export interface PreparationOptions {
-  /** The user has named an engine, which swarmd checks itself. */
+  /**
+   * The user has specified which container engine to use, so none is installed or started. swarmd checks that engine
+   * itself.
+   */
   hasOwnEngine: boolean;
   /** The Node.js that comes with swarm-ts, if the host has no suitable one. */
   runtime: NeededRuntime | undefined;

@@ -1,6 +1,7 @@
 /**
  * Prepares hosts to become nodes. Each host has a plan: steps such as installing Docker Engine or opening ports, and
- * obstacles that only the user can fix. Shows the plans, asks for confirmation, and runs them in parallel.
+ * obstacles that only the user can fix. Shows the plans, asks for confirmation, and then prepares the hosts in
+ * parallel.
  */
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';

@@ -24,6 +24,7 @@ interface BlockedHost {
 }
 
 const COMMANDS = { ...LISTING_COMMANDS, listeners: ['ss', '-Hltn'] };
+/** Prints the host's firewall rules, addresses, IP routes and listening sockets, each below a line "== NAME". */
 const LISTING_SCRIPT = `exec 2>/dev/null
 ${Object.entries(COMMANDS)
   .map(([name, argv]) => `echo '== ${name}'; ${argv.join(' ')}`)
@@ -31,9 +32,9 @@ ${Object.entries(COMMANDS)
 true`;
 
 /**
- * Returns the ports that stay blocked. Never fails, and the question has a timeout, since the caller may be a script.
- * Ports that an administrator has opened to some addresses only are not opened by `yes`: that needs an interactive
- * confirmation.
+ * Returns the ports that stay blocked. Never fails. The question has a timeout, since the caller may be a script. `yes`
+ * (--yes) opens the ports without asking, except for ports that an administrator has opened to some addresses only
+ * (`isPartlyOpen`): those need an interactive confirmation.
  */
 export async function offerProxyPorts(app: App, hosts: readonly HostShell[], yes: boolean): Promise<BlockedPorts[]> {
   const blockedHosts = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlockedProxyPorts)).flat();
@@ -64,8 +65,8 @@ export async function offerLocalProxyPorts(app: App, yes: boolean): Promise<void
 }
 
 /**
- * Omits ports that are explicitly denied, and ports on which another program listens, since opening them would make
- * that program public.
+ * Returns the proxy's ports that the host's firewall blocks. Omits ports that a rule explicitly denies. Also omits
+ * ports on which another program listens, since opening them would make that program public.
  */
 async function findBlockedProxyPorts(host: HostShell): Promise<BlockedHost[]> {
   const { code, stdout } = await runScript(host, LISTING_SCRIPT);

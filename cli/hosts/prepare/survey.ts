@@ -73,8 +73,8 @@ export async function planJoin(
     return { host, facts, addresses: listJoiningHostAddresses(facts, manager, addressFlags) };
   });
   const behindNat = joining.filter(({ addresses }) => needsNat(addresses, manager));
-  // Only nodes with active encryption are considered. An older or idle node does not list its addresses, so a second
-  // interface would look like NAT.
+  // Only nodes whose WireGuard encryption is set up (`ready`) are considered. Other nodes do not report all of their
+  // addresses, so the address of a second interface would be mistaken for NAT.
   const hasNodeBehindNat = nodes.some((node) => node.description?.encryption?.state === 'ready' && isBehindNat(node));
   const joiningPlans = await mapConcurrently(joining, limits.hosts_at_once_max, ({ host, facts }) => {
     const others = joining.filter((other) => other.host !== host).flatMap(({ addresses }) => addresses);
@@ -128,7 +128,10 @@ async function inspectNode(
   }
 }
 
-/** Opens a new connection for each script, and never prompts for a password: a swarm may have thousands of nodes. */
+/**
+ * Returns a shell that opens a new SSH connection for each script, and never prompts for a password. A swarm may have
+ * thousands of nodes, which is too many for open connections or prompts.
+ */
 function createOneShotShell({ env }: Io, name: string): HostShell {
   const address = parseSshAddress(name);
   const run: HostShell['shell']['run'] = (...call) => {

@@ -1,8 +1,9 @@
 /**
- * Plans a rolling reboot: which nodes reboot, in which order, and what prevents that. No I/O. `node.reboot` is the
- * managers' record of a reboot in progress, which goes from 'preparing' to 'prepared' (the host may reboot) to
- * 'booted'. A step `isBegun` if an earlier run has left such a record, and `endsCommand` if it reboots the host on
- * which this command runs.
+ * Plans a rolling reboot: which nodes reboot, in which order, and what prevents that. No I/O.
+ *
+ * The plan has one step per node. `node.reboot` is the managers' record of a reboot in progress, which goes from
+ * 'preparing' to 'prepared' (the host may reboot) to 'booted'. A step has `isBegun` set if an earlier, interrupted
+ * command has left such a record, and `endsCommand` if it reboots the host on which this command runs.
  */
 import { REBOOT_LEVEL } from '../../../model/features/table.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -70,6 +71,7 @@ function planNodeStep(
   node: Node,
   { view, inspections, localNodeId }: RebootPlanInput,
 ): RollingStep | string | undefined {
+  /** Has a `failure` if the host could not be inspected. */
   const inspection = inspections.get(node.id);
   if (!inspection) return undefined;
   const isBegun = node.reboot !== null;

@@ -2,8 +2,10 @@
  * Reboots hosts one at a time, for `swarm node reboot`. For each node, the command asks the managers to prepare the
  * reboot, waits until they are ready, reboots the host, and waits until the node is healthy. The managers track this in
  * `Node.reboot`, whose `waits_for` says what they still wait for, and clear it when the node is back (see
- * manager/services/reboots). A step `isBegun` if an interrupted run has started it, and `endsCommand` if this command
- * runs on that host.
+ * manager/services/reboots).
+ *
+ * A step is the reboot of one node. `step.isBegun` means that an earlier, interrupted command has started it.
+ * `step.endsCommand` means that this command runs on that host, and so ends with the reboot.
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -27,8 +29,8 @@ import { pollUntilHealthy } from '../wait.js';
 import { findProblemAfterRestart } from '../node-health.js';
 
 /**
- * The managers' timeout is this much longer than the command's, so that the command cannot mistake their giving up for
- * a completed reboot.
+ * The managers' timeout is this much longer than the command's. The managers clear `Node.reboot` both on success and
+ * when they time out, so the command must time out first to tell the two apart.
  */
 export const MANAGER_TIMEOUT_MARGIN_MS: Millis = 60_000;
 
@@ -88,8 +90,8 @@ class NodeReboot implements RollingStepRunner {
   }
 
   /**
-   * An earlier run may have sent the reboot command already. It is sent again if the host's daemon still responds with
-   * the old boot id.
+   * An earlier, interrupted command may have sent the reboot command already. It is sent again if the host's daemon
+   * still responds with the old boot id.
    */
   async #needsReboot(view: SwarmView): Promise<boolean> {
     if (!this.#step.isBegun) return true;

@@ -16,7 +16,7 @@ import { pollUntilHealthy } from '../wait.js';
 import type { HostInspection } from './plan.js';
 import { getExpectedErrorMessage } from './run-rolling.js';
 
-/** How long to wait for a leader, since an interrupted run may just have restarted a manager. */
+/** How long to wait for a leader, since an interrupted upgrade or reboot may just have restarted a manager. */
 const ELECTION_TIMEOUT_MS: Millis = 15_000;
 
 /** Fetches the swarm's state. Prompts for the unlock key only if the connected manager is locked. */
@@ -44,8 +44,8 @@ export interface InspectedHosts<Survey> {
 }
 
 /**
- * Calls `survey` on each node's host, to collect what the caller needs to know about it, and fetches the status of its
- * daemon. Inspects one host at a time, because ssh may prompt the user.
+ * Calls `collectFacts` on each node's host, and returns its result as `survey`, with the status of the host's daemon.
+ * Inspects one host at a time, because ssh may prompt the user.
  */
 export async function inspectHosts<Survey>(
   app: App,

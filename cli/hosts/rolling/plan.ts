@@ -19,7 +19,7 @@ export type HostInspection<Survey> = { failure: string } | { survey: Survey; sta
 export interface RollingStep {
   /** The node as it was when the plan was made. */
   node: Node;
-  /** Whether an earlier, interrupted run has begun this step. */
+  /** Whether an earlier, interrupted run of the command has begun this step. */
   isBegun: boolean;
   /** Whether the command itself runs on the node's host, and does not survive the step. */
   endsCommand?: boolean;
@@ -73,7 +73,10 @@ export function validateInspection<Survey>(
   return isOtherHost ? `the host at its address is not this node. Run: ${relabel}` : inspection;
 }
 
-/** Sorts steps: begun steps, followers, the leader, workers. A step that ends the command comes last. */
+/**
+ * Sorts steps: begun steps, followers, the leader, workers. The host on which this command runs comes last if the
+ * command does not survive that step.
+ */
 export function sortSteps<T extends RollingStep>(steps: readonly T[], { nodes }: SwarmView): T[] {
   const leader = nodes.find(({ manager_status }) => manager_status?.leader)?.id;
   const rank = ({ node, isBegun, endsCommand }: RollingStep): number => {

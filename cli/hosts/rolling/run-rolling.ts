@@ -12,7 +12,7 @@ export const MIN_HEALTHY_MS: Millis = 3_000;
 export const ELECTION_WAIT_MS: Millis = 60_000;
 
 export interface RollingContext {
-  /** Fetches the swarm's state from any manager that responds. */
+  /** Fetches a snapshot of the swarm's nodes (a "view") from any manager that responds. */
   fetchView: () => Promise<SwarmView>;
   /** The key that unlocks restarted managers, or "" if the swarm has no autolock. */
   unlockKey: string;
@@ -32,8 +32,8 @@ export interface RollingStepRunner {
 
 /**
  * Runs the steps, one per node, and stops at the first error. The remaining steps are sorted again each time, since the
- * leader may have changed. Never begins a step that would cost the managers their quorum; a step that an interrupted
- * run has begun (`isBegun`) is not checked again.
+ * leader may have changed. Never begins a step that would cost the managers their quorum. That check is skipped for a
+ * step that an earlier, interrupted command has already begun (`isBegun`).
  */
 export async function runRollingSteps<T extends RollingStep>(
   context: RollingContext,

@@ -23,7 +23,8 @@ export async function download(startUrl: string, env: Io['env'], signal: AbortSi
     if (!REDIRECT_STATUSES.includes(statusCode) || !headers.location)
       throw new Error(`the server answers with status ${statusCode}`);
     const next = new URL(headers.location, url);
-    // Redirects must not downgrade from HTTPS, since only TLS protects the list of checksums.
+    // Redirects must not downgrade from HTTPS, since a download may be the list of checksums for other downloads, which
+    // only TLS protects.
     if (next.protocol !== 'https:' && next.protocol !== url.protocol)
       throw new Error(`the server redirects to ${next.origin}, which is not HTTPS`);
     url = next;

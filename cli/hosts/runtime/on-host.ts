@@ -13,7 +13,10 @@ import {
 } from './choice.js';
 import type { NodejsBinary, NodejsProvider } from './supply.js';
 
-/** Not in /run or /var, which hosts may mount with noexec. The folders of versions get hard links to this file. */
+/**
+ * Where an uploaded Node.js is stored. Not in /run or /var, which hosts may mount with noexec. The folder of each
+ * version of swarm-ts that bundles this Node.js gets a hard link to the file.
+ */
 const UPLOAD_PATH = '/usr/local/lib/swarm-ts/.sent/bin/node';
 
 /**
@@ -61,7 +64,10 @@ export class HostRuntime {
     this.#uploadPath = uploadPath;
   }
 
-  /** Returns the Node.js that the host would get, after fetching it to this machine. Changes nothing on the host. */
+  /**
+   * Returns the Node.js that would be uploaded to the host, after fetching it to this machine, or undefined if the host
+   * needs none. Changes nothing on the host.
+   */
   async findNeeded(): Promise<NeededRuntime | undefined> {
     const decision = await this.#decide();
     if (decision.kind !== 'send') return undefined;
@@ -70,8 +76,8 @@ export class HostRuntime {
   }
 
   /**
-   * Returns the path on the host of the Node.js to bundle with a new version. Returns undefined if the version uses the
-   * host's own Node.js.
+   * Returns the path on the host of the Node.js to bundle with a new version of swarm-ts. Returns undefined if the
+   * version uses the host's own Node.js.
    */
   async provideForNewVersion(): Promise<string | undefined> {
     const decision = await this.#decide();
@@ -88,7 +94,10 @@ export class HostRuntime {
     return (bundled ?? system ?? uploaded)?.path ?? (await this.provideForNewVersion()) ?? 'node';
   }
 
-  /** Must be called after another version has been installed. */
+  /**
+   * Drops the cached facts about the host's platform and Node.js installations. Must be called after another version of
+   * swarm-ts has been installed.
+   */
   invalidateFacts(): void {
     this.#facts = undefined;
   }

@@ -4,8 +4,8 @@ export const ORIGIN_OFF = 'off';
 export const isOriginOff = (origin: string): boolean => origin.toLowerCase() === ORIGIN_OFF;
 
 /**
- * Returns the URL from which Node.js is downloaded for hosts, unless $SWARM_NODEJS names a source. Only entry points
- * call this, so a test that builds its own `Io` cannot reach nodejs.org.
+ * Returns the base URL from which Node.js is downloaded for hosts, unless $SWARM_NODEJS names another source. Only the
+ * program's entry points call this, and pass the URL on, so tests cannot reach nodejs.org by accident.
  */
 export const getNodejsOrigin = (env: NodeJS.ProcessEnv): string =>
   env['SWARM_NODEJS_MIRROR']?.trim() || 'https://nodejs.org/dist';

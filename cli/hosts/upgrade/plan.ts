@@ -44,6 +44,7 @@ export interface UpgradePlan extends RollingPlan<UpgradeStep> {
 }
 
 export interface UpgradePlanInput {
+  /** A snapshot of the swarm's nodes and its feature level. */
   view: SwarmView;
   /** What was found on each host, keyed by node id. Nodes without an entry are not upgraded. */
   inspections: ReadonlyMap<string, UpgradeInspection>;
@@ -83,7 +84,8 @@ function planNodeStep(
     ? (findProblemReportedByNode(status) ?? findProblemSeenByManagers(node))
     : 'its swarmd does not answer';
   const runningBuild = status?.version ?? '';
-  // The host's record of an unfinished upgrade is stale if somebody has since installed a third version by hand.
+  // The release before an unfinished upgrade of this node, if any. The host's record of such an upgrade is ignored if
+  // the node is healthy and does not run the target: somebody may since have installed a third version by hand.
   const begunFrom = problem !== undefined || runningBuild === target.build ? survey.upgradingFrom : undefined;
   if (!begunFrom && runningBuild === target.build) return undefined;
   if (!begunFrom && problem !== undefined) return `${problem}.`;

@@ -81,8 +81,9 @@ class NodeUpgrade implements RollingStepRunner {
   }
 
   /**
-   * Puts the old and the new build on the host. `rollbackSourceId` is the node that has the old build's files, if any.
-   * Returns whether the host's daemon must restart.
+   * Puts the old and the new build on the host. `from` is the old build, and `rollbackSourceId` is the node that has
+   * its files, if any. Returns whether the host's daemon must restart. A daemon that already runs the new build
+   * restarts only if it is locked (autolock).
    */
   async #prepare(): Promise<boolean> {
     const { node, from, rollbackSourceId } = this.#step;
@@ -98,8 +99,9 @@ class NodeUpgrade implements RollingStepRunner {
   }
 
   /**
-   * Restarts the daemon with the new build. If it does not start, the installer may roll back at once: a daemon that
-   * exits before it opens its socket is unlikely to have reported its feature level. `#verifyRollback` checks that.
+   * Restarts the daemon with the new build. If the daemon does not start, the installer may roll back at once
+   * (`mayGoBack`). That is usually safe: a daemon that exits before it opens its socket is unlikely to have raised the
+   * swarm's feature level. `#verifyRollback` checks that afterwards.
    */
   async #restart(view: SwarmView): Promise<void> {
     const { from, rollbackSourceId } = this.#step;
@@ -139,8 +141,8 @@ class NodeUpgrade implements RollingStepRunner {
   }
 
   /**
-   * Also makes the new build the host's `swarm` command, since the old command's `restart-daemon` would bring the old
-   * build back.
+   * Leaves the node on the new build, and returns the message for the user. Also makes the new build the host's `swarm`
+   * command, since the old command's `restart-daemon` would bring the old build back.
    */
   async #keepNewBuild(): Promise<string> {
     await this.#host.adopt(this.#target.build);

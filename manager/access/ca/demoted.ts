@@ -4,9 +4,9 @@ import type { Node } from '../../../proto/types.js';
 import { getEffectiveRole } from '../../rules/objects/role.js';
 
 /**
- * Whether a node that presents a manager certificate has been demoted: the store has it as a worker, and has this
- * certificate or a later one. Without the second condition, a manager whose store lags would treat a node that was just
- * promoted as demoted.
+ * Whether a node that presents a manager certificate has been demoted. That is so if the cluster store lists the node
+ * as a worker, and the node's stored certificate is the presented one or a later one. The certificate is compared
+ * because this manager's store may lag: it would then still list a node that was just promoted as a worker.
  */
 export function wasDemoted(
   node: Node | undefined,

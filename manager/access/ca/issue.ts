@@ -173,8 +173,8 @@ async function readIssuer({ certificatePem, keyPem }: RootCaKeyPair) {
 }
 
 /**
- * Returns a certificate with the name and key of `next`, signed by `root`. With it, nodes that know only `root` trust
- * what `next` has signed.
+ * Returns a certificate with the name and key of the next root CA, signed by `root`. With it, nodes that know only
+ * `root` trust the certificates that the next root has signed.
  */
 export async function crossSign(next: string, root: RootCaKeyPair, random: Random): Promise<string> {
   const [nextCertificate, rootCertificate] = [new X509Certificate(next), new X509Certificate(root.certificatePem)];
@@ -199,7 +199,10 @@ export async function crossSign(next: string, root: RootCaKeyPair, random: Rando
   return toPem(certificate);
 }
 
-/** Returns the key id from the issuer's certificate, whose creator may have hashed the key in another way. */
+/**
+ * Returns the issuer's key id. It is read from the issuer's certificate, if that has one, because the tool that created
+ * the certificate may compute key ids in another way than we do.
+ */
 async function getKeyId(issuer: X509Certificate): Promise<string> {
   const extension = issuer.getExtension(SubjectKeyIdentifierExtension);
   return (extension ?? (await SubjectKeyIdentifierExtension.create(issuer.publicKey))).keyId;

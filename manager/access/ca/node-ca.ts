@@ -1,7 +1,7 @@
 /**
  * The gRPC service NodeCa, which issues certificates to nodes that join the cluster or renew. Any manager serves it. It
  * creates node objects and writes their `certificate`. It never sends out the root CA's key, and never changes a node's
- * role: it issues certificates for the role that the store has (objects/role.ts).
+ * role: it issues certificates for the role that is recorded in the cluster store (objects/role.ts).
  */
 import { X509Certificate } from 'node:crypto';
 import { parseTime, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
@@ -38,7 +38,10 @@ interface Dependencies {
   log: Log;
   /** This manager's identity, which it presents to external CAs. */
   identity?: LiveIdentity;
-  /** Resolves once this manager's store has everything that was committed before the call. */
+  /**
+   * A raft read barrier: resolves once this manager's copy of the cluster store has everything that was committed
+   * before the call.
+   */
   barrier: () => Promise<void>;
 }
 
@@ -116,9 +119,10 @@ async function join(
 }
 
 /**
- * Renews a manager's own certificate. Without a quorum, it uses the state in this manager's store, and stores nothing.
- * Otherwise, if all managers' certificates expired during a long power outage, the managers could never communicate
- * again. That gives a manager no new rights, since it has the root's key anyway. Throws NODE_REMOVED, CSR_INVALID.
+ * Renews a manager's own certificate. Without a quorum, it uses this manager's copy of the store, and stores nothing.
+ * This fallback is needed when all managers' certificates have expired during a long power outage: the managers could
+ * not communicate, and so would never have a quorum again. The fallback gives a manager no new rights, since it has the
+ * root's key anyway. Throws NODE_REMOVED, CSR_INVALID.
  */
 export async function renewOwnCertificate(
   dependencies: Dependencies,
@@ -163,8 +167,9 @@ interface NotYetValidCertificate {
 
 /**
  * Returns the caller's certificate if its only fault is that it is not valid yet. Such a caller counts as anonymous,
- * and `caller.early` describes its certificate. To a manager whose clock is behind, an expired certificate can look the
- * same. So the certificate must also expire after the last update of the cluster, of each node and of each service.
+ * and `caller.early` describes its certificate. If this manager's clock is behind, a certificate that has really
+ * expired can look not yet valid too. So the certificate is rejected if the cluster, a node or a service was updated
+ * after its expiry, which proves that this time has passed.
  */
 function findNotYetValidCertificate(caller: Caller, view: StoreView): NotYetValidCertificate | undefined {
   const notYetValid = caller.kind === 'anonymous' ? caller.early : undefined;
@@ -174,9 +179,9 @@ function findNotYetValidCertificate(caller: Caller, view: StoreView): NotYetVali
 }
 
 /**
- * Replaces a certificate that is not valid yet. The clock may have been ahead when it was issued, or be behind now. So
- * the new certificate keeps the old one's expiry, and is not stored: the detection of demoted managers (demoted.ts)
- * assumes that a later stored certificate has a later start date. Throws NODE_REMOVED.
+ * Replaces a certificate that is not valid yet. Either the issuer's clock was ahead, or this manager's clock is behind
+ * now. So the new certificate keeps the old one's expiry, and is not stored: the detection of demoted managers
+ * (demoted.ts) assumes that a later stored certificate has a later start date. Throws NODE_REMOVED.
  */
 async function reissueNotYetValidCertificate(
   dependencies: Dependencies,

@@ -13,8 +13,8 @@ export class NodeClockTracker implements NodeClockReadings {
   readonly ownId: string;
   readonly #clock: Clock;
   /**
-   * The latest reading by node id, oldest first. `at` is monotonic, so a reading stays correct when this manager's own
-   * clock is set.
+   * The latest reading by node id, oldest first. `time` is the node's wall-clock time. `at` is when the reading
+   * arrived, on this manager's monotonic clock, so a reading stays correct when this manager's own clock is set.
    */
   readonly #readings = new Map<string, { time: Millis; at: Millis }>();
 

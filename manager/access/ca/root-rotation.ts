@@ -1,9 +1,9 @@
 /**
- * The leader's loop that completes a rotation of the root CA, once every node has a certificate of the new root.
+ * The leader's loop that completes a rotation of the root CA. Once every node has a certificate signed by the new root,
+ * the loop removes the old root from the cluster object, and updates the join tokens. It checks again whenever a node
+ * or the cluster object changes.
  *
- * Owns: when the old root is removed. Watches: the root of each node's certificate, removals of nodes. Writes: the
- * cluster's root and its join tokens. Never: gives up on a node; begins a rotation, which a user does
- * (control/settings.ts).
+ * It waits for every node, however long that takes. It never begins a rotation: a user does that (control/settings.ts).
  */
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';

@@ -31,11 +31,14 @@ export interface CertificateSigningOptions {
   /** Expiry of the certificate, which overrides the cluster's certificate lifetime. An external CA ignores it. */
   notAfter?: Millis | undefined;
   random: Random;
-  /** This manager's identity, for external CAs. Undefined if it has none yet. */
+  /** This manager's certificate and key, with which it authenticates to external CAs. Undefined if it has none yet. */
   identity: Identity | undefined;
 }
 
-/** Returns the certificate in PEM, without its chain. Throws CSR_INVALID, EXTERNAL_CA. */
+/**
+ * Returns the certificate in PEM, without its chain. If `signer.urls` lists external CAs, one of them signs, and its
+ * answer is verified. Throws CSR_INVALID, EXTERNAL_CA.
+ */
 export async function signNodeCertificate(
   cluster: Cluster,
   signer: CertificateSigner,
@@ -69,9 +72,9 @@ export async function signNodeCertificate(
 }
 
 /**
- * Returns a certificate with the name and key of the root `next`, signed by the current root, in PEM. With it, nodes
- * that know only the current root trust what `next` has signed. A root whose `keyPem` is empty has its key at an
- * external CA. Throws ROOT_INVALID, EXTERNAL_CA.
+ * Cross-signs a new root CA, for a root rotation. Returns a certificate with the name and key of the root `next`,
+ * signed by the current root, in PEM. With it, nodes that know only the current root trust what `next` has signed. A
+ * root whose `keyPem` is empty has its key at an external CA. Throws ROOT_INVALID, EXTERNAL_CA.
  */
 export async function signNextRoot(
   cluster: Cluster,

@@ -5,8 +5,8 @@ import { formatJoinToken, parseJoinToken } from '../../../proto/join-token.js';
 import type { Cluster, NodeRole } from '../../../proto/types.js';
 
 /**
- * Creates a new join token for the root with this digest. The replaced token is no longer valid, but nodes that joined
- * with it stay.
+ * Creates a new join token. `digest` is the digest of the cluster's root CA certificate. The replaced token is no
+ * longer valid, but nodes that joined with it stay.
  */
 export function rotateJoinToken(digest: string, random: Random): string {
   return formatJoinToken({ digest, secret: generateTokenSecret(random) });

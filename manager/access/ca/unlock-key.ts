@@ -1,3 +1,6 @@
+/**
+ * The unlock key of Swarm's autolock: with autolock, a restarted manager needs this key to decrypt its stored state.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import type { Random } from '../../../lib/random.js';
 import { SEAL_KEY_BYTES } from '../../../lib/seal.js';

@@ -22,10 +22,14 @@ interface Options {
 }
 
 /**
- * Issues a certificate for the Docker API: for a server if `hosts` is given, else for a client. If all managers support
- * user roles (the cluster's feature level is at least ROLES_LEVEL), a client certificate gets a grant: a stored record
- * that gives it the role `admin`. `revoke` first replaces the API's root CA. A request with an empty `csr` returns only
- * the root. Throws INVALID_FIELD, LIMIT_REACHED, CSR_INVALID.
+ * Issues a certificate for the Docker API: for a server if `hosts` is given, else for a client.
+ *
+ * - If all managers support user roles (the cluster's feature level is at least ROLES_LEVEL), a client certificate gets
+ *   a grant: a stored record that gives it the role `admin`.
+ * - `revoke` first replaces the API's root CA, which invalidates all earlier certificates.
+ * - A request with an empty `csr` returns only the root certificate.
+ *
+ * Throws INVALID_FIELD, LIMIT_REACHED, CSR_INVALID.
  */
 export async function issueApiCertificate(
   options: Options,

@@ -20,11 +20,12 @@ const VOLUME_PREFIX = 'volume:';
 
 /**
  * Returns a copy of the holder's rights, so that tasks still start after the holder's certificate has expired or is
- * revoked. `stored` is the service before the holder's change. Parts that older managers do not support (by the
- * cluster's feature level) are left out.
+ * revoked. Returns null for other roles, and if the managers do not support confinements yet. `stored` is the service
+ * before the holder's change. Parts that older managers do not support (by the cluster's feature level) are left out.
  *
- * `inherited_volumes` are the volumes that the service keeps, whichever stack has created them. `routes` are the HTTP
- * routes (host and path) that the holder may use although they are reserved for a rollback of another stack.
+ * `inherited_volumes` are the volumes that the service keeps, whichever stack has created them. An HTTP route (host and
+ * path) can be reserved because a rollback of another stack would need it again. `routes` are those reserved routes
+ * that the holder may use anyway.
  */
 export function createConfinement(
   view: StoreView,
@@ -62,6 +63,10 @@ export const isServedByHolder = (view: StoreView, { stacks }: GrantHolder, route
       routes.some((served) => getRouteKey(served) === getRouteKey(route)),
   );
 
+/**
+ * Returns a write to the cluster store with the holder's confinement added, if it creates a task, or creates or updates
+ * a service. For a one-off task of `swarm run`, the source service is the one whose settings it copies.
+ */
 export function withConfinement(view: StoreView, change: StoreChange, holder: GrantHolder): StoreChange {
   const confine = (serviceId: string): Confinement | null =>
     createConfinement(view, holder, view.services.get(serviceId));

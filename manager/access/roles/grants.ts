@@ -57,8 +57,8 @@ export class GrantApi {
 
   /**
    * Creates a one-time link for signing in to the web UI. The grant's `until` is the expiry of the link, and its
-   * `lifetime` that of the later sign-in. Its `epoch` identifies the last restore of the cluster: the grant ends at the
-   * next one, since a restored state may lack revocations.
+   * `lifetime` is how long the resulting sign-in lasts. Its `epoch` identifies the last restore of the cluster from a
+   * backup. The next restore invalidates the grant, since the restored state may lack the grant's revocation.
    */
   async addLink(request: AddGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
     const { store, clock, random } = this.#options;

@@ -27,7 +27,7 @@ interface GuardedCall {
 
 interface Options {
   store: Store;
-  /** Resolves when this manager's store has everything that is committed. */
+  /** Resolves when this manager's copy of the cluster store has everything that is committed. */
   barrier: () => Promise<void>;
 }
 
@@ -73,7 +73,7 @@ const listFilters = LIST_FILTERS as PerMethod<(list: unknown, fits: LabelPredica
 /**
  * Runs a call with the user's rights. `serve` must use the store that it is passed, which rejects forbidden writes. The
  * label filters of a list request are applied only after the redaction, so that they cannot reveal hidden values.
- * Throws ACCESS_REFUSED, STACK_REFUSED, UNCONFINED.
+ * Throws ACCESS_REFUSED, STACK_REFUSED, or UNCONFINED (a spec would give its tasks access beyond what the role allows).
  */
 export async function runGuardedCall(
   { store, barrier }: Options,

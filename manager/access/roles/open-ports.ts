@@ -7,8 +7,8 @@ import { getDataPathPort, listReservedPorts } from '../../rules/networks/reserve
 import type { StoreView } from '../../store/types.js';
 
 /**
- * Whether the port is one of the host's own services. A published port takes the connections of any program that
- * listens there on a node, such as its SSH server.
+ * Whether the port is reserved for the host's own services, such as its SSH server. Publishing it would divert their
+ * connections to the tasks, on every node.
  */
 export const isSystemPort = (port: number): boolean => port < 1024 && port !== 80 && port !== 443;
 
@@ -29,8 +29,8 @@ export function isOpenPort(view: StoreView, port: number): boolean {
 }
 
 /**
- * A manager of an older version reports no listeners, only the addresses at which clients reach its Docker API and its
- * web UI (`page`).
+ * A manager of an older version does not report the ports that it listens on (`listeners`, which `listReservedPorts`
+ * covers), only the addresses at which clients reach its Docker API and its web UI (`page`).
  */
 function listLegacyManagerPorts({ manager_status: manager, description }: Node): number[] {
   if (!manager || !description || description.listeners.length > 0) return [];

@@ -1,7 +1,7 @@
 /**
  * Redacts API responses for the roles below `admin`: hides sensitive values of objects outside the caller's own stacks.
  * `authorizer.owns(object)` and `authorizer.has(stack)` say whether something is the caller's own. The compiler
- * requires a row for each call that these roles may make.
+ * requires an entry in RESPONSE_REDACTORS for each API method that these roles may call.
  */
 import { mapLazyList } from '../../../lib/listing.js';
 import { createHistoryHider } from '../../../model/access/hidden-history.js';

@@ -1,8 +1,8 @@
 /**
  * Restricts a user with the role `deploy` (the "holder" of a credential) to the stacks that the user may change. The
- * check is on what a call writes, within its transaction, so it does not depend on the form of the request, and nothing
- * can change between the check and the write. A revision is a stored version of a stack or service, to which a rollback
- * can return.
+ * check is on what an API call writes to the cluster store, within its transaction, so it does not depend on the form
+ * of the request, and nothing can change between the check and the write. A revision is a stored version of a stack or
+ * service, to which a rollback can return.
  */
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
@@ -70,7 +70,7 @@ function checkChange(authorizer: StackAuthorizer, view: StoreView, change: Store
     return authorizer.throwAdminRequired(`a change of a ${kind}`);
   const before: LabeledName | undefined = view[`${kind}s`].get(object.id)?.spec;
   if (before) authorizer.checkOwnership(kind, before);
-  // A secret or config loses its name while it waits for its removal.
+  // A secret or config that waits for its removal has an empty name.
   const isBeingRemoved = action === 'remove' || object.spec.name === '';
   if (!isBeingRemoved) {
     if (kind === 'service') {
@@ -86,8 +86,8 @@ const changesOnlyMaintenance = (before: Cluster | undefined, after: Cluster): bo
   isSameMessage(before, { ...after, maintenance: before?.maintenance });
 
 /**
- * Throws unless the stack is the holder's and has no privileged service. The check takes an object of the stack, so it
- * gets a nameless one with the stack's label.
+ * Throws unless the stack is the holder's and has no privileged service. `checkStackUnprivileged` expects an object of
+ * the stack, so it is given a dummy with the stack's label.
  */
 function checkStackWritable(authorizer: StackAuthorizer, stack: string): void {
   authorizer.checkStack(stack);

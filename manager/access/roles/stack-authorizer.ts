@@ -55,8 +55,8 @@ const describeRollbackTarget = ({ name }: ServiceSpec): string =>
 
 /**
  * Whether the finding makes a whole stack privileged, and so read-only for the holder. Among ports, only system ports
- * do: nodes protect the swarm's own ports anyway. The swarm may begin to use a port after a holder has published it,
- * and the holder must then still be able to unpublish it.
+ * do. The swarm's own ports do not, since nodes protect them anyway, and a holder must be able to unpublish a port that
+ * the swarm has begun to use.
  */
 const isPrivileged = (finding: ConfinementFinding): boolean =>
   typeof finding === 'string' || finding.kind !== 'port' || isSystemPort(Number(finding.name));
@@ -133,7 +133,7 @@ export class StackAuthorizer {
 
   /**
    * Every deploy, also of another stack, treats an object with BASE_LABEL as the newest version of the secret or config
-   * that the label names. So the holder must own that name too.
+   * named in the label. So the holder must own that name too.
    */
   checkSecretOrConfig(kind: string, spec: LabeledName, before: LabeledName | undefined): void {
     if (before) this.checkOwnership(kind, spec);
@@ -316,7 +316,7 @@ export class StackAuthorizer {
    * that uses it read-only: nodes reject the task, and the holder must be able to fix the stack file.
    */
   #findForeignCreator(volume: string): string | undefined {
-    // A copy that a restore or a move has set aside has its own name.
+    // Also match the copies of volumes: one that a restore or a move has set aside has its own name.
     return [...this.#view.volumes.values()]
       .filter(({ name, copies }) => name === volume || copies.some((copy) => copy.name === volume))
       .find(({ creator }) => creator !== '' && !this.has(creator))?.creator;

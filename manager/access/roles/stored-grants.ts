@@ -1,7 +1,7 @@
 /**
  * Authenticates a credential (a client certificate, a sign-in link or a sign-in) by finding its grant: the stored
- * record of its hash, role and expiry. A manager accepts a credential from its local store, so that users keep access
- * when they need it most: without a quorum.
+ * record of its hash, role and expiry. A manager accepts a credential by its local copy of the cluster store, so that
+ * users keep access when they need it most: without a quorum.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -80,6 +80,7 @@ export class GrantAuthenticator implements AccessChecker {
     return cancel;
   }
 
+  /** Throws unless the user's grant allows access to the task. */
   checkTask(holder: GrantHolder, taskId: string): void {
     const { view } = this.#options.store;
     const task = view.tasks.get(taskId);
@@ -87,6 +88,7 @@ export class GrantAuthenticator implements AccessChecker {
     new StackAuthorizer(view, holder).checkTask(task);
   }
 
+  /** Throws unless the user's grant allows the use of this image name. */
   checkImageName(holder: GrantHolder, image: string): void {
     new StackAuthorizer(this.#options.store.view, holder).checkImageName(image);
   }

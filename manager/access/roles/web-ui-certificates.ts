@@ -1,6 +1,6 @@
 /**
- * Issues the TLS certificates with which a manager serves the web UI. The manager signs with the root in its local
- * store, so it needs no quorum.
+ * Issues the TLS certificates with which a manager serves the web UI. The manager signs with the cluster's root CA from
+ * its own copy of the cluster store, so it needs no quorum.
  */
 import { DAY, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -40,8 +40,9 @@ export class WebUiCertificateIssuer {
   }
 
   /**
-   * Signs with the root of the nodes. The certificate has no role and is only for servers, so no node accepts it.
-   * Throws PAGE_CERTIFICATE.
+   * Issues a certificate for these host names, signed by the root CA that also signs the nodes' certificates. It has no
+   * node role and is valid only for TLS servers, so nobody can use it to pose as a node. Throws PAGE_CERTIFICATE
+   * ("page" means the web UI).
    */
   async issue(hosts: readonly string[]): Promise<WebUiKeyPair> {
     const cluster = this.#options.store.view.cluster();

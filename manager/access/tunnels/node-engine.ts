@@ -5,12 +5,13 @@ import { VersionNegotiator } from '../../../engine/version-choice.js';
 import { swarmError } from '../../../lib/errors.js';
 
 /**
- * Returns a client for a node's Docker Engine, through a tunnel to its agent. The agent decides which requests managers
- * may make. `close` ends the connection.
+ * Returns a client for another node's Docker Engine. `dial` opens a tunnel: a connection between this manager and that
+ * node's agent. The agent decides which requests managers may make. `close` ends the connection.
  */
 export function createNodeEngineClient(dial: () => Promise<Duplex>): { engine: EngineClient; close: () => void } {
   let isClosed = false;
-  // A ping may still be waiting for its tunnel when the client is closed.
+  // A request, such as a ping, may still be waiting for its tunnel when the client is closed. The tunnel is then closed
+  // as soon as it opens.
   const rejectIfClosed = (stream: Duplex): Duplex => {
     if (!isClosed) return stream;
     stream.destroy();

@@ -16,7 +16,8 @@ const WINDOW_PART_INTERVAL: Millis = 25;
 /** `windowDuration`: how long the last window took. `idleRoundTrip`: how long a ping takes on an idle link. */
 function computeNextWindow(bytes: number, windowDuration: Millis, idleRoundTrip: Millis): number {
   const factor = Math.min(Math.max((idleRoundTrip + limits.bulk_delay_ms) / Math.max(windowDuration, 1), 0.25), 2);
-  // A change only affects the ping after the next, so applying the whole factor would overshoot.
+  // A new window size only shows in the ping after the next one. Applying the whole factor would overshoot, so its
+  // square root is used.
   const next = Math.round(bytes * Math.sqrt(factor));
   return Math.min(Math.max(next, limits.bulk_window_bytes_min), limits.bulk_window_bytes_max);
 }
@@ -60,7 +61,8 @@ export class TransferPacer {
       const roundTrip = await pendingRoundTrip;
       if (roundTrip === undefined) break;
       idleRoundTrip = Math.min(idleRoundTrip, roundTrip); // a stall may have delayed the first ping
-      // The time of the writes counts too, or the window would grow without bounds behind a slow reader.
+      // The measured time includes the writes of the window. Otherwise the window would grow without bounds if the
+      // receiver reads slowly.
       bytes = computeNextWindow(bytes, this.#clock.monotonic() - startedAt, idleRoundTrip);
     }
     for (;;) yield Infinity; // pings fail: send without pacing
@@ -79,8 +81,8 @@ export class TransferPacer {
   }
 
   /**
-   * The other transfers pause during the measurement. Otherwise each new transfer would mistake their queueing delay
-   * for network latency, and add its own.
+   * Measures the round trip of an idle link, or returns undefined if pings fail. The other transfers pause meanwhile.
+   * Otherwise each new transfer would mistake their queueing delay for network latency, and add its own delay on top.
    */
   async #measureIdleRoundTrip(ping: RoundTripPing): Promise<Millis | undefined> {
     if ((await this.#measureRoundTrip(ping)) === undefined) return undefined; // the first ping opens the connection

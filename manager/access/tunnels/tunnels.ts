@@ -43,7 +43,7 @@ interface PendingTunnel {
   onOpen: (stream: Duplex) => void;
 }
 
-/** An election and an agent's reconnect take about a second, or several on a busy host. */
+/** Long enough for a leader election and an agent's reconnect, which take about a second, or several on a busy host. */
 const OPEN_TIMEOUT: Millis = 15_000;
 const RETRY_DELAY: Millis = 100;
 /**

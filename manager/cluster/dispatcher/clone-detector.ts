@@ -14,8 +14,8 @@ import { swarmError } from '../../../lib/errors.js';
 import type { ConnectingNode } from '../sessions/sessions.js';
 
 /**
- * This many returns of an earlier incarnation within this time are no coincidence: agents that lose their session are
- * back within 5 s.
+ * This many returns of an earlier incarnation within RETURNS_WINDOW prove a clone. Two machines reach that number
+ * quickly, since an agent that loses its session reconnects within 5 s.
  */
 const RETURNS_MIN = 3;
 const RETURNS_WINDOW: Millis = 120_000;
@@ -62,7 +62,8 @@ export class CloneDetector {
   }
   /**
    * Called when a node requests a session. Throws NODE_COPIED if it is a clone. `isCopy`: the machine says that an
-   * earlier leader has refused it as a clone. `lastAddr`: last known address of the node.
+   * earlier leader has refused it as a clone. `lastAddr`: last known address of the node. An agent that sends no
+   * incarnation id (`start`) cannot be checked, and is admitted.
    */
   checkAdmission({ id, addr, start, isCopy = false }: ConnectingNode, lastAddr: string): void {
     if (start === undefined) return;

@@ -1,13 +1,11 @@
 /**
- * The dispatcher: the leader's loop that decides and stores the state of all agents, whichever manager has their
- * sessions. Each manager relays its sessions to the dispatcher over one stream, its link.
+ * The dispatcher runs on the leader, and stores what all agents report. An agent may have its session with any manager.
+ * Each manager relays its sessions to the dispatcher over one stream, its "link".
  *
- * Owns: state, message, addr and description of nodes; the status of tasks from `assigned` on, except for the flag
- * (`unheard`) that the orchestrator sets on the tasks of a node that is down.
- * Watches: the links of the managers; removed nodes and managers in every commit.
- * Writes: node status and description when they change; task status as agents report it, never to an earlier state.
- * Never: decides what should run or where; changes specs or desired states; creates or removes objects; admits a
- * session before a majority has confirmed that this manager leads.
+ * The dispatcher writes the status and description of nodes, and the status of tasks from `assigned` on, never back to
+ * an earlier state. (The orchestrator sets one flag of that status, on the tasks of a node that is down.) It watches
+ * the links, and each commit for removed nodes and managers. It never decides what runs where, changes specs or desired
+ * states, or creates or removes objects. It admits no session before a majority has confirmed that this manager leads.
  */
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
@@ -55,7 +53,10 @@ export class Dispatcher implements LeaderLoop {
     if (!this.#term) link.close(createNotLeaderError(this.#options.leaderAddr()));
     return events ?? { onMessage: () => undefined, onEnd: () => undefined };
   }
-  /** How many sessions all managers have, and how many this manager has admitted as the leader. */
+  /**
+   * `open` is the number of agent sessions on all managers now. `opened` counts all sessions that this manager has ever
+   * admitted as the leader.
+   */
   get sessions(): { open: number; opened: number } {
     return { open: this.#term?.sessions ?? 0, opened: this.#sessionsOpened };
   }

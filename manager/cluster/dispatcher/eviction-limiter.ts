@@ -20,18 +20,21 @@ export interface EvictionRequest extends SilenceCounts {
 }
 
 /**
- * "Many" nodes are silent if they exceed this share, and are at least this number. One manager of five serves a fifth
- * of the nodes.
+ * "Many" nodes are silent if they exceed this share, and are at least this number. The share is below a fifth, so that
+ * losing one of five managers, and with it the heartbeats of a fifth of the nodes, counts as many.
  */
 const MANY_SILENT_THRESHOLD = { share: 0.15, nodes: 5 };
 /** If many are silent, each gets this much more time to return. */
 const MANY_SILENT_EXTRA_WAIT: Millis = 10_000;
 /**
- * The share of the nodes that is evicted in a second, if their hosts do not answer: while many nodes are silent, and
- * while most are.
+ * The share of all nodes that may be evicted per second, among nodes whose hosts do not answer probes. `many` applies
+ * while many nodes are silent, and `most` while a majority is.
  */
 const EVICTION_RATES = { many: 0.02, most: 0.002 };
-/** The longest time between two evictions, and the time between those of hosts that answer. */
+/**
+ * The longest time between two evictions. It is also the fixed time between two evictions of nodes whose hosts answer
+ * probes.
+ */
 const EVICTION_INTERVAL_MAX: Millis = 10_000;
 
 const areManySilent = ({ nodes, silent }: SilenceCounts): boolean =>

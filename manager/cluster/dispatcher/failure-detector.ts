@@ -25,8 +25,8 @@ const TICK: Millis = 250;
 /** Probes begin this long before a node is suspect, so that their results are there by then. */
 const PROBE_LEAD_TIME: Millis = 2_000;
 /**
- * The tasks of an evicted node keep their traffic while its host answers, and through a network outage shorter than
- * this.
+ * An evicted node's tasks keep getting traffic as long as its host answers probes. They lose it once the host has not
+ * answered for this long, so that a short network outage does not cut them off.
  */
 const OUTAGE_MAX: Millis = 15_000;
 
@@ -97,8 +97,8 @@ export class FailureDetector {
   }
 
   /**
-   * The nodes that are looking for a manager. They may still run tasks, with the network state that they had when they
-   * lost their manager.
+   * The nodes that have lost their manager, and are looking for another. They may still run tasks, with the network
+   * configuration that they last received.
    */
   get reconnecting(): ReadonlySet<string> {
     return this.#reconnecting;
@@ -162,7 +162,8 @@ export class FailureDetector {
     for (const [id, silent] of this.#nodes) {
       const node = view.nodes.get(id);
       if (!node) continue;
-      // A stall of the leader does not count: the node's messages may be waiting to be read.
+      // If the leader itself has stalled, that time is not added to the silence: the node's messages may be waiting to
+      // be read.
       const elapsed = now - silent.countedAt;
       silent.countedAt = now;
       silent.duration += Math.min(elapsed, TICK + delay());
@@ -210,7 +211,8 @@ export class FailureDetector {
   #passesRateLimit({ spec, manager_status }: Node, silent: SilentNode, counts: SilenceCounts): boolean {
     if (spec.availability === 'drain') return true;
     const isUp = isHostUp(silent.evidence.state);
-    // Nodes that are only reconnecting do not count as silent when it is certain that this node's host is down.
+    // If this node's host is certainly down, the rate limit ignores the nodes that are only reconnecting when it counts
+    // the silent nodes.
     const isCertain = !isUp && (silent.cause !== 'reconnecting' || manager_status !== null);
     const reconnectingCount = isCertain ? this.#reconnecting.size : 0;
     const overdue = this.#now - (silent.failedAt ?? this.#now);
@@ -252,8 +254,9 @@ const getSuspicionReason = ({ evidence }: SilentNode): SuspicionReason =>
   isHostUp(evidence.state) ? 'busy' : 'unreachable';
 
 /**
- * Probes begin at once, since an early answer distinguishes a host that dies later from one behind a firewall. The
- * exception is workers that have lost their manager: they are many, and most reconnect before they need a probe.
+ * Whether to probe the node's host now. Normally probes begin at once: if a host has answered once, a later lack of
+ * answers means that it has died, and not that a firewall drops the probes. Workers that have lost their manager are
+ * probed later, since they are many, and most of them reconnect before that.
  */
 function needsProbe(node: Node, silent: SilentNode, timeouts: SilenceTimeouts): boolean {
   if (silent.isConnected) return false;

@@ -23,8 +23,8 @@ export const isHostUp = (state: HostState): boolean => state === 'up' || state =
 export interface HostProbeOptions {
   probeHost: (addr: string) => Promise<HostProbeResult>;
   /**
-   * The cluster port at which workers are probed. Nothing listens there, but a refused connection is an answer. It is
-   * this manager's own cluster port.
+   * The TCP port at which workers are probed. Workers do not listen on it, but a refused connection also shows that the
+   * host is up. It is the port on which this manager listens.
    */
   port: number;
 }
@@ -82,7 +82,8 @@ export class HostEvidence {
       this.state = isManager && result === 'closed' ? 'no_daemon' : 'up';
     } else if (++this.#probesMissed >= MISSES_MIN) {
       if (isManager || this.#hasAnswered) this.state = 'gone';
-      // The evidence that the host was up when its connection ended expires after PEER_SILENCE_MAX.
+      // Without any answer, the host may still count as up, because it was up when the node's last connection ended.
+      // That evidence expires after PEER_SILENCE_MAX.
       else if (this.state === 'unknown' || this.#lastSentAt - this.#firstSentAt > PEER_SILENCE_MAX)
         this.state = 'no_answer';
     }

@@ -45,7 +45,10 @@ import { NetworkPathTester } from './path-tests.js';
  */
 const RESPONSE_TIMEOUT: Millis = 20_000;
 const LISTENERS_TIMEOUT: Millis = 2_000;
-/** While services change, the expected state has often changed when the answer arrives. */
+/**
+ * While services change, the desired state has often changed by the time that a node's answer arrives. The node is then
+ * asked again, up to this many attempts.
+ */
 const ATTEMPTS_MAX = 5;
 
 /**
@@ -73,7 +76,7 @@ interface CheckResponse {
   index: number;
 }
 
-/** The facts that a node has reported, either as codes or as the text lines of older versions. */
+/** The facts that a node has reported: as structured codes, or as lines of text from older versions. */
 interface ReportedFacts {
   /** Returns the key that the fact has in `sentences`, if the node has reported it. */
   getKey: (fact: NetworkFact) => string;
@@ -84,6 +87,7 @@ interface ReportedFacts {
 }
 
 export class NetworkChecker {
+  /** Tests the network paths between nodes, by having them probe each other. */
   readonly paths: NetworkPathTester;
   readonly #options: NetworkCheckerOptions;
   readonly #pendingChecks = new Map<string, (response: CheckResponse | Error) => void>();
@@ -156,8 +160,8 @@ export class NetworkChecker {
   }
 
   /**
-   * A node blames a firewall for a peer that does not answer. Drops these facts if the node or the peer has reported
-   * the real cause, a routing problem.
+   * A node blames a firewall for a peer that does not answer (a `silent` fact). Drops these facts if the node or the
+   * peer has reported the real cause, a routing problem.
    */
   #dropFirewallGuesses(node: Node, { getKey, sentences }: ReportedFacts): ReportedFacts {
     const guesses = listBrokenPaths(node, this.#options.view.nodes)
@@ -169,8 +173,8 @@ export class NetworkChecker {
   }
 
   /**
-   * Returns the programs on the node's host that listen on the ports. Returns none if the node does not answer soon: a
-   * service must not wait for a warning.
+   * Returns the programs on the node's host that listen on the ports. Returns none if the node does not answer soon:
+   * the result only leads to a warning, which must not delay a change of a service.
    */
   async #queryListeners({ id }: Node, ports: readonly string[]): Promise<readonly PortListener[]> {
     try {
@@ -190,6 +194,7 @@ export class NetworkChecker {
     }: { ports?: readonly string[]; peer_ids?: string[]; timeout?: Millis } = {},
   ): Promise<CheckResponse> {
     const { clock, random, sendTo, view } = this.#options;
+    /** The cluster's feature level says whether its version supports facts as codes. */
     const wants_coded_facts = getClusterLevel(view) >= CODED_FACTS_LEVEL;
     const check_id = generateId(random);
     let cancel = (): void => {};

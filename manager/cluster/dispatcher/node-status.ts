@@ -19,8 +19,8 @@ import { NodeDenylist } from './node-denylist.js';
 import type { StatusWriter } from './status-writer.js';
 
 /**
- * This message is stored so that the next leader waits for the node too, in case the restarting node is the leader
- * itself.
+ * The message of a node that has announced a restart of its daemon. It is stored because the restarting node may be the
+ * leader itself: the next leader then reads it, and waits for the node to return.
  */
 const RESTARTING_MESSAGE: NodeMessage = { message: 'its daemon restarts', reason_code: 'restarting' };
 const SUSPECT_MESSAGES = {
@@ -87,8 +87,8 @@ export class NodeStatusTracker {
   }
 
   /**
-   * Called when this manager begins to lead, and has heard from no node yet. The previous leader may have been silent
-   * for a while.
+   * Called when this manager begins to lead, and has heard from no node yet. Reports each node that is not down as
+   * silent. For a manager, such as the previous leader, the time since its last raft message already counts as silence.
    */
   start(): void {
     const { store, getRaftSilence } = this.#options;
@@ -120,8 +120,8 @@ export class NodeStatusTracker {
     this.#detector.reportHeartbeat(nodeId);
   }
   /**
-   * `host` is `up` if the node's host closed the connection, which a dead host cannot do. It is undefined if a manager
-   * ended the session.
+   * `host` is `up` if the node's host closed the connection, which a dead host cannot do. It is `gone` if the host no
+   * longer answers, which counts as a whole grace period of silence. It is undefined if a manager ended the session.
    */
   sessionEnded(nodeId: string, host?: 'up' | 'gone'): void {
     const duration = host === 'gone' ? this.#gracePeriod : 0;
@@ -167,7 +167,10 @@ export class NodeStatusTracker {
     const { period, delay } = this.#options;
     return computeGracePeriod(period(), delay());
   }
-  /** The node's own shutdown notice takes precedence over `report`. */
+  /**
+   * Tells the failure detector that the node has no session any more. If the node has sent a shutdown notice, the
+   * notice overrides the cause and the host's state in `report`.
+   */
   #reportDisconnect(nodeId: string, report: SilenceReport): void {
     const node = this.#options.store.view.nodes.get(nodeId);
     const notice = this.#shutdownNotices.get(nodeId);
@@ -183,7 +186,8 @@ export class NodeStatusTracker {
   #storeCloneMessage(nodeId: string, addr: string | undefined): void {
     const nodeMessage = addr === undefined ? NO_MESSAGE : toCloneMessage(addr);
     const stored = this.#options.store.view.nodes.get(nodeId)?.status ?? NO_MESSAGE;
-    // A message that was stored since, such as why the node is down, stays.
+    // Clear the message only if it is still the one about the clone, so that a later one, such as why the node is down,
+    // stays. Do not store the same message twice.
     if (addr === undefined ? getNodeReason(stored) !== 'copied' : stored.message === nodeMessage.message) return;
     this.#options.log.warn({ node: nodeId }, nodeMessage.message || 'the copy of the node is gone');
     this.#storeMessage(nodeId, nodeMessage);
@@ -209,7 +213,8 @@ export class NodeStatusTracker {
     this.#storeDown(nodeId, notice ? toShutdownMessage(notice.why) : NO_HEARTBEAT_MESSAGE, { host_reachable });
   }
   /**
-   * If the write fails, hands the node back to the failure detector, which evicts it again after one heartbeat period.
+   * Stores that the node is down. If the write fails, hands the node back to the failure detector, which evicts it
+   * again after one heartbeat period.
    */
   #storeDown(
     nodeId: string,
@@ -237,7 +242,10 @@ export class NodeStatusTracker {
       if (!this.#options.hasSession(nodeId)) this.#detector.watchEvicted(nodeId);
     });
   }
-  /** `onFailure` is not called once the term is over. */
+  /**
+   * Stores these fields of the node's status. If the write fails, calls `onFailure`, unless this manager's term as
+   * leader is over.
+   */
   #storeStatus(nodeId: string, status: Partial<NodeStatus>, onFailure: (error: SwarmError) => void): void {
     const { writer, log, onFatal } = this.#options;
     writer.writeNodePatch(nodeId, { status }).catch((error: unknown) => {

@@ -2,8 +2,9 @@
  * Detects nodes that are down because their host belongs to another swarm now: the host may be a manager of a different
  * swarm, or still run this swarm as it was before a restore.
  *
- * Owns: periodic connections to the hosts of nodes that are down, and the reasons stored in these nodes' messages.
- * Never: changes a node's state; learns anything about a host without a manager, since workers have no open port.
+ * The leader periodically connects to the hosts of nodes that are down, reads the certificate of any manager that
+ * answers, and stores an explanation in the node's status message. It never changes a node's state. It learns nothing
+ * about a host that is only a worker, since workers have no open port.
  */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
@@ -64,7 +65,8 @@ export class OtherSwarmDetector implements LeaderLoop {
     const probes = nodes.map(({ manager_status: manager, status }) =>
       probeIdentity(manager?.addr || formatAddr({ host: status.addr, port })),
     );
-    // A host that is off does not answer for seconds, and this manager's next term cannot begin before this loop ends.
+    // Stops waiting when the loop is stopped. A probe of a host that is off takes seconds, and this manager cannot
+    // begin another term as the leader before this loop has ended.
     const identities = await raceWithAbort(Promise.all(probes), stopping);
     await Promise.all(nodes.map((node, i) => this.#storeReason(node, identities[i])));
   }
@@ -80,7 +82,7 @@ export class OtherSwarmDetector implements LeaderLoop {
         const status = { ...current.status, message, reason_code: 'in_another_swarm' };
         return [{ action: 'update', kind: 'node', object: makeNode({ ...current, status }) }];
       });
-      // The node may have returned before its host answered.
+      // Logs only if the message was stored. It was not if the node came back during the probe.
       if (store.view.nodes.get(node.id)?.status.message === message) log.warn({ node: node.id }, message);
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;

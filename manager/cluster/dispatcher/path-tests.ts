@@ -1,4 +1,8 @@
-/** Tests the overlay network paths from a node to the other nodes, before any task needs them (`swarm node add`). */
+/**
+ * Tests whether a node can reach the other nodes over the overlay network, before any task depends on that. `swarm node
+ * add` runs the test. A `NetworkPath` is the result for one peer node. The test needs the feature level `PATHS_LEVEL`,
+ * a number that says which features a version supports.
+ */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { PATHS_LEVEL } from '../../../model/features/table.js';
@@ -57,8 +61,9 @@ export class NetworkPathTester {
   }
 
   /**
-   * Stores whether a test is running (`tests_paths` in the cluster object). A new leader calls it too, since the
-   * previous leader may have failed during a test.
+   * Stores whether a test is running (`tests_paths` in the cluster object). While that is set, all nodes have the
+   * ingress network, over which the probes travel. A new leader calls this too, since the previous leader may have
+   * failed during a test.
    */
   storeState(): Promise<void> {
     return this.#options.store.update((view) => {

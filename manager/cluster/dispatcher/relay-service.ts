@@ -1,6 +1,7 @@
 /**
- * Server and client of the gRPC service `Relay`. It carries the links: the streams over which followers relay their
- * agents' sessions to the leader.
+ * Server and client of the gRPC service `Relay`. An agent may hold its session with any manager, but only the leader's
+ * dispatcher serves sessions. So each follower relays its agents' sessions to the leader, over one gRPC stream that is
+ * called its "link".
  */
 import type { ServiceError } from '@grpc/grpc-js';
 import { assert } from '../../../lib/assert.js';
@@ -25,7 +26,7 @@ export function createRelayHandlers(dispatcher: Dispatcher): RelayHandlers {
   return {
     Connect: (call) => {
       const { caller, signal } = buildCallContext(call);
-      assert(caller.kind === 'node', 'only managers relay sessions'); // proto/rpc/policy.ts
+      assert(caller.kind === 'node', 'only managers relay sessions'); // checked by proto/rpc/policy.ts
       const hangUp = (error: Error): void => endWithError(call, error);
       const link = new StreamLink<FromLeader, ToLeader>({
         stream: call,

@@ -1,7 +1,7 @@
 /**
- * Spreads the agents' sessions over the managers. Agents stay with the manager through which they joined, and do not
- * return to a manager that was down. So the leader moves some agents from the manager with the most sessions to the one
- * with the fewest.
+ * Spreads the agents' sessions (their connections to the cluster) over the managers. Left alone, agents stay with the
+ * manager through which they joined, and do not return to a manager that was down. So the leader moves some agents from
+ * the manager with the most sessions to the one with the fewest.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { isReaderNode } from '../../../model/node/readers.js';
@@ -10,16 +10,17 @@ import { findManagerAddr } from '../members/addresses.js';
 import type { SessionRelay, RegisteredSession } from './session-registry.js';
 
 /**
- * A smaller difference, in sessions or as a share, is not worth a new connection. The agents of a lost manager choose at
- * random, and rarely cause a larger one.
+ * Sessions are moved only if the difference between two managers exceeds both this number and this share of the busier
+ * manager's sessions. When a manager is lost, its agents choose another at random, which rarely causes such a
+ * difference.
  */
 const SESSION_DIFFERENCE_MIN = 20;
 const DIFFERENCE_SHARE_MIN = 0.2;
 const MOVES_PER_ROUND_MAX = 50;
 const ROUND_INTERVAL: Millis = 1_000;
 /**
- * Only managers whose link (stream) to the leader has lasted this long take part. A manager that fails to follow the
- * leader loses its link sooner (uplink.ts).
+ * Only managers whose stream to the leader has been open this long take part. A manager that fails to follow the leader
+ * loses its stream sooner.
  */
 const LINK_AGE_MIN: Millis = 5_000;
 /** A node is not moved again within this time, since a node that cannot reach the other manager comes back. */
@@ -68,9 +69,9 @@ export class SessionBalancer {
   }
 
   /**
-   * A worker that is allowed to read the cluster's API (a reader) is not moved, since its API calls end with its
-   * session. An agent without support for tunnels (connections that it opens to any manager on request) must stay with
-   * the leader.
+   * Three kinds of nodes are not moved. Managers are not. Neither is a "reader node", a worker that may read the
+   * cluster's API, since its API calls end with its session. And an old agent that cannot open connections to any
+   * manager on request (`tunnels`) must stay with the leader.
    */
   #mayMove(nodeId: string): boolean {
     const node = this.#view.nodes.get(nodeId);

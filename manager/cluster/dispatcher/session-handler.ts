@@ -90,8 +90,9 @@ export class SessionHandler {
   }
   /**
    * Handles a manager's report that a session has ended. `session` is undefined if the session was never admitted, or
-   * the leader has already ended it. The cause `invalid` means that the agent sent invalid data, and `silent` that its
-   * heartbeats stopped.
+   * the leader has already ended it. The cause `invalid` means that the agent sent invalid data. The cause `silent`
+   * means that its heartbeats stopped, so its host counts as 'gone'. If the host itself has closed the connection, the
+   * host is known to be 'up'.
    */
   handleDeparture(
     nodeId: string,
@@ -133,8 +134,9 @@ export class SessionHandler {
     if (!description?.tunnels && relay.managerId !== self.nodeId) throw createNotLeaderError(self.addr);
     const existing = registry.get(id);
     if (continues && existing) {
-      // The agent has abandoned one of the two sessions. If both predate this leader's links, it could be either, so
-      // both are ended and the agent must reconnect.
+      // This older session and the registered one belong to the same node, so the agent has abandoned one of them. This
+      // one is refused. If the registered one also began before its manager's current link, either could be the
+      // abandoned one. Then both are ended, and the agent must reconnect.
       const error = swarmError('SESSION_REPLACED', { id });
       if (existing.continues) this.end(id, error);
       throw error;
@@ -163,7 +165,8 @@ export class SessionHandler {
   }
   async #storeStatusReport(session: RegisteredSession, { sequence, updates }: StatusReport): Promise<void> {
     const { store, writer, registry, barrier } = this.#options;
-    // A follower may have applied an assignment, and its agent carried it out, before this busy leader has applied it.
+    // If this store does not show a reported task as assigned yet, catch up first. A follower may have applied the
+    // assignment, and its agent carried it out, before this busy leader has applied it.
     if (updates.some(({ task_id }) => !store.view.tasks.get(task_id)?.node_id)) await barrier();
     if (!registry.isCurrent(session)) return;
     await Promise.all(

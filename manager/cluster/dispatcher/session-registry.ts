@@ -1,4 +1,7 @@
-/** The leader's record of which manager has the session of which node. */
+/**
+ * The leader's record of which manager has the session of which node. A session is the stream between a node's agent
+ * and one manager, which carries heartbeats, task statuses and assignments.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import type { SwarmError } from '../../../lib/errors.js';
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';

@@ -52,13 +52,13 @@ const FAILED_MANAGERS_MAX = 3;
 /** Time that a daemon may take to restart on a small or busy host. Its containers keep running meanwhile. */
 const RESTART_TIMEOUT: Millis = 15_000;
 /**
- * A daemon may hang for ever, and then its tasks must run elsewhere. `periods` counts heartbeat periods, and `min` is
- * in milliseconds.
+ * A daemon may hang for ever, and then its tasks must run elsewhere. The timeout is the longer of these two: `periods`
+ * counts heartbeat periods, and `min` is in milliseconds.
  */
 const HUNG_DAEMON_TIMEOUT = { periods: 15, min: 15_000 };
 /**
  * In a large cluster, a daemon that seems hung may only be queued behind others, or not have noticed the loss of its
- * manager yet.
+ * manager yet. So the timeout grows by `perNode` milliseconds for each node, up to `max`.
  */
 const LARGE_CLUSTER_HUNG_TIMEOUT = { periods: 6, perNode: 75, max: 150_000 };
 
@@ -66,6 +66,7 @@ const LARGE_CLUSTER_HUNG_TIMEOUT = { periods: 6, perNode: 75, max: 150_000 };
 export function computeTimeouts(view: StoreView, heartbeatPeriod: Millis, delay: Millis): SilenceTimeouts {
   const grace = computeGracePeriod(heartbeatPeriod, delay);
   const detection = Math.max(MANAGER_LOSS_PERIODS * heartbeatPeriod, DETECTION_MIN) + 2 * delay;
+  /** The heartbeat period that the cluster's settings specify, without any increase for the number of nodes. */
   const configuredPeriod = computeHeartbeatPeriod(view, 0);
   const scaledTimeout = Math.min(view.nodes.size * LARGE_CLUSTER_HUNG_TIMEOUT.perNode, LARGE_CLUSTER_HUNG_TIMEOUT.max);
   return {
@@ -97,6 +98,7 @@ export function hasFailed(silence: NodeSilence, timeouts: SilenceTimeouts): bool
   return duration >= Math.max(getFailureTime(silence, timeouts), silence.cause === 'restarting' ? timeouts.restart : 0);
 }
 
+/** Returns the duration of silence after which the node has failed. */
 function getFailureTime({ cause, host }: NodeSilence, { grace, reconnect, hungDaemon }: SilenceTimeouts): Millis {
   if (cause === 'stopped' || host === 'gone') return grace;
   if (host === 'no_answer') return cause === 'reconnecting' ? reconnect : grace;

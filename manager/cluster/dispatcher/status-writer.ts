@@ -28,8 +28,8 @@ interface QueueEntry {
 }
 
 /**
- * Writes what agents report. Reports that arrive during a transaction share the next one, across all sessions. Of two
- * reports about the same object, the later one counts.
+ * Writes the task and node statuses that agents report to the cluster store. Reports that arrive during a transaction
+ * share the next one, across all sessions. Of two reports about the same object, the later one counts.
  */
 export class StatusWriter {
   readonly #store: Store;
@@ -112,25 +112,29 @@ export class StatusWriter {
     // The managers' reason for stopping a task stays until its node reports one.
     const isStopping = isAtLeast(task.desired_state, 'shutdown');
     const { err, reason_code } = isStopping && update.status.err === '' ? task.status : update.status;
-    // `unheard` marks a task whose node or engine was down. It stays set if the task exited meanwhile, since the task
-    // was lost with the node, and while the node keeps traffic away from the task (`withdrawn`). Any other report
-    // clears it.
+    // `unheard` marks a task whose node or engine was down. It stays set in two cases: if the task has exited
+    // meanwhile, since it was then lost with the node, and while the node keeps traffic away from the task
+    // (`withdrawn`). Any other report clears it.
     const hasExited = isSelfTerminated(update.status.state);
     const unheard = hasExited
       ? task.status.unheard || update.status.unheard
       : task.status.unheard && update.status.withdrawn;
     const status = { ...toShutdownIfRequested(task, update.status), err, reason_code, unheard, awaited_services: [] };
     if (isSameMessage(task.status, status)) return undefined;
-    const oom_killed_at = status.oom_kills > task.status.oom_kills ? '' : task.oom_killed_at; // the store sets the time
+    const oom_killed_at = status.oom_kills > task.status.oom_kills ? '' : task.oom_killed_at; // "": the store fills in the current time
     return { action: 'update', kind: 'task', object: { ...task, status, oom_killed_at } };
   }
 }
 
 /**
- * Returns `reported`, or `shutdown` for a task that was asked to stop before it exited. Such a task counts as stopped,
- * whatever terminal state its node reports, since the request may still have been in flight. That is not a failure,
- * neither for an update nor for the restart policy. A job's task that has completed its work still counts as complete.
- * A task that is prepared ahead of an update cannot fail either: its slot gets a new task when the update reaches it.
+ * Returns `reported`, but with the state `shutdown` if the task's exit must not count as a failure, for an update or
+ * for the restart policy. There are two such cases:
+ * - The task was asked to stop before it exited. Its node may report another terminal state, since the request may
+ *   still have been in flight.
+ * - An update has created the task before its slot's turn (`prepared_ahead`). The slot gets a new task when the update
+ *   reaches it.
+ *
+ * A job's task that has completed its work still counts as complete.
  */
 function toShutdownIfRequested(task: Task, reported: TaskStatus): TaskStatus {
   const wasStopRequested = isAtLeast(task.desired_state, 'shutdown') && !isSelfTerminated(task.status.state);
@@ -148,10 +152,11 @@ function buildNodeChange(
   const node = view.nodes.get(nodeId);
   if (!node) return undefined;
   const status = { ...node.status, ...patch.status };
-  // The session may have begun before the other managers knew this manager's new address.
+  // For a manager, use its advertised address. The address from its session may be outdated, if the session began
+  // before the other managers knew the new one.
   if (node.manager_status?.addr) status.addr = parseAddr(node.manager_status.addr).host;
   if (node.status.state === 'down' && status.state === 'down') status.down_since = node.status.down_since;
-  if (status.state !== 'down') status.has_left = false; // it failed to leave, so it stays a member
+  if (status.state !== 'down') status.has_left = false; // a node that is up has not left after all
   const description = patch.description ?? node.description;
   const attached = patch.attached ? filter.accept(node, patch.attached) : node.attached;
   const isUnchanged =

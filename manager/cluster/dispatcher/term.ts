@@ -140,10 +140,12 @@ export class DispatcherTerm {
   }
 
   /**
-   * Handles one message of a manager: its heartbeat (`beat`), a `question` or `answer` about whether nodes have applied
-   * a network change, the start (`arrival`) or end (`departure`) of a session, or news of a session: the agent's own
-   * message, its response to a network check (`checked`), or that its heartbeats are missing although its host answers
-   * (`busy`).
+   * Handles one message of a manager, which is one of:
+   * - `beat`: the manager's heartbeat.
+   * - `question`, `answer`: about whether nodes have applied a network change.
+   * - `arrival`, `departure`: a session starts or ends. With `continues`, a leader has admitted that session before.
+   * - `agent_message`, `checked`: an agent's own message, or its response to a network check.
+   * - `busy`: an agent's heartbeats are missing, although its host answers.
    */
   #receive(relay: SessionRelay, message: ToLeader): void {
     const { node_id: nodeId, session_id: sessionId, beat, question, answer, arrival, departure } = message;
@@ -201,7 +203,7 @@ export class DispatcherTerm {
   }
   /**
    * Moves sessions between managers. Does nothing while nodes are still reconnecting, or while the managers are too
-   * busy for handshakes.
+   * busy for handshakes, which shows as a `delay` of their timers.
    */
   #rebalance(): void {
     if (this.#nodes.reconnecting.size > 0 || this.#options.delay() > 0) return;

@@ -1,10 +1,11 @@
 /**
- * A task is stopped only after all nodes have stopped sending it new connections (have withdrawn its endpoint). For
- * that, a manager asks the leader whether all nodes have applied the network changes up to a store index
- * (sessions/networks/withdrawals.ts). This file answers each such question in a round.
+ * Runs on the leader, and coordinates connection draining: a task is stopped only after all nodes have stopped sending
+ * it new connections (have "withdrawn" its endpoint). A manager asks the leader whether all nodes have applied the
+ * network changes up to a raft index (sessions/networks/withdrawals.ts). Each such question starts a "round".
  *
  * A round first waits for the nodes in these networks that are reconnecting, since they still use their old network
- * state. Then it asks each manager (relay) about its nodes. Other nodes without a session are not waited for.
+ * state. Other nodes without a session are not waited for. Then it asks each manager, through its `SessionRelay`, about
+ * the nodes that are connected to it. When all have confirmed, the requester gets its answer.
  */
 import type { Cancel, Clock } from '../../../lib/clock.js';
 import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';

@@ -88,7 +88,11 @@ export const REPLACED_SPECS: Readonly<Record<string, (view: StoreView, request: 
     spec ? [{ what: 'the swarm', type: 'ClusterSpec', spec: view.cluster()?.spec ?? {} }] : [],
 };
 
-/** Returns the check for the requests of a method of `Control`. It throws FEATURE_UNAVAILABLE and CALLER_TOO_OLD. */
+/**
+ * Returns the check for the requests of a method of `Control`. It throws FEATURE_UNAVAILABLE if the request uses a
+ * feature above the cluster's level, and CALLER_TOO_OLD if the request would replace a specification that uses a
+ * feature above the client's own `featureLevel`. The second check is skipped for a client that states no level.
+ */
 export function createRequestCheck(
   features: FeatureDetector,
   method: string,

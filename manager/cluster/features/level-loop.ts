@@ -70,8 +70,8 @@ const wasLevelDropped = (node: Node, reported: NodeDescription): boolean =>
   getNodeLevel(node) === 0 && reported.feature_level > 0 && node.description?.swarm_version === reported.swarm_version;
 
 /**
- * The promotion of a node also writes the cluster object. So if a promotion races with this write, the later one
- * conflicts and is retried.
+ * Returns the write that raises the cluster's level, if any. A node that is promoted to manager at the same time cannot
+ * be missed: a promotion also writes the cluster object, so the later of the two writes conflicts and is retried.
  */
 function planLevelRaise(view: StoreView): StoreChange[] {
   const [cluster, feature_level] = [view.cluster(), computeNextClusterLevel(view)];

@@ -24,8 +24,8 @@ export interface ManagerDisk {
   /** The folder for the configurations of the images whose layers are cached. */
   catalogFolder: string;
   /**
-   * The folder for project files. It outlives the raft log, since a backup can replace the log but does not contain
-   * these files.
+   * The folder for filesets: the files that deploys upload with a stack. It outlives the raft log, since a restored
+   * backup replaces the log but does not contain these files.
    */
   filesetsFolder: string;
 }

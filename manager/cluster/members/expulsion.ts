@@ -1,11 +1,10 @@
 /**
  * Detects that this manager is no longer a member of the raft group. A manager that was removed while it was down is
- * not informed, since the leader does not send to it. Its pre-votes are ignored, and it would wait for a leader forever
- * (raft thesis, 4.2.3).
+ * not informed, since the leader no longer sends messages to it. Its pre-votes are ignored, and it would wait for a
+ * leader forever (raft thesis, 4.2.3).
  *
- * Watches: whether there is a leader, and whether the group in this manager's log includes this manager.
- * Writes: nothing.
- * Never: decides by its own log alone, which may be outdated. It asks the current leader.
+ * So when there is no leader, or its own raft log shows it as removed, this manager asks the current leader. It never
+ * decides by its own log alone, which may be outdated. It writes nothing to the cluster's state.
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { alignToTick } from '../../../lib/timer-alignment.js';

@@ -3,8 +3,8 @@ import type { MemberChange, RaftMembership } from '../../../raft/membership.js';
 import type { RaftStatus } from '../../../raft/node-options.js';
 
 /**
- * The part of this manager's raft member that the manager's code needs. `RaftNode` implements it; tests use smaller
- * fakes.
+ * The managers form a raft group. This is the part of this manager's own raft node that the manager's code needs.
+ * `RaftNode` implements it; tests use smaller fakes.
  */
 export interface GroupMember {
   status(): Pick<RaftStatus, 'id' | 'role' | 'leader' | 'commit' | 'membership' | 'peers'>;

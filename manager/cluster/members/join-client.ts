@@ -69,7 +69,7 @@ export class RaftJoinClient {
         lastError = error;
       }
     }
-    throw lastError ?? swarmError('LOG_MISSING', {}); // a new manager always knows those that promoted it
+    throw lastError ?? swarmError('LOG_MISSING', {}); // a newly promoted manager always knows others
   }
 
   async #callFollowingRedirects(firstAddr: string, empty: boolean): Promise<JoinGroupResponse> {

@@ -2,7 +2,7 @@
  * The leader's side of joining the raft group.
  *
  * Owns: the step from a node with a manager's certificate to a learner of the group. Watches: nothing; it is called.
- * Writes: `manager_status` of the joining node, and the group.
+ * Writes: `manager_status` of the joining node, and the raft membership.
  * Never: makes a member a voter (members-loop.ts does, when the new member has caught up); trusts an address that it
  * has not tried.
  *
@@ -45,7 +45,7 @@ export function createMembershipHandlers(dependencies: Dependencies): Membership
   return {
     Join: unary((request, call) => {
       const { caller } = call;
-      assert(caller.kind === 'node', 'only managers join'); // proto/rpc/policy.ts
+      assert(caller.kind === 'node', 'only managers join'); // checked by proto/rpc/policy.ts
       return join(dependencies, caller.nodeId, request, call);
     }),
   };
@@ -68,7 +68,8 @@ async function join(
   if (role !== 'leader') throw createNotLeaderError(findManagerAddr(store.view, leader));
   await group.readBarrier(); // now the store is up to date, and no other manager leads
   const isRemoved = (nodeId: string): boolean => !store.view.nodes.get(nodeId);
-  // NODE_REMOVED would make the caller delete its log, and the group would lose its vote.
+  // The caller's node was removed from the cluster store, but raft may still need its vote. NODE_REMOVED would make the
+  // caller delete its log, and that vote would be lost. So the caller is told to wait.
   if (isRemoved(id) && isRemovedVoterNeeded(id, group.status().membership, isRemoved))
     throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${id} is still being removed` });
   const node = requireManagerNode(store, id);
@@ -144,8 +145,9 @@ async function updateAddress(dependencies: Dependencies, { id, manager_status }:
 }
 
 /**
- * Clears the manager status of a caller that is no longer a member, and throws MANAGER_EXPELLED. This write comes after
- * the removal in the log. So once it is stored, the removal is committed, and the caller may delete its log.
+ * Clears the manager status of a caller that is no longer a raft member, and throws MANAGER_EXPELLED. In the raft log,
+ * this write follows the entry that removed the member. So once the write is stored, the removal is committed too, and
+ * the caller may delete its log.
  */
 async function expel(dependencies: Dependencies, id: string): Promise<never> {
   await writeManagerStatus(dependencies, id, null);

@@ -5,13 +5,14 @@ import type { Cipher } from '../../../lib/cipher.js';
  * the unlock key can read none of the files.
  */
 export interface ManagerKeys {
-  /** Seals the raft log. */
+  /** Encrypts the raft log, with the "log key". */
   readonly cipher: Cipher;
   /**
-   * Seals this manager's files so that only `unlockKey` (32 bytes) opens them, or without any unlock key if it is
-   * undefined. A change also creates a new key for the log, since anyone who knew the old unlock key may know the old
-   * log key. Resolves when the change is durable, to whether anything changed. `version`: the index of the cluster
-   * object with this key. An index older than the last one changes nothing.
+   * Encrypts this manager's files so that only `unlockKey` (32 bytes) opens them. With undefined, they open without an
+   * unlock key. A change also creates a new log key, since anyone who knew the old unlock key may know the old log key.
+   *
+   * `version` is the raft index of the cluster object that has `unlockKey`. A call with an older index than the
+   * previous call changes nothing. Resolves, once the change is durable, to whether anything changed.
    */
   lockWith(unlockKey: Uint8Array | undefined, version: number): Promise<boolean>;
 }

@@ -7,9 +7,15 @@ import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 
 interface Options {
-  /** `onLeader` reports each change of the raft leader: its node id, or undefined while there is none. */
+  /**
+   * The raft group. `onLeader` reports each change of its leader: the leader's node id, or undefined while there is
+   * none.
+   */
   group: { onLeader(listener: (leader: string | undefined) => void): Cancel };
-  /** Waits for a leader as long as a command does, and rejects with the error that a command would show (outage.ts). */
+  /**
+   * A raft read barrier. It waits for a leader as long as a CLI command does, and rejects with the error that the
+   * command would show (outage.ts).
+   */
   barrier: () => Promise<void>;
   log: Log;
 }
@@ -23,7 +29,7 @@ export function logLeaderOutages({ group, barrier, log }: Options): Cancel {
       await barrier();
     } catch (error) {
       const isOutage = hasCode(error, 'QUORUM_LOST') || hasCode(error, 'RAFT_NO_QUORUM');
-      // A manager that is stopped or no longer a member reports that itself.
+      // Other errors mean that this manager is stopped or no longer a member, which is logged elsewhere.
       if (!isOutage || leader !== undefined) return;
       isOutageLogged = true;
       log.error({}, getErrorMessage(error));

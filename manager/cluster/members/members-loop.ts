@@ -8,8 +8,9 @@
  * Never: adds a node that has not asked to join; checks whether the group can do without a member, since the API
  * checked that when the user requested the change.
  *
- * `manager_status` of a node that ceases to be a manager is cleared only after its removal from the group. That write
- * comes later in the log, so a manager that has applied it knows that the removal was committed.
+ * `manager_status` of a node that ceases to be a manager is cleared only after its removal from the group. So the
+ * clearing follows the removal in the raft log, and a manager that has applied the clearing knows that the removal was
+ * committed.
  */
 import { alignToTick } from '../../../lib/timer-alignment.js';
 import type { Cancel, Millis } from '../../../lib/clock.js';
@@ -55,7 +56,7 @@ export class MembersLoop extends KeyedLoop<Options> {
   protected async reconcile(): Promise<void> {
     const { store, group, log, term } = this.options;
     await store.update(() => planManagerStatusChanges(readRaftGroupState(this.options)));
-    term.assertCurrent(); // the write took some time
+    term.assertCurrent(); // leadership may be lost during the write
     const state = readRaftGroupState(this.options);
     const step = planMembershipStep(state);
     if (!step)

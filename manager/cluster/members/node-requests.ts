@@ -18,8 +18,8 @@ import type { GroupMember } from './group.js';
 import { checkMajorityWithout } from './quorum.js';
 
 /**
- * Handles the API requests for nodes: updates their specs, and removes nodes. The members loop (members-loop.ts) then
- * carries out changes of role.
+ * Handles the API requests for nodes: updates their specs, and removes nodes. A change of role is only stored here. A
+ * loop on the leader (members-loop.ts) then adds the node to the raft group, or removes it.
  */
 export class NodeApi {
   readonly #store: Store;
@@ -68,7 +68,8 @@ export class NodeApi {
         const remedy = 'Bring a manager back or promote a node first, or use --force.';
         checkMajorityWithout(view, this.#group, stored, { what: 'demote', force, remedy });
       } else if (getEffectiveRole(stored) === 'worker') {
-        // A node that has not described itself yet is checked when it asks to join the managers.
+        // Checks that the node's version is new enough for a manager. A node that has not reported its version yet is
+        // checked when it asks to join the managers.
         if (stored.description) checkMayBecomeManager(view, getNodeLevel(stored), stored);
         checkManagersMax(view);
       }
@@ -110,8 +111,9 @@ export class NodeApi {
 }
 
 /**
- * Serializes role changes. Two that are each allowed could together cost the quorum, so each also writes the cluster
- * object. The second then fails its version check, and is checked again after the first.
+ * Returns a write of the unchanged cluster object, which serializes role changes. Two concurrent changes could each be
+ * allowed, but together cost the quorum. Since both write this object, the second fails its version check, and is
+ * validated again after the first.
  */
 function touchCluster(view: StoreView): StoreChange[] {
   const cluster = view.cluster();

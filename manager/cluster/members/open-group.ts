@@ -1,3 +1,7 @@
+/**
+ * Starts this manager's raft node, as a member of the raft group that the managers form. A `group` string is the id of
+ * that raft group.
+ */
 import type { Clock } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
 import type { Log } from '../../../lib/log.js';
@@ -17,9 +21,9 @@ interface Options {
   store: MemoryStore;
   dialer: ManagerDialer;
   advertiseAddr: string;
-  /** Whether to create a new group with this manager as its only member. */
+  /** Whether to create a new raft group with this manager as its only member. */
   bootstrap: boolean;
-  /** Gets this manager into an existing group. */
+  /** Asks the leader of an existing raft group to admit this manager. */
   joinClient: RaftJoinClient;
   /** Starts to listen at this manager's address: the leader calls back before it admits a manager. */
   listen: () => Promise<void>;
@@ -36,9 +40,9 @@ export interface OpenedGroup {
 }
 
 /**
- * Opens this manager's member of the raft group: in a new group, with its existing log, or, without a log, after the
- * leader has admitted it. Only the last case waits for other managers. Throws the errors of `RaftNode.open` and
- * `RaftJoinClient.joinWithRetry`.
+ * Opens this manager's raft node in one of three ways: in a new raft group, from its existing log, or, if it has no
+ * log, by joining an existing group. Only the last case waits for other managers. Throws the errors of `RaftNode.open`
+ * and `RaftJoinClient.joinWithRetry`.
  */
 export async function openGroup(options: Options): Promise<OpenedGroup> {
   const { store, dialer, joinClient, clock, random, onFatal } = options;
@@ -51,7 +55,7 @@ export async function openGroup(options: Options): Promise<OpenedGroup> {
     await options.listen();
     const admitted = await joinClient.joinWithRetry();
     for (const { node_id, addr } of admitted.managers) initialPeerAddrs.set(node_id, addr);
-    group = admitted.group; // the leader may call before the log exists
+    group = admitted.group; // set early: the leader may call before the log exists
     return admitted.group;
   };
   const transport = new GrpcRaftTransport({

@@ -1,3 +1,4 @@
+/** A raft read barrier that diagnoses its own failure, so that users learn why the cluster has no leader. */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 import type { ManagerDialer } from '../../../proto/rpc/transport.js';

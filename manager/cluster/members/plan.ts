@@ -1,4 +1,7 @@
-/** How the leader changes the members of the raft group: pure functions of the state of raft and the store. */
+/**
+ * Decides how the leader changes the membership of the raft group, so that it consists of the nodes whose role is
+ * manager. Pure functions of raft's state and the cluster store.
+ */
 import { isSameMessage } from '../../../proto/objects.js';
 import { makeNode } from '../../../proto/objects.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
@@ -37,7 +40,8 @@ export function planMembershipStep(state: RaftGroupState): MembershipStep | unde
   if (isJoint(membership)) return undefined;
   const staying = membership.members.filter((id) => shouldBeManager(state, id));
   const leaving = [...getAllMembers(membership)].filter((id) => !shouldBeManager(state, id));
-  // Removes first a member that does not answer, since it counts against the majority. The leader itself comes last.
+  // A member that does not answer is removed first, since it counts against the majority. The leader comes last, and
+  // hands over its leadership instead of removing itself.
   const [firstToRemove] = leaving.sort((a, b) => getRemovalRank(state, a) - getRemovalRank(state, b));
   if (firstToRemove !== undefined && firstToRemove !== self)
     return { kind: 'change', change: { kind: 'remove', id: firstToRemove } };
@@ -112,7 +116,8 @@ function computeReachability(
 export const isSilent = ({ silentTicks }: PeerStatus): boolean => silentTicks >= SILENT_TICKS;
 
 /**
- * On a new leader, `silentTicks` starts near zero for all members. `match` is 0 until the member has really answered.
+ * Whether the member has answered recently. `silentTicks` alone is not enough, since a new leader starts it near zero
+ * for all members. `match`, the index that the member has acknowledged, is 0 until it has really answered.
  */
 function isPeerResponsive({ match, silentTicks }: PeerStatus): boolean {
   return match > 0 && silentTicks <= RESPONSIVE_TICKS;
@@ -124,8 +129,9 @@ function isMemberResponsive({ peers }: RaftGroupState, id: string): boolean {
 }
 
 /**
- * Whether the member has nearly the whole log. Once it votes, commits may have to wait for it. At full load it never
- * catches up completely, so raft only says whether it `isNear` the end of the log.
+ * Whether the member has nearly the whole log. A learner needs that before it becomes a voter, since commits may then
+ * have to wait for it. Under full load no member catches up completely, so it is enough to be near the end of the log
+ * (`isNear`).
  */
 function isCaughtUp(state: RaftGroupState, id: string): boolean {
   return isMemberResponsive(state, id) && state.peers.get(id)?.isNear === true;

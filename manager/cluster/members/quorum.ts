@@ -35,8 +35,9 @@ export function computeMajority(voters: number): number {
 }
 
 /**
- * Whether the group needs this voter, although its node was removed. That is so if the voters that stay are not a
- * majority by themselves, such as one of two. They could not even commit this voter's removal.
+ * Whether the raft group still needs this voter, although its node was removed. That is so if the voters that stay are
+ * not a majority by themselves, such as one of two: they could not even commit this voter's removal. During a
+ * membership change (joint consensus), the old voters (`outgoing`) need a majority too.
  */
 export function isRemovedVoterNeeded(id: string, group: RaftMembership, isRemoved: (id: string) => boolean): boolean {
   return [group.members, group.outgoing ?? []].some(

@@ -1,12 +1,11 @@
 /**
- * Remembers the nodes whose removal from the cluster this manager has seen. A node that is missing from the store may
- * just be new, and unknown to a manager that lags. A node that was in the store before is gone for good, since ids are
- * never reused.
+ * Remembers, in memory, the nodes whose removal from the cluster this manager has seen. That a node is missing from the
+ * store does not prove its removal: it may be new, and this manager may lag. But a node that was in the store before is
+ * gone for good, since ids are never reused.
  *
- * Owns: that list, in memory.
- * Watches: removals of node objects, including those that arrive in a snapshot from the leader (`reset`).
- * Never: knows a removal that was compacted out of the log before this manager started. Only the leader can infer
- * those, from its up-to-date store.
+ * Removals also count if they arrive in a raft snapshot from the leader (`reset`). A removal that was compacted out of
+ * the log before this manager started is not known here. Only the leader can infer such a removal, because its store is
+ * up to date.
  */
 import { limits } from '../../../lib/limits.js';
 import type { Store } from '../../store/types.js';

@@ -1,6 +1,6 @@
 /**
- * Creates and reads backups of the managers' state: a snapshot of the store, in the file format of
- * proto/backup-file.ts. A file's `facts` are its header: cluster id, version, time, raft index and object counts.
+ * Creates and reads backups of the managers' state: a snapshot of the raft-replicated cluster store, in the file format
+ * of proto/backup-file.ts. A file's `facts` are its header: cluster id, version, time, raft index and object counts.
  */
 import { must } from '../../../lib/assert.js';
 import { formatRfc3339, type Clock } from '../../../lib/clock.js';

@@ -105,7 +105,7 @@ async function replay({ snapshot, entries }: StoredRaftState, store: MemoryStore
 /**
  * Applies and returns the transaction that makes `survivor` the only manager. It also records the recovery in the
  * cluster object (`planNewEpoch`), and flags all nodes and volumes, so that the nodes are asked again which volumes
- * they have. In the log, it must follow exactly the state that the store had before.
+ * they have. The caller must append it to the raft log directly after the entries that the store had applied before.
  */
 function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager, clock: Clock): Uint8Array {
   const { view } = store;
@@ -124,8 +124,8 @@ function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager
 }
 
 /**
- * Applies the changes to a store without a log, and returns their transaction. Its origin (who made the change) is
- * empty, and is left out if the cluster's version does not support origins.
+ * Applies the changes directly to an in-memory store, without raft, and returns their transaction. Its origin (who made
+ * the change) is empty, and is left out if the cluster's version does not support origins.
  */
 function applyOffline(store: MemoryStore, changes: readonly StoreChange[], clock: Clock): Uint8Array {
   const command = encodeTransaction(

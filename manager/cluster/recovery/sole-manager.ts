@@ -1,3 +1,4 @@
+/** Recovers a cluster that has lost its quorum, by making one node its only manager. */
 import { makeNode } from '../../../proto/objects.js';
 import type { Availability, Node } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
@@ -24,8 +25,9 @@ export function listOtherManagers(view: StoreView, self: string): Node[] {
 }
 
 /**
- * Returns the changes that make `survivor` the cluster's only manager: the others become workers. Nothing else about
- * them changes. They keep their tasks, even those that are bound to managers, until they prove to be down.
+ * Returns the changes that make `survivor` the cluster's only manager. The other managers become workers, and nothing
+ * else about them changes. They keep their tasks until they prove to be down. That includes tasks that must run on a
+ * manager, since placement constraints treat a node with `former_manager` as a manager.
  */
 export function planSoleManager(view: StoreView, survivor: SurvivingManager): StoreChange[] {
   const { nodeId: id, addr, certificatePem, availability = 'active' } = survivor;

@@ -1,7 +1,7 @@
 /**
- * After the managers are recovered (from a backup, or from one surviving manager), the store may lack the latest
- * volumes, and their latest moves and restores. So the nodes are asked again which copies of volumes they have on their
- * disks (a "survey").
+ * After the managers are recovered (from a backup, or from one surviving manager), the cluster store may be outdated:
+ * it may not know of recently created volumes, or that a volume was moved to another node or restored from a backup. So
+ * the nodes are asked again which copies of volumes they have on their disks (a "survey").
  */
 import type { Millis } from '../../../lib/clock.js';
 import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
@@ -17,9 +17,10 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 const RECOVERY_ACTIVITY = 'recovery of the managers';
 
 /**
- * Returns the changes that keep tasks off the volumes until the survey is done. Operations on volumes are ended first,
- * since an operation that had in fact finished would overwrite newer data. Tasks that have a node but do not run yet
- * are shut down if they use a volume, or are one-off tasks (`run`).
+ * Returns the changes that keep tasks off the volumes until the survey is done. Operations that the store shows as
+ * running on a volume are ended first: one of them may in fact have finished, and repeating it would overwrite newer
+ * data. Tasks that have a node but do not run yet are shut down if they use a volume, or are one-off commands
+ * (`task.run` is set).
  */
 export function planVolumeRecheck(view: StoreView, now: Millis): StoreChange[] {
   const isBusy = (volume: Volume): boolean => getVolumeActivity(volume, view) !== undefined;
@@ -42,8 +43,8 @@ export function planVolumeRecheck(view: StoreView, now: Millis): StoreChange[] {
 }
 
 /**
- * Cancels a stack's backup operation. The leader then ends the operation, and removes the copy that a restore test has
- * made.
+ * Cancels the running operation of a stack's backups, if the recovery may interrupt it. The leader then ends the
+ * operation. If it was a restore test, the leader also removes the test's temporary copy of the stack.
  */
 function planBackupCancellation(record: StackBackup): StoreChange[] {
   const { operation } = record;
@@ -58,9 +59,10 @@ export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster 
   tracksVolumes(cluster) ? { ...cluster, unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id) } : cluster;
 
 /**
- * Flags the standby of a PostgreSQL volume as `in_doubt`: since the stored state was written, it may have left, or have
- * been promoted. Its `epoch` is a number that rises with each new primary. The number counts only once a disk has it,
- * so it is reset to the one in the volume's `mark`, the id that is stored on disk beside the volume's files.
+ * Marks the standby (replica) of a PostgreSQL volume as `in_doubt`: since the stored state was written, it may have
+ * been removed or promoted. `epoch` is a number that rises with each new primary, and takes effect only once it is
+ * written to disk. So it is reset to the number in the volume's `mark`, an id that is stored on disk beside the
+ * volume's files.
  */
 const markStandbyInDoubt = ({ standby, mark }: Volume): Volume['standby'] =>
   standby && { ...standby, phase: 'in_doubt', epoch: parseMarkEpoch(mark) };

@@ -1,7 +1,8 @@
 /**
  * Validates every field that agents send, since other nodes act on these values. The types guarantee that each field of
  * each message has a rule. Long human-readable texts are truncated instead of rejected, since any program may write a
- * long error. The leader also compares the values with the store (dispatcher/session-handler.ts). Pure.
+ * long error. The leader also compares the values with the store (dispatcher/session-handler.ts). The fields are
+ * documented in proto/*.proto. `anything` accepts every value of the field's type. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -91,7 +92,10 @@ const withinDescriptionSize = rule(
 const digest = rule('a digest, as in join tokens', (text: string) => /^[0-9a-z]{50}$/.test(text));
 const statusText = textUpTo(limits.status_text_bytes_max);
 
-/** Accepts what `swarmd --api` accepts: a node must not be refused for a flag. */
+/**
+ * Accepts exactly what the flag `swarmd --api` accepts, so that a node is never refused for an address that its own
+ * daemon has allowed.
+ */
 const listenAddr = rule('an address with a port', (text: string) => {
   try {
     return parseListenAddr(text, '--api', 2376).port >= 0;

@@ -1,8 +1,10 @@
 /**
  * Splits the assignments for an agent (its tasks, secrets, configs and network state) into messages of limited size, in
- * the order in which the agent needs them. An agent first gets a full set, and then increments. Its network "position"
- * says how much of the network state it has: a store index, and a scope (which networks and groups of records). With
- * it, the agent can resume in a later session.
+ * the order in which the agent needs them. An agent first gets all its assignments (a full set), and then only the
+ * changes (increments).
+ *
+ * The messages also carry a checkpoint of the network state (`network_position`), from which the agent can resume after
+ * a reconnect. It consists of a store index, and a scope: the networks and groups of records that the agent has.
  */
 import { limits } from '../../../lib/limits.js';
 import type { AssignmentsInput } from '../../../proto/gen/swarm/v1/Assignments.js';
@@ -39,9 +41,10 @@ export interface AssignmentsMessage extends ObjectChanges {
 }
 
 /**
- * Networks, secrets and configs come before the tasks that use them. Tasks, secrets and configs are removed in the last
- * message. All messages of a full set except the last are of kind `part`. An increment that is too large becomes
- * several increments, and an empty increment becomes no message.
+ * Networks, secrets, configs and `project_versions` (the versions of the uploaded files that tasks mount) come before
+ * the tasks that use them. Tasks, secrets and configs are removed in the last message. All messages of a full set
+ * except the last are of kind `part`. An increment that is too large becomes several increments, and an empty increment
+ * becomes no message.
  */
 export function splitAssignments(
   kind: 'full' | 'increment',
@@ -59,7 +62,8 @@ export function splitAssignments(
     return messages.at(-1) as AssignmentsMessage;
   };
   const { networks, remove_task_ids, remove_secret_ids, remove_config_ids } = assignments;
-  // A full set always mentions networks, even if there are none: the agent confirms them.
+  // A full set always has the field `networks`, even if it is empty, because the agent must acknowledge the network
+  // state.
   if (kind === 'full') reserveRoom(0).networks = [];
   for (const field of networks?.fields ?? []) (reserveRoom(field.length).networks ??= []).push(field);
   for (const item of networks?.packed ?? []) {
@@ -70,7 +74,7 @@ export function splitAssignments(
   const lastWithNetworks = messages.at(-1);
   if (networks && lastWithNetworks) {
     // The last message with networks must carry the position: an agent forgets its position with each message that has
-    // networks but no position. An unchanged scope is left out.
+    // networks but no position. So an unchanged scope can be left out only if there is a single message.
     const isScopeKnown = networks.keepsScope && messages.length === 1;
     lastWithNetworks.network_position = isScopeKnown ? { index: networks.position.index } : networks.position;
     lastWithNetworks.needs_no_ack = kind === 'increment' && networks.onlyAdds;

@@ -1,4 +1,4 @@
-/** Decides which changes of tasks in the store must be sent to which node's agent. */
+/** Decides which changes of tasks in the cluster store must be sent to which node's agent. */
 import { isAtLeast } from '../../../model/task/state.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';

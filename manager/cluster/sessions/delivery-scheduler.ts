@@ -1,7 +1,8 @@
 /**
- * Schedules the delivery of store changes to the agents' sessions. A round serves each waiting session once. A few
- * sessions get their changes at once. Many are served in time slices, followed by a delay in proportion to their
- * number, so that the next message to each session batches all commits of that time.
+ * Schedules the delivery of changes in the cluster store to the agents' sessions. A round serves each waiting session
+ * once. A round of a few sessions runs at once. A large round runs in time slices, and is followed by a delay in
+ * proportion to its number of sessions. That way, the next message to each session batches all the store's commits
+ * during the delay.
  */
 import { runAtEndOfTurn, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 
@@ -9,7 +10,7 @@ import { runAtEndOfTurn, type Cancel, type Clock, type Millis } from '../../../l
 const SLICE_DURATION: Millis = 10;
 /** A round of up to this many sessions needs no delay: its messages cost less than a commit. */
 const SMALL_ROUND_MAX = 16;
-/** Longer than a message and its confirmation take, so that rounds leave time for other work. */
+/** Delivering one message and receiving its confirmation take less than this, so rounds leave time for other work. */
 const DELAY_PER_SESSION: Millis = 1;
 const ROUND_DELAY_MAX: Millis = 2_500;
 /**
@@ -28,10 +29,9 @@ export class DeliveryScheduler<Session> {
   #cancelRound: Cancel | undefined;
   readonly #backoffFactorMax: number;
   #backoffFactor = 1;
-  /**
-   * Calls of `startRound` since the last round began, and the factor by which the maximum delay and backoff have grown.
-   */
+  /** Estimates the commits by counting the calls of `startRound`, which follows each commit. */
   #commitsSinceRoundStart = 0;
+  /** Multiplies ROUND_DELAY_MAX and `#backoffFactorMax`. It is above 1 only under heavy load. */
   #maxDelayFactor = 1;
 
   /** While changes keep coming, each delay is twice as long as the last, up to `backoffFactorMax` times the first. */

@@ -20,6 +20,7 @@ export interface DependencyChanges {
   remove_secret_ids: string[];
   update_configs: Config[];
   remove_config_ids: string[];
+  /** Which version of the uploaded project files each mounted folder should have. Set only if that has changed. */
   project_versions?: ProjectVersions;
 }
 
@@ -56,8 +57,9 @@ export class NodeDependencyTracker {
 }
 
 /**
- * Returns the differences, and updates `sent`. An object that is no longer stored stays with a task that still uses it:
- * as in Docker, a secret can be removed while only old tasks use it.
+ * Returns the objects to send and the ids to remove, and updates `sent`. An object that was deleted from the cluster
+ * store stays on the node while a task there uses it. That can happen because, as in Docker, a secret can be removed
+ * while only old tasks use it.
  */
 function diffAgainstSent<T extends Secret | Config>(
   sent: Map<string, number>,
@@ -96,8 +98,8 @@ export function listAffectedNodes(event: StoreEvent): readonly string[] | 'all' 
   const old = event.action === 'update' ? event.old : undefined;
   const hasSameNodeAndSpec = old?.node_id === task.node_id && old.spec === task.spec;
   if (hasSameNodeAndSpec && needsDependencies(old) === needsDependencies(task)) return [];
-  // When a task that mounts project folders exits, such as a migration, that may decide which version of the files the
-  // folders should have.
+  // The exit of a task that mounts project folders, such as a database migration, may decide which version of the files
+  // these folders should have. That concerns all nodes. A task that was merely shut down decides nothing.
   if (
     old &&
     task.status.state !== 'shutdown' &&

@@ -1,8 +1,8 @@
 /**
- * Turns the store's commits into messages for the agent sessions that the leader has admitted: task assignments,
- * network records (the endpoints, services and peers that a node must know), the list of managers, and the rules for
- * keeping logs. A session begins with the agent's hello and the manager's "welcome" message, which tells the agent its
- * session id and heartbeat period. The welcome is repeated when the period or the leader changes.
+ * Turns the cluster store's commits into messages for the agent sessions that the leader has admitted: task
+ * assignments, network records (the endpoints, services and peers that a node must know), the list of managers, and the
+ * rules for keeping logs. A session begins with the agent's hello and the manager's "welcome" message, which tells the
+ * agent its session id and heartbeat period. The welcome is repeated when the period or the leader changes.
  */
 import { must } from '../../../lib/assert.js';
 import type { Clock, Millis } from '../../../lib/clock.js';
@@ -24,12 +24,15 @@ import type { NetworkDistributor } from './networks/session-networks.js';
 import type { SessionOutbox } from './session.js';
 import { computeConnectTimeout, computeHeartbeatPeriod, computeReconnectWindow } from './timing.js';
 
-/** Without backoff, rounds of network records during a large deploy would take most of a manager's time. */
+/**
+ * How far the rounds that send network records may slow down. Without backoff, they would take most of a manager's time
+ * during a large deploy.
+ */
 const NETWORK_BACKOFF_FACTOR_MAX = 8;
 
 /**
- * When the root is rotated, renewals are spread over this time per node. A certificate takes 7 ms of processor time,
- * and the node's new session some more.
+ * When the root CA is rotated, the nodes' certificate renewals are spread over this time per node. Issuing a
+ * certificate takes 7 ms of processor time, and the node's new session some more.
  */
 const RENEWAL_MS_PER_NODE: Millis = 20;
 /**
@@ -189,8 +192,9 @@ export class AssignmentFeed {
 }
 
 /**
- * Whether a leader has marked the node down without knowing of this session. Only a new hello makes the node ready
- * again, which a node that is leaving must not send.
+ * Whether a leader that did not know of this session has marked the node down. The session must then be reopened, since
+ * only a new hello makes the node ready again. A node that is leaving the swarm (`has_left`) is excluded, because it
+ * must not send another hello.
  */
 const wentDown = (previous: Node, { status }: Node): boolean =>
   previous.status.state !== 'down' && status.state === 'down' && !status.has_left;
@@ -240,7 +244,8 @@ const buildWelcomeMessage = (sessionId: string, view: StoreView): ManagerMessage
 
 /**
  * Builds the message with the managers' addresses, the node's role, and the trusted root CAs. `roots_within`: the time
- * over which nodes spread their certificate renewals. `may_read`: the node may read the cluster's API.
+ * over which nodes spread their certificate renewals. `may_read`: the node may read the cluster's API (a "reader
+ * node").
  */
 function buildManagerListMessage(nodeId: string, addrs: string[], view: StoreView): ManagerMessageInput {
   const node = must(view.nodes.get(nodeId), nodeId);

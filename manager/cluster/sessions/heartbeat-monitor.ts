@@ -22,9 +22,9 @@ export interface HeartbeatMonitorOptions {
 
 interface Peer {
   grace: Millis;
-  /** Lies in the future while the `extra` time that was passed to `watch` lasts. */
+  /** May lie in the future: `watch` adds its `extraTime` to it. */
   lastHeartbeatAt: Millis;
-  /** The `extra` time that a silent peer gets when it is heard again. */
+  /** The `extraTime` that `watch` got while the peer was silent. It is added when the peer is heard again. */
   deferredExtra: Millis;
   state: 'heard' | 'pinged' | 'silent';
   cancel: Cancel;
@@ -34,7 +34,10 @@ interface Peer {
 const PING_LEAD_TIME: Millis = 1_250;
 /** Extra time to read messages that arrived just as the timer fired. */
 const READ_TIME: Millis = 50;
-/** After a longer stall of this process, its peers may be waiting for an answer, so their silence starts anew. */
+/**
+ * If this process stalls for longer than this, its peers may be waiting for an answer from it. So their grace periods
+ * start again.
+ */
 const STALL_MIN: Millis = 1_000;
 /** A silent peer's host is checked this often in a grace period. */
 const CHECKS_PER_GRACE = 5;
@@ -53,8 +56,8 @@ export class HeartbeatMonitor {
   }
 
   /**
-   * Starts a new grace period, or for a silent peer, does so when it is heard again. Silence begins to count only after
-   * `extra`.
+   * Starts a new grace period for the peer, which begins to count only after `extraTime`. If the peer is silent, the
+   * new period starts when it is heard again.
    */
   watch(id: string, grace: Millis, extra: Millis = 0): void {
     const known = this.#peers.get(id);

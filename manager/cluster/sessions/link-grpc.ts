@@ -1,7 +1,7 @@
 /**
  * Implements a link (the message channel between a manager and the leader) over a gRPC stream. The messages of one turn
- * of the event loop are sent as one batch, and so are all that come during a write. gRPC needs a turn for each write,
- * so many small writes would delay a busy manager's heartbeats.
+ * of the event loop are sent as one batch, and so are all messages that are queued while a write is in progress. gRPC
+ * needs a turn for each write, so many small writes would delay a busy manager's heartbeats.
  */
 import { runAtEndOfTurn } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -9,8 +9,8 @@ import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
 export interface RelayLink<Message> {
   send(message: Message): void;
   /**
-   * If the leader closes the link, the other end receives the error after the messages that were sent before. The
-   * manager that opened the link cancels its stream instead, which may lose its last messages and the error's text.
+   * Closes the link. If the leader calls this, the other end receives all earlier messages and then the error. If the
+   * relaying manager calls it, the stream is cancelled, which may lose its last messages and the error's text.
    */
   close(error: Error): void;
 }

@@ -1,12 +1,15 @@
 import type { Cancel } from '../../../lib/clock.js';
 
 /**
- * Tracks which network changes an agent has applied. Each recorded change raises a counter, the revision. A message
- * contains everything up to a revision, and the agent acknowledges messages. The agent also reports the stopping tasks
- * to which its HTTP proxy still has open requests.
+ * Tracks, on a manager, which network changes one agent has applied. Before a task is stopped, the manager waits until
+ * agents no longer send traffic to it: they have applied the change that removes the task, and their HTTP proxies have
+ * no open requests to it.
+ *
+ * Each recorded change raises a counter, the revision. A message contains all changes up to a revision, and the agent
+ * acknowledges messages by their sequence number.
  */
 export class NetworkAckTracker {
-  /** The initial full set of assignments is the first revision. */
+  /** Starts at 1: the full network state, which the agent gets first, counts as a change. */
   #revision = 1;
   #sentRevision = 0;
   /** Messages that the agent has not acknowledged, each with the revision that it reaches. */
@@ -53,7 +56,7 @@ export class NetworkAckTracker {
   isSettled(taskIds: readonly string[], revision = this.#revision): boolean {
     return this.#acknowledgedRevision >= revision && !taskIds.some((id) => this.#tasksWithOpenRequests.has(id));
   }
-  /** Calls `callback` once `isSettled` holds for the current revision. Must only be called while it does not. */
+  /** Calls `callback` once `isSettled` is true for the current revision. Call this only while `isSettled` is false. */
   onSettled(taskIds: readonly string[], callback: () => void): Cancel {
     const waiter = { revision: this.#revision, taskIds, callback };
     this.#waiters.add(waiter);

@@ -39,12 +39,14 @@ export function createSessionRpcHandler(
     const { caller, peer: peerAddr, signal } = buildCallContext(call);
     const peer = parseAddr(peerAddr, 'peer');
     assert(caller.kind === 'node', 'only nodes open sessions');
-    // What the agent sends meanwhile waits in the stream, which flows once it has a listener for `data`.
+    // Messages that the agent sends during this wait are not lost: the stream buffers them until it has a listener for
+    // `data`.
     void sessions.waitUntilReady(signal).then(() => {
       if (signal.aborted) return;
       const incarnation = incarnationFromMetadata(call.metadata);
-      // The incarnation is an id for this start of the node's daemon. `isCopy` means that a leader has refused this
-      // machine as a clone of the node. A cloned manager has its own address, not that of the original.
+      // The incarnation identifies this start of the node's daemon, by its `name`. Its `isCopy` means that a leader has
+      // refused this machine as a clone of the node. The known address then belongs to the original, so the
+      // connection's address is used.
       const addr = incarnation?.isCopy ? undefined : findKnownAddr(caller.nodeId);
       const node = {
         id: caller.nodeId,

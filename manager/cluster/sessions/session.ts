@@ -1,3 +1,7 @@
+/**
+ * Queues and sends a manager's messages on the session of one agent: the long-lived stream over which the agent gets
+ * its assignments.
+ */
 import { assert } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -38,6 +42,7 @@ interface Options {
 export class SessionOutbox {
   readonly id: string;
   readonly nodeId: string;
+  /** Yields the changes of the network state that this agent has not been sent yet. */
   readonly networks: NodeNetworkCursor;
   /** Tracks which network changes the agent has applied. */
   readonly networkAcks = new NetworkAckTracker();
@@ -51,6 +56,7 @@ export class SessionOutbox {
   readonly #removes = new Set<string>();
   #sendQueue: Buffer[] = [];
   #sequence = 0;
+  /** Whether the stream's buffer has room. */
   #isDrained = true;
   #isClosed = false;
 
@@ -91,14 +97,14 @@ export class SessionOutbox {
     this.#areDependenciesStale = this.isStarted;
   }
   /**
-   * Sends nothing about the task until `release`, not even changes that were already recorded. This delays a stop order
-   * while the task's connections are drained.
+   * Sends nothing about the task until `release`, not even changes that were already recorded. This keeps the agent
+   * from stopping the task while other nodes still send traffic to it.
    */
   hold(taskId: string): void {
     this.#withheld.add(taskId);
     this.#updates.delete(taskId);
   }
-  /** Records the task for the next `flush`. `task`: its current value. */
+  /** Ends a `hold`, and records the task for the next `flush`. `task` is its current value. */
   release(task: Task): void {
     if (this.#withheld.delete(task.id)) this.recordChange({ nodeId: this.nodeId, update: task });
   }

@@ -42,8 +42,9 @@ import { Uplink, type LeaderRoute } from './uplink.js';
 
 const ON_TIME_HEARTBEAT = managerMessageCodec.encode({ heartbeat: {} });
 /**
- * How long a longer heartbeat period is still honoured after the cluster has shrunk. Within this time, an agent whose
- * manager could not send it the shorter period has found another manager.
+ * The heartbeat period grows with the number of nodes. After the cluster has shrunk, the earlier, longer period is
+ * still accepted for this long. That is enough for an agent that has not received the shorter period to find another
+ * manager.
  */
 const PERIOD_RETENTION: Millis = 120_000;
 
@@ -95,6 +96,7 @@ interface SessionEntry {
   node: ConnectingNode;
   /** What the leader is told about the session's start. Undefined before the agent's hello. */
   arrival?: SessionArrival;
+  /** The agent's announcement that it is shutting down. */
   shutdownNotice?: Farewell;
   /** The heartbeat period in the session's last welcome message. */
   period?: Millis;
@@ -167,7 +169,10 @@ export class SessionServer {
     this.#unwatch = store.watch((commit) => this.#handleCommit(commit));
     this.#uplink.start();
   }
-  /** The link ends first, so that the leader gives the agents time to find another manager. */
+  /**
+   * Closes the link to the leader before the sessions. The leader then sees that this manager has gone, and gives its
+   * agents time to find another manager.
+   */
   stop(): void {
     this.#unwatch?.();
     this.#uplink.stop();
@@ -264,7 +269,10 @@ export class SessionServer {
     if (message.farewell) entry.shutdownNotice = message.farewell;
     this.#sendToLeader(entry, { agent_message: message });
   }
-  /** The agent keeps its earlier period until the welcome arrives, which may wait behind other messages. */
+  /**
+   * Starts to expect heartbeats at `period`. The agent keeps its earlier period until the welcome message arrives,
+   * which may be queued behind other messages. So if the earlier period was longer, the agent gets `extra` time.
+   */
   #watchAfterWelcome(entry: SessionEntry, period: Millis): void {
     const extra = computeGracePeriod(Math.max(0, (entry.period ?? 0) - period), 0);
     entry.period = period;
@@ -336,8 +344,8 @@ export class SessionServer {
   }
 
   /**
-   * The leader first learns how many other sessions have missed heartbeats: if many are, the fault may be with the
-   * managers.
+   * Ends a session whose heartbeats have stopped. Before that, a heartbeat tells the leader how many other sessions are
+   * late: if many are, the managers may be at fault, and not this node.
    */
   #endSilentSession(entry: SessionEntry, isHostGone: boolean): void {
     this.#uplink.sendHeartbeat();
@@ -358,7 +366,10 @@ export class SessionServer {
   }
 }
 
-/** Agents of every version understand this code, and try the leader next. */
+/**
+ * Returns the error for an agent that connects while there is no link to the leader. It uses RAFT_NOT_LEADER, because
+ * agents of every version react to that code by trying the leader.
+ */
 function createNoLinkError(leader: string | undefined): SwarmError {
   if (leader === undefined) return createNotLeaderError(leader);
   return swarmError('RAFT_NOT_LEADER', { hint: `, and has no link to the leader at ${leader}` }, { leader });

@@ -13,11 +13,13 @@ const PERIOD_DEFAULT: Millis = 1_000;
 const PERIOD_PER_NODE: Millis = 10;
 const SCALED_PERIOD_MAX: Millis = 20_000;
 /**
- * The period grows in steps, because each change needs a new welcome message, after which every agent resends its
- * samples.
+ * The period grows in steps, because a change is expensive: every agent must be sent the session's opening message
+ * again, and then resends its resource usage samples.
  */
 const STEPS_PER_DOUBLING = 4;
-/** The rule of older versions (feature levels below HEARTBEAT_BUDGET_LEVEL): a second for each 200 nodes. */
+/**
+ * The period in older versions of swarm-ts (feature levels below HEARTBEAT_BUDGET_LEVEL): a second for each 200 nodes.
+ */
 const LEGACY_SCALING = { nodes: 200, max: 10_000 };
 /**
  * A node that is silent for this many periods gets no new tasks, or is marked down if its host does not answer. Agents
@@ -43,10 +45,10 @@ const SLOWDOWN = { delay: 100, max: 20 };
 
 /** The time between two heartbeats from a manager to the leader. */
 export const RELAY_HEARTBEAT_INTERVAL: Millis = 500;
-/** The agents of a manager that is silent for this long must find another. */
+/** If the leader hears nothing from a manager for this long, that manager's agents must connect to another one. */
 export const RELAY_GRACE: Millis = 2_500;
 const LEADERLESS_TIMEOUT_MIN: Millis = 3_000;
-/** The leader waits for this many periods until nodes have noticed that their manager is lost. */
+/** After a manager is lost, the leader allows its agents this many heartbeat periods to notice that. */
 export const MANAGER_LOSS_PERIODS = 3;
 
 /** `nodes` is the size of the cluster, by default its current size. */
@@ -58,7 +60,8 @@ export function computeHeartbeatPeriod(view: StoreView, nodes = view.nodes.size)
 
 /** Returns the period that the size of the cluster demands. */
 export function computeMinPeriod(view: StoreView, nodes = view.nodes.size): Millis {
-  // An older manager that takes the lead would suspect agents that have a longer period than its own.
+  // Keep the old rule while an older manager may become the leader: it would take agents with a longer period than its
+  // own for silent.
   return getClusterLevel(view) >= HEARTBEAT_BUDGET_LEVEL ? scalePeriod(nodes) : scaleLegacyPeriod(nodes);
 }
 

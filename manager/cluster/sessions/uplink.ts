@@ -1,8 +1,8 @@
 /**
- * Maintains this manager's link (its stream to the leader), and decides whether the manager may serve agents. It may
- * while a leader answers its heartbeats, and its store follows the leader's. It also may for some seconds after that,
- * so that sessions survive an election, and for much longer if the managers are just overloaded, since no other manager
- * would serve the agents better.
+ * Maintains this manager's link (its stream to the leader), and decides whether the manager may serve agents. The
+ * manager may do so while a leader answers its heartbeats, and its store keeps up with the leader's. When that ends, it
+ * keeps serving for some seconds, so that the agents' sessions survive an election. It keeps serving for much longer if
+ * the managers are just overloaded, since no other manager would serve the agents better.
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { alignToTick } from '../../../lib/timer-alignment.js';
@@ -18,7 +18,10 @@ import { buildToLeaderMessage, type RelayLinkDialer, type RelayLink } from './li
 import { computeSlowdown, RELAY_HEARTBEAT_INTERVAL, computeLeaderlessTimeout } from './timing.js';
 
 const HEARTBEATS_PER_PROBE = 4;
-/** A new leader accepts links only once it has applied its log, which follows the election within milliseconds. */
+/**
+ * The first retry is quick: a new leader accepts links only once it has applied its log, which follows the election
+ * within milliseconds.
+ */
 const REDIAL_BACKOFF = { first: 20, most: 2_000 };
 
 /** How this manager reaches a leader. */
@@ -36,7 +39,7 @@ export interface UplinkOptions {
   applied: AppliedIndexNotifier;
   /** Returns undefined while there is no leader. */
   leader: () => LeaderRoute | undefined;
-  /** Returns how late the managers' timers currently are, beyond the usual delay. */
+  /** Returns how late the managers' timers currently are, beyond the usual delay. This measures their overload. */
   delay: () => Millis;
   /** Returns the heartbeat period that agents are given. */
   getHeartbeatPeriod: () => Millis;
@@ -47,6 +50,7 @@ export interface UplinkOptions {
   getAgentWaitTimeout: () => Millis;
   /** Returns whether the hosts of a majority of the managers, this one included, have their cluster ports open. */
   probeQuorum: () => Promise<boolean>;
+  /** Returns how many of this manager's agents have missed heartbeats. */
   countLateSessions: () => number;
   /** Called when a link is established. The leader then knows nothing of this manager's sessions. */
   onLinked: () => void;
@@ -71,7 +75,10 @@ export class Uplink {
   #lastDialled: string | undefined;
   /** Time is counted in heartbeats, so a manager that was stalled itself does not blame the leader. */
   #unansweredHeartbeats = 0;
-  /** The leader is of a version that serves all agents itself, or does not count this manager as a manager. */
+  /**
+   * Whether the leader has refused the link: it has an older version that serves all agents itself, or does not count
+   * this node as a manager.
+   */
   #isRefused = false;
   /** Whether the last probe reached no majority of the managers. Only set while there is no leader. */
   #isCutOff = false;
@@ -180,8 +187,9 @@ export class Uplink {
 
   /**
    * The leader's response to a heartbeat names its store index. The response counts once this manager's store has
-   * reached the leader's index, or has advanced toward it. Otherwise its agents would get nothing new. A manager that
-   * is only slow keeps its agents, since their new connections would slow down the other managers too.
+   * reached the leader's index, or has advanced toward it. A manager whose store is stuck would have no new assignments
+   * for its agents. A manager that is only slow keeps its agents, since their new connections would slow down the other
+   * managers too.
    */
   #handleHeartbeatResponse(current: CurrentLink, index: number): void {
     if (current.cancelIndexWait) return;
@@ -231,9 +239,9 @@ export class Uplink {
       void probeQuorum().then((isReachable) => (this.#isCutOff = !isReachable));
   }
   /**
-   * The factor by which timeouts grow while the managers are overloaded. A leader learns this manager's delay through
-   * raft, and extends the timeouts of its nodes equally. If this manager is cut off, the leader cannot, so the factor
-   * is 1.
+   * The factor by which timeouts grow while the managers are overloaded. The leader learns this manager's delay through
+   * raft, and extends the timeouts of this manager's agents by the same factor. If this manager is cut off, the leader
+   * cannot learn the delay, so the factor is 1.
    */
   get #slowdown(): number {
     return this.#isCutOff ? 1 : computeSlowdown(this.#options.delay());

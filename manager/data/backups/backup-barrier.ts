@@ -1,7 +1,9 @@
 /**
- * The leader's side of a `backup-store` call with `onCue`, which keeps the startup of restic out of the time for which
- * tasks are stopped. The node starts restic, sends one byte, and waits at a barrier until the leader ends the upload
- * stream, which carries only heartbeats. The node then reads the volume, and sends another byte.
+ * Prepares a volume's backup on a node before the volume's tasks are stopped, so that the startup of restic adds no
+ * downtime. This is the leader's side of the remote call `backup-store` with the option `onCue`:
+ * 1. The node starts restic, sends one byte (a "cue"), and waits at a barrier.
+ * 2. The leader releases the barrier by ending the upload stream, which carries only heartbeats.
+ * 3. The node reads the volume, and sends another byte.
  */
 import { EventEmitter, once } from 'node:events';
 import { PassThrough } from 'node:stream';

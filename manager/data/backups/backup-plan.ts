@@ -34,6 +34,7 @@ export interface BackupPlan {
   pass: { source: BackupSource; before?: ContainerExecRequest; after?: ContainerExecRequest };
 }
 
+/** Returns for how long a backup may keep the volume's tasks stopped. */
 export const getMaxPause = ({ max_pause }: Pick<BackupPolicy, 'max_pause'>): Millis =>
   nanosToMillis(max_pause) || limits.backup_pause_default_ms;
 
@@ -58,9 +59,10 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
 }
 
 /**
- * Returns the volume with the policy that applies in a backup set (the backup of a whole stack). A stopped service can
- * run no dump or hook, and must not fail the whole set. Its files are at rest, so they are stored instead. Databases
- * with a WAL archive are exempt, since the archive cannot use such a backup.
+ * Returns the volume with the policy that applies in a backup set (the backup of a whole stack). If the service is
+ * stopped, no dump or hook can run in it, but that must not fail the whole set. Its files do not change then, so the
+ * policy switches to the method `stop`, which stores the files. A database with a WAL archive keeps its policy, since
+ * the archive cannot use a backup of files.
  */
 export function withBackupSetPolicy(view: StoreView, volume: Volume): Volume {
   const { backup } = volume.policy;
@@ -80,16 +82,19 @@ export function canBackUp(view: StoreView, volume: Volume): boolean {
   }
 }
 
-/** Throws BACKUP_IMPOSSIBLE if the volume's tasks could not start again, so that a pause would become an outage. */
+/**
+ * Throws BACKUP_IMPOSSIBLE if the volume's tasks could not start again after the backup has stopped them. The short
+ * stop would then become an outage.
+ */
 export function checkStoppable(view: StoreView, volume: Volume): void {
   const reason = explainRestartObstacle(view, volume);
   if (reason !== undefined) throw createImpossibleError(volume, reason);
 }
 
 /**
- * Returns why the true copy may not have the right data. A backup of wrong data would be chosen by the next restore,
- * and would make good backups expire. The `survey` asks all nodes which of them have the volume, and `missing` is
- * 'present' while the node really has the data.
+ * Returns why the true copy may not have the right data. Such data must not be backed up: the next restore would choose
+ * that backup, and good backups would expire in its favour. `survey` is 'done' once all nodes have said whether they
+ * have the volume. `missing` is 'present' as long as the volume's node really has the data.
  */
 function explainDoubtfulData(view: StoreView, volume: Volume): string | undefined {
   const { has_driver, has_data, survey, missing, node_id, copies, backup_status: status } = volume;
@@ -122,6 +127,10 @@ function buildFirstPass(view: StoreView, volume: Volume, policy: BackupPolicy): 
       return status;
     throw createImpossibleError(volume, status?.failure || 'its database has only just started. Try again in a moment');
   };
+  /**
+   * The password of the role with which PostgreSQL's WAL is received for archiving, or "" if the volume has no WAL
+   * receiver.
+   */
   const password = Buffer.from(findReceiver(view, volume.id).secret?.spec.data ?? []).toString();
   return {
     source: getMethodDriver(policy).getSource({ volume, policy, inTask: toTaskCommand, archive: getArchive, password }),

@@ -1,10 +1,9 @@
 /**
- * The backup scheduler: requests the backups of volumes, and their restore tests, when they are due.
+ * A reconciliation loop that requests the backups of volumes, and their restore tests, when their schedules are due. It
+ * also cancels a test that blocks a backup. It does not run backups; volumes/operations.ts does.
  *
- * - Owns: `last_turn` and `test_turn` of a volume (the last scheduled times that were handled).
- * - Watches: volumes with a schedule; their nodes.
- * - Writes: these fields; the request for a backup or a test; the cancellation of a test that blocks a backup.
- * - Never: has a timer for a volume without a schedule; runs a backup, which volumes/operations.ts does.
+ * It watches the volumes that have a schedule, and their nodes, and sets timers only for such volumes. It is the only
+ * writer of a volume's `last_turn` and `test_turn`, the last scheduled times that were handled.
  */
 import { generateId } from '../../../lib/id.js';
 import type { Volume } from '../../../proto/types.js';
@@ -26,6 +25,10 @@ export class BackupScheduler extends KeyedLoop {
       const volume = view.volumes.get(id);
       if (!volume) return [];
       const context = { view, now: clock.now(), newId: () => generateId(random) };
+      /**
+       * Each decision has `next`, the updated volume if something must be stored, and `wait`, the time until the volume
+       * must be checked again. A test is considered only if the backup needs no update.
+       */
       const backup = decideScheduledBackup(context, volume);
       const { next, wait = Infinity } = backup.next ? backup : decideScheduledTest(context, volume);
       const soonest = Math.min(wait, backup.wait ?? Infinity);

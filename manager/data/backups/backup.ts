@@ -1,6 +1,8 @@
 /**
- * The procedure that backs up one volume. With the method `stop`, a first pass runs beside the tasks, and a second pass
- * stores the changes during a "hold", which stops the tasks. A snapshot only counts once the leader has confirmed it.
+ * The leader's procedure that backs up one volume with restic. With the backup method `stop`, a first pass copies the
+ * files while the tasks are running. A "hold" then stops the tasks for a limited time, and a second pass stores what
+ * has changed. A restic snapshot only counts as a backup once the leader has confirmed it. `operationRun` is the
+ * running operation on the volume, through which the procedure reports progress and updates the volume's record.
  */
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
@@ -40,8 +42,8 @@ async function backUp(run: VolumeOperationRun, callNode: CallNode): Promise<Proc
         await backup.runSecondPass(signal);
       }
       run.report({ step: 'removing old backups' });
-      // Ends the hold. This write fails if another copy has become authoritative, or another manager leads. Then
-      // nothing is confirmed.
+      // Ends the hold, by a write to the cluster store. The write fails if another copy of the volume has become the
+      // authoritative one, or if another manager has become the leader. The snapshot is then not confirmed.
       await run.release();
       return backup.confirm(signal);
     },

@@ -1,7 +1,7 @@
 /**
  * Resolves the option `--before-revision` of a volume restore to the point in time to restore. A revision is a stored,
- * numbered version of a stack or service. One with the cause `found` only records a state that no deploy has made.
- * Pure.
+ * numbered version of a stack or service. A revision with the cause `found` was not made by a deploy: it records
+ * services as they were found after other changes. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -9,8 +9,9 @@ import type { ServiceRevision, StackRevision, Volume } from '../../../proto/type
 import type { StoreView } from '../../store/types.js';
 
 /**
- * Returns when the revision was stored, which is before its first deploy step, and so before its migration. `number`
- * refers to the stack of the volume's services, or to its only service if that has no stack. Throws RESTORE_IMPOSSIBLE.
+ * Returns the time at which the revision was stored. That is before the first step of its deploy, and so before any
+ * schema migration in it. `number` is a revision of the stack whose services use the volume, or of the only such
+ * service if it has no stack. Throws RESTORE_IMPOSSIBLE.
  */
 export function resolveTimeBeforeRevision(view: StoreView, volume: Volume, number: number): string {
   const createError = (why: string): Error =>
@@ -29,8 +30,8 @@ export function resolveTimeBeforeRevision(view: StoreView, volume: Volume, numbe
 }
 
 /**
- * Returns the revision histories of the volume's users, keyed by a description such as "the stack shop".
- * `spread_services` are former users that now run several tasks at a time.
+ * Returns the revision histories of the stacks and services that use the volume, keyed by a description such as "the
+ * stack shop". `spread_services` are services that used it before, and now run several tasks at a time.
  */
 function collectHistories(view: StoreView, volume: Volume): Map<string, (StackRevision | ServiceRevision)[]> {
   const histories = new Map<string, (StackRevision | ServiceRevision)[]>();

@@ -1,7 +1,8 @@
 /**
- * Chooses the target, the repository and the backup that a restore uses. A backup is "suspect" if it is empty, or much
- * smaller than the last good one. In the user's `BackupChoice`, a field that is "" means the default: this volume, this
- * cluster, its usual target, the last backup. Pure.
+ * Chooses the backup target (the storage, such as an S3 bucket), the restic repository and the backup that the restore
+ * of a volume uses. A backup is "suspect" if it is empty, or much smaller than the last good one. In the user's
+ * `BackupChoice`, a field that is "" means the default: this volume, this cluster, its usual target, the last backup.
+ * Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -42,8 +43,8 @@ export const findBackupOrigin = (
 ): Volume | undefined => (id === '' || id === volume.id ? volume : view.volumes.get(id));
 
 /**
- * Returns the volume whose x-backup applies. A volume without one, such as a new copy, uses that of the backup's
- * origin.
+ * Returns the volume whose backup policy (`x-backup` in a stack file) applies. A volume without a policy, such as a new
+ * copy, uses that of the volume that the backup was made from.
  */
 export const findPolicyVolume = (view: StoreView, volume: Volume, choice: BackupChoice): Volume =>
   volume.policy.backup ? volume : (findBackupOrigin(view, volume, choice) ?? volume);
@@ -102,13 +103,13 @@ export function chooseBackup(
   const good = backups.filter(({ suspect }) => !suspect);
   if (at !== '') return { backup: findLastBackupBefore(repository, good, at) };
   const last = backups.at(-1);
-  // The volume's record takes precedence: an older node lists no suspect backups, and clock skew between nodes may sort
-  // one before a good backup.
+  // The suspect backup in the volume's stored status takes precedence over the list. A node with an older version lists
+  // no suspect backups, and clock skew between nodes may sort a suspect backup before a good one.
   const recordedSuspect = isNewRepository(volume.backup_status, repository) ? null : volume.backup_status.suspect;
   const suspect = recordedSuspect ?? (last?.suspect ? last : undefined);
   const [lastGood, listedSuspect] = [good.at(-1), backups.find((each) => each.snapshot === suspect?.snapshot)];
-  // If the good and the suspect one are both base backups of the same WAL history (chain), replaying the WAL leads to
-  // the same data.
+  // If the good and the suspect one are both PostgreSQL base backups (`base`) of the same WAL history (chain),
+  // replaying the WAL leads to the same data.
   if (!suspect || (lastGood?.base && lastGood.base.chain === listedSuspect?.base?.chain))
     return { backup: findBackup(repository, good, '') };
   if (request.automatic) return { backup: findBackup(repository, good, ''), passedOver: suspect };

@@ -1,6 +1,7 @@
 /**
- * Checks whether a replay of the write-ahead log (WAL) has restored everything that it should. PostgreSQL treats any
- * break in its WAL as the end, and then starts as if nothing were missing. Pure.
+ * Checks whether a restore of a PostgreSQL database has replayed everything that it should from the archived
+ * write-ahead log (WAL). PostgreSQL itself treats any break in its WAL as the end, and then starts as if nothing were
+ * missing. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import type { WalReplayResult, StoredBackup } from '../../../model/volume/calls/backup.js';
@@ -15,6 +16,10 @@ export interface ReplayCompleteness {
   shortfall: string;
 }
 
+/**
+ * `foundWal` is what the archive has for the base `backup`: its WAL reaches the time `until` and the WAL position
+ * `position`. `replayed` is the node's report of the replay.
+ */
 export function checkReplayCompleteness(
   backup: StoredBackup,
   foundWal: FoundWal,
@@ -40,8 +45,9 @@ export function checkReplayCompleteness(
 }
 
 /**
- * Returns why the replay has missed commits, or "". `end.isPastMoment` means that the replay has passed the requested
- * time, so later WAL does not matter. `end` is missing if the node runs an older version.
+ * Returns why the replay has missed commits, or "". `end` says where the replay has stopped, and is undefined if the
+ * node runs an older version. `end.isPastMoment` means that the replay has passed the requested time, so later WAL does
+ * not matter. A complete replay gets past the archive's last record, and reaches the recorded `position`.
  */
 function explainShortfall({ position, holeAfter }: FoundWal, { missing, end }: WalReplayResult): string {
   if (missing !== '') return `the archive lacks the WAL segment ${missing}`;

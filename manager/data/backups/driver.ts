@@ -1,7 +1,8 @@
 /**
- * The interfaces that a backup method implements for the leader; methods.ts lists the implementations. A method with a
- * `WalArchiver` also archives a database's write-ahead log (WAL), which a "receiver" service streams to another node. A
- * "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that proves that history.
+ * The interfaces that a backup method (a way to back up a volume, such as copying its files or dumping a database)
+ * implements for the leader; methods.ts lists the implementations. A method with a `WalArchiver` also archives a
+ * database's write-ahead log (WAL), which a "receiver" service streams to another node. A "chain" is one unbroken
+ * history of WAL, and a "fingerprint" is a checksum that shows whether a database has that same history.
  */
 import type { BackupSource, ContainerExecRequest } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
@@ -43,7 +44,7 @@ export interface WalArchiver {
 export interface ArchivedDatabase {
   task: Task;
   volume: Volume;
-  /** The session name of the current receiver, which distinguishes it from earlier ones. */
+  /** The name of the current receiver's session in the database, which distinguishes it from earlier receivers. */
   receiver: string;
   /** The fingerprint of the WAL that the chain is known to have, or "". */
   fingerprint: string;
@@ -52,7 +53,7 @@ export interface ArchivedDatabase {
 
 export interface ReplicationSettings {
   password: string;
-  /** The policy's `max_log_size`. */
+  /** How many bytes of WAL the database may keep for the receiver: the backup policy's `max_log_size`. */
   logBytes: number;
   /** The WAL before this segment is no longer needed. "" leaves the retention unchanged. */
   keepFrom: string;
@@ -61,17 +62,20 @@ export interface ReplicationSettings {
 export interface DatabaseReport {
   /** Identifies the database. A database with another identity cannot continue the chain. */
   identity: string;
-  /** Values for the tags of base backups. `system` stays the same until the database is recreated. */
+  /**
+   * Values with which base backups are tagged. The value under the key `system` stays the same until the database is
+   * recreated.
+   */
   facts: Record<string, string>;
   /** Where the WAL ends. It changes with each write. */
   position: string;
-  /** Equal to `position`, or "" if that may be within a record, so that no replay could reach it. */
+  /** Equal to `position`, or "" if `position` may lie in the middle of a WAL record, where no replay could stop. */
   recordEnd: string;
   /** The fingerprint of the WAL up to `position`, or "". */
   fingerprint: string;
   /**
-   * Whether the database has the WAL that `ArchivedDatabase.fingerprint` describes. `unknown` means that it has removed
-   * that segment.
+   * Whether the database has the WAL that `ArchivedDatabase.fingerprint` describes. `unknown` means that the database
+   * has already removed that WAL segment.
    */
   history: 'same' | 'other' | 'unknown';
   /** The segment that contains `position`, and the oldest segment that the database still has. */

@@ -1,5 +1,7 @@
 /**
- * Builds the "loader" of a restore: the container that turns a dump or a base backup into the files of a volume. Pure.
+ * Builds the "loader" of a restore: the container that turns a dump or a base backup into the files of a volume. The
+ * volume's backup policy (`x-backup` in the stack file) names the service whose image does that, and the `load`
+ * command. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { IDLE_COMMAND, type RestoreLoader } from '../../../model/volume/calls/backup.js';
@@ -46,8 +48,9 @@ export const buildDumpLoader: LoaderBuilder = (context, volume, request) => {
 };
 
 /**
- * Replaces the service's program with an idle command, for `load_offline`. The task is changed rather than the request,
- * so that nodes of older versions can load such a dump too.
+ * Replaces the service's program with an idle command, for a policy with `load_offline`, whose `load` command runs
+ * without the server. The task is changed rather than the request, so that nodes of older versions can load such a dump
+ * too.
  */
 function toIdleTask(task: Task): Task {
   const container_spec = { ...task.spec.container_spec, command: IDLE_COMMAND, args: [], stop_signal: 'SIGTERM' };
@@ -58,8 +61,8 @@ function toIdleTask(task: Task): Task {
 }
 
 /**
- * Prefers the volume's own service, since that will use the data. A newly created volume has no service, so it uses
- * that of the volume that the backup was made from.
+ * Builds the loader for a PostgreSQL base backup. Prefers the volume's own service, since that service will use the
+ * data. A newly created volume has no service, so the service of the backed-up volume is used instead.
  */
 export const buildBaseBackupLoader: LoaderBuilder = (context, volume, request) => {
   const { view } = context;

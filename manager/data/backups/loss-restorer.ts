@@ -30,10 +30,12 @@ import {
 import { isNodeGone } from './nodes.js';
 import { withBackupStatus } from './repository.js';
 
-/** Nodes, tasks, targets and other volumes can all block a restore, so the loop polls instead of watching them. */
+/**
+ * Nodes, tasks, backup targets and other volumes can all block a restore, so the loop polls instead of watching them.
+ */
 const RECHECK_INTERVAL: Millis = 30_000;
 
-/** The loop's keys are volume ids. */
+/** A reconcile loop whose queue keys are volume ids. */
 export class LossRestorer extends KeyedLoop {
   readonly name = 'loss-restorer';
   /** Since when each node has been down, by node id, in monotonic time. */
@@ -90,8 +92,8 @@ export class LossRestorer extends KeyedLoop {
   }
 
   /**
-   * Cancels an automatic restore that is no longer needed. Once the restore has stopped the tasks (`hold`), its
-   * procedure cancels itself instead, since only that knows what it has left on the other node.
+   * Cancels an automatic restore that is no longer needed. Does nothing once the restore has stopped the volume's tasks
+   * (`hold` is set). The running restore then cancels itself, since only it knows what it has left on the other node.
    */
   #cancelIfUnneeded(volume: Volume): Volume {
     const { store, clock } = this.options;
@@ -102,7 +104,10 @@ export class LossRestorer extends KeyedLoop {
       : withOperationEnded(volume, { state: 'cancelled', message: reason }, clock.now());
   }
 
-  /** Returns how much longer to wait for the node before restoring its volumes. */
+  /**
+   * Returns how much longer to wait for the node before restoring its volumes. The wait does not begin while the node
+   * has a planned reboot, or while its tasks may still have clients.
+   */
   #computeRemainingGrace(nodeId: string): Millis {
     const { store, clock } = this.options;
     if (store.view.nodes.get(nodeId)?.reboot || mayStillServe(store.view, nodeId)) {

@@ -1,8 +1,10 @@
 /**
- * Decides what `x-on-loss: restore` does about a volume whose node is lost. A volume's "companions" are the other
- * volumes that its tasks need on the same node. Its "fallbacks" are what could replace the lost data: a database's
- * standby, a backup, or a copy on another node. A fallback's `asOf` is the time of its data, and Infinity if it lacks
- * nothing. Pure.
+ * Decides how to recover a volume with the policy `x-on-loss: restore` when the node with its data is lost: by a
+ * failover to a database's standby, or by restoring a backup on another node. Pure.
+ *
+ * A volume's "companions" are the other volumes that its tasks need on the same node. Its "fallbacks" are what could
+ * replace the lost data, newest first: a standby, a backup, or a copy on another node. A fallback's `asOf` is the time
+ * of its data, and Infinity if it lacks no write.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -25,8 +27,9 @@ const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => ki
 
 /**
  * Returns how the lost authoritative copy is replaced, or undefined if the volume does not ask for restores or is not
- * lost. A failover is "forced" if the standby may lack commits. An old copy is never chosen automatically, since it may
- * have data that was abandoned.
+ * lost. A failover is "forced" if the standby may lack commits. An outdated copy on another node is never chosen
+ * automatically, since it may have data that was abandoned. A volume with a driver is never lost, since every node may
+ * reach its data.
  */
 export function chooseLossAction(
   view: StoreView,
@@ -52,7 +55,10 @@ export function chooseLossAction(
     : 'forced failover';
 }
 
-/** Whether the tasks of a node that is down may still have clients. Their data must not be replaced by older data. */
+/**
+ * Whether the tasks of a node that is down may still have clients: its host still answers, and a running task was not
+ * taken out of load balancing (`withdrawn`). Their data must not be replaced by older data.
+ */
 export function mayStillServe(view: StoreView, nodeId: string): boolean {
   if (!view.nodes.get(nodeId)?.status.host_reachable) return false;
   return [...view.tasks.byNode(nodeId)].some(({ status }) => status.state === 'running' && !status.withdrawn);
@@ -88,7 +94,7 @@ export function isLeftBehind(view: StoreView, volume: Volume): boolean {
   });
 }
 
-/** Returns the last operation that was to put the data on a node. */
+/** Returns the volume's last restore or move, whether it has succeeded or not. */
 const findLastRelocation = ({ history }: Volume): VolumeOperation | undefined =>
   history.findLast(({ kind }) => kind === 'restore' || kind === 'move');
 
@@ -109,7 +115,7 @@ export function computeNextAttemptTime(
 
 /** Returns the volume with the operation that recovers from its loss, or with the reason why none can begin. */
 export function withLossOperation({ view, now, newId }: ReconcileContext, volume: Volume): Volume {
-  // If no task waits for the volume, keep waiting for the node to return.
+  // If no task waits for the volume (has a "claim" on it), keep waiting for the node to return.
   if (listVolumeClaims(view, volume).length === 0) return volume;
   try {
     if (chooseLossAction(view, volume) === 'forced failover')

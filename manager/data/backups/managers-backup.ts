@@ -1,10 +1,11 @@
 /**
- * Backs up the managers' own state to the targets that have a schedule for it.
+ * The leader's loop that backs up the managers' own state (the cluster's store) to each backup target that has a
+ * schedule for it. A backup target is external storage, such as S3, that holds restic repositories.
  *
  * - Owns: `managers_status` of a target.
  * - Watches: targets.
- * - Writes: that field; `password_known_to` (whether workers have got the target's password), where an older version
- *   has not recorded it.
+ * - Writes: `managers_status`; also `password_known_to` (whether workers have got the target's password), if an older
+ *   version has not recorded it.
  * - Never: sends the state to a node other than the leader's own, since the state contains all secrets.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';

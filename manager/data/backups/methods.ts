@@ -1,6 +1,8 @@
 /**
- * The leader's implementation ("driver") of each backup method, which says what a node must store.
- * model/volume/methods/ has the user-facing side of each method.
+ * The leader's implementation ("driver") of each method of backing up a volume: copying its files with the tasks
+ * stopped (`stop`) or running (`live`), storing the output of a command (`dump`), or PostgreSQL's base backup with WAL
+ * archiving (`postgres`). A driver says what the node must store. model/volume/methods/ has the user-facing side of
+ * each method.
  */
 import { must } from '../../../lib/assert.js';
 import type { BackupMethodName } from '../../../model/volume/methods/method.js';
@@ -9,8 +11,8 @@ import type { WalArchiver, BackupMethodDriver } from './driver.js';
 import { POSTGRES_DRIVER } from './postgres/driver.js';
 
 /**
- * Stores the volume's files. `atRest` is false because the tasks still run, and `mark` is the id by which the node
- * recognizes the right copy of the volume.
+ * Stores the volume's files. `atRest` is false because the tasks still run, and `mark` is an id stored beside the data,
+ * by which the node verifies that it has the authoritative copy of the volume.
  */
 const FILES_DRIVER: BackupMethodDriver = {
   step: 'storing the files',

@@ -1,7 +1,9 @@
 /**
- * Chooses which node runs restic, and on which node a volume is restored. The "true copy" is the authoritative copy of
- * a local volume, and services are "bound" to it if their tasks must run on its node. A node's "level" is the feature
- * level of its version. Pure.
+ * Chooses which node runs restic (the backup program), and on which node a volume is restored. Pure.
+ *
+ * A local volume may have copies on several nodes. The authoritative one, which tasks use, is the "true copy", on
+ * `volume.node_id`. A service is "bound" to the volume if its tasks must run on that node. `getNodeLevel` returns a
+ * node's feature level, a number that rises with its version.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -31,7 +33,10 @@ export const isNodeGone = (view: StoreView, nodeId: string): boolean =>
 
 const canRunRestic = (node: Node): boolean => node.status.state === 'ready' && getNodeLevel(node) >= VOLUMES_LEVEL;
 
-/** Chooses a node to read a backup target: the preferred one, or else a manager, which has the credentials anyway. */
+/**
+ * Chooses a node to read from a backup target (S3, SFTP or a folder): the preferred one, or else a manager, which has
+ * the credentials anyway.
+ */
 export function chooseNodeToReadTarget(view: StoreView, preferred = ''): Node {
   const rank = (node: Node): number[] => [Number(node.id !== preferred), Number(!node.manager_status)];
   const node = pickBestNode(
@@ -90,14 +95,18 @@ export function explainUnusableNode(node: Node): string | undefined {
 }
 
 /**
- * Returns why the node is too old for the volume's backup method. It would overlook those backups, and use older ones.
+ * Returns why the node is too old for the volume's backup method, or undefined if it is not. Such a node would not see
+ * the backups made with that method, and would use older ones.
  */
 export function explainUnsupportedMethod({ policy: { backup } }: Volume, node: Node): string | undefined {
   const [unknownFeature] = knownFeatures.findUsedAbove(getNodeLevel(node), 'BackupPolicy', { method: backup?.method });
   return unknownFeature && `${getNodeName(node)} runs an older version of swarm-ts, which lacks ${unknownFeature.name}`;
 }
 
-/** Returns why a task on the true copy would not start again after being stopped, as on a paused node. */
+/**
+ * Returns why a task on the true copy would not start again after being stopped, as on a paused node. Tasks of jobs
+ * (with a `job_iteration`) are not checked.
+ */
 export function explainRestartObstacle(view: StoreView, volume: Volume): string | undefined {
   const node = view.nodes.get(volume.node_id);
   if (!node) return undefined;

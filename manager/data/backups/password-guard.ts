@@ -1,8 +1,8 @@
 /**
- * The only path through which the credentials of backup targets reach nodes.
- *
- * - Writes: `password_known_to` of targets, before a worker gets their password.
- * - Never: lets a worker get a password that is reserved for the managers' backups.
+ * Guards the passwords of backup targets (the places that store backups). Every remote call that sends a target's
+ * credentials to a node goes through this wrapper. Before a worker gets a password, the wrapper records that in the
+ * target's `password_known_to`. It refuses the call if the password is reserved for backups of the managers' own state,
+ * which workers must not be able to read.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { PASSWORDS_LEVEL } from '../../../model/features/table.js';

@@ -1,10 +1,16 @@
-/** Lets the node calls of one piece of work reuse their restic containers (see agent/backups/pool.ts). */
+/**
+ * A backup or restore sends several requests to nodes, each of which runs restic in a container. Requests that carry
+ * the same pool name reuse the container, instead of starting a new one each time.
+ */
 import type { Clock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 
-/** Runs `work` with calls that name the pool, and then closes the pool on all nodes that have kept a container. */
+/**
+ * Runs `work` with a `callNode` that adds the pool's name to these requests. Afterwards closes the pool on each node
+ * that has kept a container, which a node reports with `pooled` in its result.
+ */
 export async function withResticPool<Caller extends { callNode: CallNode; clock: Clock }, Result>(
   caller: Caller,
   pool: string,
@@ -24,7 +30,7 @@ export async function withResticPool<Caller extends { callNode: CallNode; clock:
   // A node that cannot be reached removes its idle containers by itself.
   const close = (): Promise<unknown> => Promise.allSettled([...nodeIds].map(closeOnNode));
   const result = await work({ ...caller, callNode }).catch((error: unknown) => {
-    void close(); // not awaited: stopped tasks must not wait for a failing node
+    void close(); // not awaited: this would delay the restart of stopped tasks
     throw error;
   });
   await close();

@@ -1,4 +1,7 @@
-/** Helpers for restic repositories and backup statuses, shared by the backups of volumes and of the managers. */
+/**
+ * Helpers for restic repositories and backup statuses, shared by the backups of volumes and of the managers' state. A
+ * backup target is the place that stores repositories (S3, SFTP or a folder).
+ */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -14,6 +17,7 @@ import type { StoreView } from '../../store/types.js';
 
 const DEFAULT_RETENTION = makeBackupRetention({ last: 3, daily: 7, weekly: 4, monthly: 6 });
 
+/** Returns how many backups to keep. If `keep` is unset or all its counts are 0, the default applies. */
 export const getRetention = (keep: BackupRetention | null): BackupRetention =>
   keep && Object.values(keep).some((count) => count > 0) ? keep : DEFAULT_RETENTION;
 
@@ -30,13 +34,13 @@ export const getRepositoryAddress = (repository: ResticRepository): string =>
   formatRepositoryAddress(repository.target.address, repository);
 
 /**
- * Whether no run has used this repository yet. Only the first run may create it: later, a missing repository may mean
- * an unmounted folder.
+ * Whether no backup has used this repository yet. Only the first backup may create a repository. If it is missing
+ * later, the cause may be an unmounted folder.
  */
 export const isNewRepository = (status: BackupStatus, repository: ResticRepository): boolean =>
   status.repository !== getRepositoryAddress(repository);
 
-/** Returns the status after a run has stored something in the repository. */
+/** Returns the status after a backup has stored something in the repository. */
 export const withRepository = (status: BackupStatus, repository: ResticRepository): BackupStatus =>
   isNewRepository(status, repository)
     ? { ...status, repository: getRepositoryAddress(repository), last_snapshot: '', checked_at: '', damage: '' }
@@ -54,7 +58,10 @@ export const withGoodBackup = (status: BackupStatus, backup: BackupSummary, bega
   suspect: null,
 });
 
-/** Records a suspect backup (one that is empty or much smaller). The fields about the last good backup are kept. */
+/**
+ * Records a suspect backup (one that is empty or much smaller than the last good one). The fields about the last good
+ * backup are kept.
+ */
 export const withSuspectBackup = (
   status: BackupStatus,
   { snapshot, bytes }: BackupSummary,
@@ -78,6 +85,7 @@ export const createBackupTimeLimit = (work: string, ms: Millis, signal: AbortSig
   createTimeoutError: () => swarmError('BACKUP_OVERTIME', { work, limit: formatMillis(ms) }),
 });
 
+/** Whether the repository's integrity check is due. An empty `checked_at` means that it was never checked. */
 export const isCheckDue = ({ checked_at: last }: BackupStatus, now: Millis): boolean =>
   last === '' || Math.abs(now - parseTime(last)) >= limits.backup_check_ms;
 
@@ -88,7 +96,8 @@ export async function checkRepository(
   before: BackupStatus,
 ): Promise<{ found: Partial<BackupStatus>; warnings: string[] }> {
   const { callNode, clock, nodeId } = caller;
-  // After damage was found, check all data: a sample of other data would say nothing about that damage.
+  // A check normally reads only a sample of the data. After damage was found it reads all data, since a sample might
+  // miss the damaged part.
   const whole = before.damage !== '';
   try {
     const limit = createBackupTimeLimit('check', limits.backup_timeout_default_ms, caller.signal);

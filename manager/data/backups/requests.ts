@@ -59,10 +59,10 @@ interface BackupApiOptions {
 const VOLUME_ID = /^(?<name>[a-zA-Z0-9][\w.-]{1,254})(@.+)?$/;
 
 /**
- * Serves the users' requests to make, list and restore backups of volumes. A volume's "record" is its object in the
- * store. A `BackupChoice` says which backup to restore, with "" for each default. A backup is "suspect" if it is empty
- * or much smaller than the last good one, unless the user has passed `accept`. A database's base backups come with an
- * archive of its write-ahead log (WAL), stored in "parts".
+ * Serves the users' requests to make, list and restore backups of volumes. Backups are restic snapshots, in one
+ * repository for each volume, on a backup target (S3, SFTP or a folder). A `BackupChoice` says which backup to restore,
+ * with "" for each default. A backup is suspect if it is empty or much smaller than the last good one, unless the user
+ * has passed `accept`. A database's base backups come with an archive of its write-ahead log (WAL), uploaded in parts.
  */
 export class BackupApi {
   readonly #options: BackupApiOptions;
@@ -128,8 +128,8 @@ export class BackupApi {
       signal,
     );
     const kind = test ? 'test' : 'restore';
-    // Search for the backup now if that may fail. The restore would fail in the same way, but only after the user has
-    // confirmed it.
+    // If the search for the backup may fail, do it now. Otherwise the restore would fail in the same way, but only
+    // after the user has confirmed it.
     const mayFail =
       backup.at !== ''
         ? needsConsent(store.view, initialVolume, request)
@@ -195,8 +195,9 @@ export class BackupApi {
       volume,
       request.target || (volumeId === MANAGERS_VOLUME_ID ? findManagersTargetName(view) : ''),
     );
-    // Anyone may list backups, so only use a worker that needs the target's keys anyway. The volume's own node is
-    // preferred, since no manager may be able to reach its target.
+    // Anyone may list backups, so a request must not send the target's keys to a worker that does not need them anyway.
+    // The volume's own node is preferred, since the managers may be unable to reach the target. `findReservingTarget`
+    // finds out whether the target's password is reserved for managers.
     const isVolumesTarget =
       volume?.in_use && volume.policy.backup?.target === target.spec.name && !findReservingTarget(view, target);
     const { id: nodeId } = chooseNodeToReadTarget(view, isVolumesTarget ? volume.node_id : '');
@@ -257,8 +258,8 @@ export class BackupApi {
       return [{ ...location, backups, spans: listRestorableSpans(listing.backups, log.parts), err: log.err }];
     } catch (error) {
       signal.throwIfAborted();
-      // The target's index still lists the managers' backups after a user has deleted them to free the target for
-      // volumes.
+      // A user may have deleted the backups of the managers' state, to use the target for volumes instead. The target's
+      // index then still lists their repository, which is no error.
       const isDiscontinued = repository.volumeId === MANAGERS_VOLUME_ID && repository.target.managers_schedule === '';
       if (isDiscontinued && hasCode(error, 'REPOSITORY_MISSING')) return [];
       return [{ ...location, backups: [], spans: [], err: getErrorMessage(error) }];
@@ -308,13 +309,16 @@ const resolveOrCreateRecord = (view: StoreView, ref: string): Volume =>
     findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref }),
   );
 
-/** Whether the restore would replace data that still exists, and the user has not agreed to that yet. */
+/**
+ * Whether the restore would replace data that still exists, and the user has not agreed to that yet (`replace`).
+ * `missing` is 'gone' if the node has lost the volume.
+ */
 const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
   !test && !replace && volume.has_data && volume.missing !== 'gone' && !isNodeGone(view, volume.node_id);
 
 /**
- * Returns the repositories of other records of this name that no longer have a node. They belonged to replicas whose
- * data now counts as further copies of this volume.
+ * Returns the repositories of other stored volumes with the same name that no longer have a node. Those volumes
+ * belonged to replicas whose data now counts as further copies of this volume.
  */
 function listFormerCopyRepositories(
   view: StoreView,
@@ -330,8 +334,9 @@ function listFormerCopyRepositories(
 }
 
 /**
- * Defaults the backup's origin. After a user has chosen another copy, its last backup is stored under its former
- * record, until the volume has a later one.
+ * Fills in whose backups to use, if the user has not said so. A user may have switched the volume to a copy that used
+ * to be a stored volume of its own. That copy's last backup is under the former volume's id, so that id is the default
+ * until this volume has a later backup.
  */
 function withDefaultOrigin(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const former = findFormerRecord(view, volume);
@@ -342,10 +347,10 @@ function withDefaultOrigin(view: StoreView, volume: Volume, requested: BackupCho
 }
 
 /**
- * Defaults to the backup that was last restored. Until a new backup follows a restore, the latest backup has the data
- * that the user has abandoned. So a plain restore after a loss repeats the user's choice, as an automatic restore does.
- * While the data is still there (`missing` is 'present', and its node is not down), a plain restore uses the latest
- * backup.
+ * If the volume's data is lost and the user has chosen no backup, returns the backup that was last restored, as an
+ * automatic restore does. The reason: until a new backup follows a restore, the latest backup has the data that the
+ * user has abandoned. While the data is still there (`missing` is 'present', and its node is not down), the default
+ * remains the latest backup.
  */
 function withLastChoice(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const { restored, suspect } = volume.backup_status;
@@ -384,8 +389,8 @@ function parseBackupChoice(
 }
 
 /**
- * Returns the node for the restore. `alone` allows restoring one member of a clustered store without the others. Throws
- * VOLUME_BUSY, RESTORE_LONE_MEMBER and RESTORE_IMPOSSIBLE.
+ * Returns the node for the restore. `alone` allows restoring one member of a clustered database without the others.
+ * Throws VOLUME_BUSY, RESTORE_LONE_MEMBER and RESTORE_IMPOSSIBLE.
  */
 function chooseRestoreNode(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreVolumeRequest): Node {
   ensureVolumeAllows(view, volume, test ? 'test' : 'restore');

@@ -1,6 +1,7 @@
 /**
- * The procedure of a restore test: it restores a backup into a temporary staging volume, and then discards that.
- * test-schedule.ts decides when a test is due.
+ * The procedure of a restore test: it restores a backup into a temporary staging volume, and then discards that volume.
+ * In the test's choice of a backup, a field that is "" means the default: the latest backup in the volume's own
+ * repository. test-schedule.ts decides when a test is due.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { RESTORE_TESTS_LEVEL } from '../../../model/features/table.js';
@@ -30,8 +31,8 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
   const node = formatNodeName(view, operation.node_id);
   const summary = `${describeStagedBackup(staged, now)} can be restored: it was tried on ${node}, and the volume is unchanged`;
   /**
-   * Only a complete restore (no `shortfall`) of a backup that is not suspect (unusually small) is recorded as a passed
-   * test.
+   * The test is recorded as passed only if the backup is not suspect (unusually small), and all of it was restored.
+   * Otherwise, `shortfall` says what is missing.
    */
   const withTestPassed = (stored: Volume): Volume =>
     withBackupStatus(stored, {
@@ -52,7 +53,8 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
  */
 function shouldRecordFailure(view: StoreView, volume: Volume): boolean {
   if (!volume.policy.backup || getClusterLevel(view) < RESTORE_TESTS_LEVEL) return false;
-  // A snapshot or a time that is not found says nothing about the backups.
+  // A test of another backup than the latest does not count if it fails in the phase `searching`: a snapshot or a time
+  // that the user named, and that is not found, says nothing about the backups.
   return (
     testsLatestBackup(view, volume) ||
     (testsOwnRepository(view, volume) && volume.operation?.progress?.phase !== 'searching')

@@ -1,9 +1,14 @@
 /**
- * The procedure that restores one volume. It fills a staging volume while the tasks run. Then it stops them with a
- * "hold", and the node "adopts" the staging volume by renaming it into place. That becomes the true (authoritative)
- * copy, and the old copy becomes stale (replaced) or split (it may have data that the true copy lacks). Data that was
- * under the volume's name on that node is kept under another name, `setAside`. The volume's `missing` is 'present'
- * while its node really has the true copy.
+ * The procedure that restores one volume from a backup. `run` is the current attempt at this operation.
+ *
+ * 1. The backup is unpacked into a staging volume, while the tasks keep running.
+ * 2. A "hold" stops the tasks.
+ * 3. The node "adopts" the staging volume by renaming it into place. Data that was there is kept under the name
+ *    `setAside`.
+ *
+ * The restored data becomes the "true" copy, which tasks use. The old copy is recorded as `stale` (outdated), or as
+ * `split` if it may have data that the true copy lacks. A volume's field `missing` is 'present' as long as its node
+ * really has the true copy.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
@@ -55,7 +60,8 @@ export const createRestoreProcedure = (options: StageOptions): VolumeProcedure =
 async function restore(run: VolumeOperationRun, options: StageOptions): Promise<ProcedureResult> {
   const { volume, operation, view, clock, signal } = run;
   const { node_id: nodeId } = operation;
-  // A stack that is deployed meanwhile must not start on an empty volume.
+  // A volume without data is held from the start: if its stack is deployed during the restore, the tasks must not start
+  // on an empty volume.
   if (!volume.has_data) await run.hold(limits.restore_timeout_ms);
   if (operation.attempts > 1) await discardStagingVolume(run, options, signal);
   const staged = await stageBackup(run, options);
@@ -97,8 +103,9 @@ export const withRestoredData =
   ({ operation, clock }: SingleVolumeRun, staged: StagedData, { setAside, mark }: AdoptionResult): VolumeChange =>
   (stored, view) => {
     const now = formatRfc3339(clock.now());
-    // A lost node has what was written since the backup, and its task may still be writing. Even if it has returned
-    // meanwhile, nobody has agreed to give that up, so its copy is split.
+    // The old copy is stale if a user has agreed to give up its data (`replace`), and its node is not lost. Otherwise
+    // it is split: a lost node has what was written since the backup, and its task may still be writing. That also
+    // holds if the node has returned meanwhile, since nobody has agreed to give up those writes.
     const oldCopyState = operation.replace && !isNodeGone(view, stored.node_id) ? markStale(now) : markSplit('lost');
     const restoredVolume = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
       nodeId: operation.node_id,
@@ -128,8 +135,8 @@ export async function archiveLastCommits(
 }
 
 /**
- * Marks copies that are newer than the backup as split. A copy is only stale because the true copy has its writes. If
- * the true copy is lost, an older backup may lack them.
+ * If the true copy is lost, marks the copies that are newer than the backup (taken at `time`) as split. They counted as
+ * stale only because the true copy had their writes, which the backup may lack.
  */
 function withNewerCopiesSplit(view: StoreView, volume: Volume, time: string): Volume {
   if (volume.missing === 'present' && !isNodeGone(view, volume.node_id)) return volume;
@@ -144,8 +151,8 @@ export async function adoptStagingVolume(
   { callNode }: StageOptions,
 ): Promise<AdoptionResult> {
   const { volume, operation, view, signal } = run;
-  // On the same node, keep the mark (the id that identifies the true copy), so that the record still recognizes the
-  // copy if the commit fails.
+  // The mark is an id stored beside the files, by which managers recognize the true copy. A restore on the same node
+  // keeps the mark, so that the copy is still recognized if the managers fail to store the restore's result.
   const mark = (operation.node_id === volume.node_id && volume.mark) || run.mark;
   const request = { volume: volume.name, staging, labels: computeVolumeLabels(view, volume), mark };
   try {
@@ -177,9 +184,9 @@ function checkStillNeeded(view: StoreView, volume: Volume): void {
 }
 
 /**
- * Returns the record after a failed restore. If the adoption has begun, the node may have the restored data under the
- * volume's name. That copy is recorded as stale, so that no task starts on it, and as `undated`, since the age of its
- * data is unknown.
+ * Returns the volume object after a failed restore. If the adoption has begun, the node may have the restored data
+ * under the volume's name. That copy is recorded as stale, so that no task starts on it, and as `undated`, since the
+ * age of its data is unknown.
  */
 export function withRestoreFailure(volume: Volume, message: string): Volume {
   const operation = must(volume.operation, 'the operation that fails');
@@ -229,7 +236,7 @@ function describeOldData(view: StoreView, volume: Volume, nodeId: string, setAsi
   ];
 }
 
-/** Describes the other volumes that the tasks still lack on the node. */
+/** Describes the other volumes that the same tasks mount, and that are not on the node yet. */
 function describeMissingCompanions(view: StoreView, volume: Volume, nodeId: string): string[] {
   return listCompanionVolumes(view, volume)
     .filter((other) => other.has_data && getFutureNodeId(other) !== nodeId)

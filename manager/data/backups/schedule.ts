@@ -1,4 +1,7 @@
-/** Decides when a scheduled backup is due. A volume's `last_turn` is the last scheduled time that was handled. Pure. */
+/**
+ * Decides when the scheduled backup of a volume is due. A "run" is one scheduled time of its cron schedule, and
+ * `backup_status.last_turn` records when the last run was handled. Pure.
+ */
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
@@ -30,8 +33,8 @@ export function computeNextRunTime(schedule: string, lastRunAt: string, now: Mil
 }
 
 /**
- * Returns how long to sleep for a wall-clock time, or undefined for Infinity. The duration is capped, since the clock
- * may be changed meanwhile.
+ * Returns how long to sleep until the wall-clock time `time`, or undefined if that is Infinity. The duration is capped,
+ * since the clock may be changed meanwhile.
  */
 export const computeWaitDuration = (time: Millis, now: Millis): Millis | undefined =>
   time === Infinity ? undefined : Math.min(time - now, SCHEDULE_RECHECK_INTERVAL);
@@ -39,8 +42,8 @@ export const computeWaitDuration = (time: Millis, now: Millis): Millis | undefin
 export const hasBackupSchedule = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.schedule);
 
 /**
- * Returns the updated volume, or how long to wait. With neither, only a change in the store matters. An 'urgent backup'
- * may also cancel a scheduled restore test.
+ * Returns the updated volume record (`next`), or how long to `wait` before deciding again. If it returns neither,
+ * nothing is due until the cluster's state changes. An 'urgent backup' may also cancel a scheduled restore test.
  */
 export function decideScheduledBackup(
   context: ReconcileContext,
@@ -80,7 +83,8 @@ export function computeBackupRetryTime(
   const last = attempts.at(-1);
   const backoff = limits.backup_retry_ms[attempts.length - 1];
   if (!last?.automatic || last.state !== 'failed' || backoff === undefined) return Infinity;
-  // If the backup exceeded `max_pause`, it would do so again, and the service would be stopped for nothing.
+  // No retry if the backup has paused the service for as long as `max_pause` allows. A retry would exceed that limit
+  // too, and stop the service for nothing.
   if (nanosToMillis(last.paused) >= getMaxPause(policy)) return Infinity;
   return computeWaitEnd(parseTime(last.ended_at), backoff, now);
 }
@@ -94,7 +98,7 @@ function isServiceBeingStopped(view: StoreView, service: string): boolean {
 
 /**
  * Whether the backup runs commands in a service that is stopped, or has not come up since it was stopped. The backup
- * then stays due.
+ * then stays due. One-off tasks of `swarm run` (`task.run`) do not count.
  */
 function awaitsServiceStart(view: StoreView, volume: Volume, policy: BackupPolicy): boolean {
   if (!runsCommands(policy)) return false;

@@ -1,7 +1,8 @@
 /**
  * Searches the backup target for the backup that a restore asks for, and for the write-ahead log (WAL) that follows it.
- * The WAL is stored in "parts", which a "receiver" on another node has collected. A "chain" is one unbroken history of
- * WAL, and a "span" is the period to which a base backup and its WAL can restore.
+ * The WAL is stored in "parts", which a "receiver" on another node has collected. A "base backup" is the full copy of
+ * the database on which the WAL is replayed. A "chain" is one unbroken history of WAL, and a "span" is the period to
+ * which a base backup and its WAL can restore.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -53,7 +54,10 @@ export interface FoundWal {
   unflushed: string;
 }
 
-/** Throws BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target. */
+/**
+ * A request whose `at` is "" asks for the latest state. A "suspect" backup is one that was empty or had shrunk. Throws
+ * BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target.
+ */
 export async function searchBackup(
   caller: ArchiveCaller,
   volume: Volume,
@@ -69,8 +73,8 @@ export async function searchBackup(
   const { backups } = await callNode(request.node_id, 'backup-list', { repository, withSuspect: true }, { signal });
   const found = { ...chooseBackup(view, volume, request, backups), repository };
   const { base } = found.backup;
-  // Naming a snapshot means that backup without WAL. Only a backup set (the backup of a stack) names both a snapshot
-  // and a time.
+  // No WAL is needed for a backup that is not a base backup, or for a request that names a snapshot but no time (`at`).
+  // Only the restore of a whole stack's backup names both.
   if (!base || (request.backup.snapshot !== '' && request.backup.at === '')) return found;
   return { ...found, log: await new WalSearch(caller, { volume, request, repository, backups, base }).run() };
 }
@@ -188,8 +192,8 @@ class WalSearch {
 
   /**
    * Returns the time for `FoundWal.leftAt`. A volume's `generation` rises when its data is replaced, which ends the
-   * chain. A standby's promotion counts if it is earlier, because a promoted standby confirms commits before the leader
-   * has begun its chain.
+   * chain. If a standby was promoted before the new chain began, the time of the promotion is returned, because the
+   * promoted standby confirms commits before the leader has begun that chain.
    */
   #findChainEndTime(): string {
     const [origin, { base }] = [this.#origin, this.#query];

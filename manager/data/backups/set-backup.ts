@@ -1,8 +1,9 @@
 /**
- * The procedure that backs up the volumes of a stack as of one moment, for a "backup set". Each volume is one "part" of
- * the set, and its operation ends with its own result. A first pass stores each volume while its tasks run. For the
- * method `stop`, a second pass stores the changes during a "hold", which stops the tasks. A snapshot only counts once
- * the leader has confirmed it.
+ * The procedure that backs up all volumes of a stack as of one point in time. The result is a "backup set", and each
+ * volume's restic snapshot is one "part" of it. Each volume has a backup method. A first pass stores each volume while
+ * its tasks run. For the method `stop`, a second pass stores the changes during a "hold", which stops the tasks for a
+ * limited time. A snapshot only counts once the leader has confirmed it. `run` is the context of the running operation,
+ * through which the procedure reads the cluster store and reports progress.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, sleep } from '../../../lib/clock.js';
@@ -72,9 +73,9 @@ interface StoredPart {
 }
 
 /**
- * Returns the part from which a restore of the set fills the volume. With `same_dump`, all members of a clustered store
- * use one dump, since members that start from different dumps disagree without noticing. A stopped member has stored
- * its files instead, which suit no other member.
+ * Returns the part from which a restore of the set fills the volume. With `same_dump`, all members of a clustered
+ * database, such as etcd, use one dump, since members that start from different dumps disagree without noticing. A
+ * stopped member has stored its files instead, which suit no other member.
  */
 function chooseSourcePart(view: StoreView, part: StoredPart, parts: readonly StoredPart[]): StoredPart {
   const findClusteredStore = ({ policy }: StoredPart): string | undefined => {
@@ -86,6 +87,10 @@ function chooseSourcePart(view: StoreView, part: StoredPart, parts: readonly Sto
   return parts.find((other) => other.policy.method === 'dump' && findClusteredStore(other) === store) ?? part;
 }
 
+/**
+ * Returns the change that stores a volume's result. The second argument is the part from which a restore fills the
+ * volume.
+ */
 const recordPart =
   ({ found, result }: StoredPart, { result: { backup, bytes } }: StoredPart): VolumeChange =>
   (stored) => ({
@@ -97,7 +102,10 @@ class SetBackup {
   readonly #run: VolumeOperationRun;
   readonly #callNode: CallNode;
   readonly #signal: AbortSignal;
-  /** The set's moment by the clock of each database's node, which timestamps its commits. */
+  /**
+   * For each database, the backup set's point in time by the clock of the database's node, since that clock timestamps
+   * its commits.
+   */
   readonly #replayUntil = new Map<VolumeBackup, string>();
 
   constructor(run: VolumeOperationRun, callNode: CallNode, signal: AbortSignal) {
@@ -107,8 +115,9 @@ class SetBackup {
   }
 
   /**
-   * Takes dumps before the set's moment, and live files after it. So every file that a database row refers to is in the
-   * set, even with these methods.
+   * Takes database dumps before the set's point in time, and copies volumes with the method `live` (without stopping
+   * their tasks) after it. So every file that a database row refers to is in the set, although these two methods stop
+   * nothing.
    */
   async execute(policy: StackBackupPolicy): Promise<ProcedureResult> {
     const run = this.#run;
@@ -149,7 +158,10 @@ class SetBackup {
     });
   }
 
-  /** Stops all tasks that write files at once, and stores what they have changed. Returns the moment of the set. */
+  /**
+   * Stops all tasks that write files at once, and stores what they have changed. Returns the backup set's point in
+   * time.
+   */
   async #runStoppedPasses(backups: readonly VolumeBackup[], policy: StackBackupPolicy): Promise<string> {
     const [run, signal] = [this.#run, this.#signal];
     const stopping = backups.filter(({ plan }) => getBackupMethod(plan.policy).stopsTasks);
@@ -176,8 +188,8 @@ class SetBackup {
         this.#replayUntil.set(backup, time);
       }),
     ]);
-    // Ends the hold. This write fails if another copy has become authoritative, or another manager leads. Then nothing
-    // is confirmed.
+    // Ends the hold. This write fails if another node's copy of a volume has become the authoritative one, or another
+    // manager leads. Then nothing is confirmed.
     await run.release();
     await Promise.all(passes.map(({ ended }) => ended));
     return moment;

@@ -1,7 +1,11 @@
 /**
- * The procedure that restores the volumes of a backup set (the backup of a whole stack). It restores all of them into
- * staging volumes before it replaces any. Then each node "adopts" its staging volume by renaming it into place. Each
- * volume is one "part" of the operation.
+ * Restores the volumes of a backup set (the backup of a whole stack). First it restores all of them into temporary
+ * staging volumes. Then it waits until the stack's services have stopped. Last, each node "adopts" its staging volume
+ * by renaming it into place.
+ *
+ * `run` is the current attempt of this operation, and reports its progress. A `part` is the same for a single volume. A
+ * "hold" keeps the volumes' tasks stopped for a limited time. A new attempt keeps the hold of the previous one
+ * (`keepsHold`), which may already have replaced data.
  */
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -54,8 +58,8 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
   );
   await Promise.all(stagedParts.map(({ part }) => archiveLastCommits(part, options)));
   await run.enterPhase('staged', 'waiting for the services to stop');
-  // The hold, which stops the volumes' tasks, ends with the commit. From then on, only being stopped keeps the
-  // services' current version away from the restored data.
+  // Wait until the services themselves are marked as stopped. The hold alone is not enough: it ends when the restore is
+  // committed, and the services' current version would then start on the restored data.
   await run.waitUntil(
     () =>
       view.stackBackups.get(operation.stack)?.operation?.phase === 'replacing' &&
@@ -80,8 +84,9 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
 }
 
 /**
- * Stages an empty volume, for a mounted folder that had only the files that a deploy had uploaded, and so has no
- * backup. Its next task puts them there again.
+ * Stages an empty volume for a mounted folder that has no backup, because it had only files that a deploy had uploaded.
+ * Its next task puts them there again. In the result, `moment` is the time of the data, and `choice` is null since no
+ * backup was chosen.
  */
 async function stageEmptyVolume(
   { volume, operation, signal }: SingleVolumeRun,
@@ -93,8 +98,9 @@ async function stageEmptyVolume(
 }
 
 /**
- * Returns a run for each volume, with a view that has the set's services. Dumps and base backups are loaded by the
- * services and commands of the set, which the cluster does not have yet.
+ * Returns a run for each volume. Its view of the cluster store has the services from the backup set instead of the
+ * current ones. That is needed because dumps and base backups are loaded with the services and commands from the backup
+ * set, which the cluster does not have yet.
  */
 function createPartRuns(run: VolumeOperationRun): SingleVolumeRun[] {
   const stackOperation = run.view.stackBackups.get(run.operation.stack)?.operation;

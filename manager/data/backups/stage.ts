@@ -38,7 +38,7 @@ export interface StageOptions {
 export interface StagedBackup extends FoundBackup, ReplayCompleteness {
   /** The name of the staging volume. */
   staging: string;
-  /** A choice that restores the same data again, even after later backups have failed. */
+  /** A selection of the backup that restores the same data again, even after later backups have failed. */
   choice: BackupChoice;
   replayed: WalReplayResult | undefined;
   /** What the check of a restore test has reported. */
@@ -50,7 +50,7 @@ const RESTORE_BY_KIND: Record<StoredBackup['kind'], { step: string; loaderOf?: L
   files: FILES_RESTORE,
   dump: { step: 'loading the dump', loaderOf: buildDumpLoader },
   base: { step: 'restoring the database from its backup and its WAL', loaderOf: buildBaseBackupLoader },
-  // The node rejects these two kinds, which are not backups of a volume.
+  // The node rejects these two kinds. They are backups of the managers' state and of a whole stack, not of a volume.
   upload: FILES_RESTORE,
   set: FILES_RESTORE,
 };
@@ -152,7 +152,11 @@ export function describeStagedBackup({ backup, log, moment }: StagedBackup, now:
   return `${name} of ${truncateToSecond(moment)} (${ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms)} old)`;
 }
 
-/** Returns sentences about what the restored data may lack. `at` is the requested time, or "". */
+/**
+ * Returns sentences about what the restored data may lack. `at` is the requested time, or "" for the latest data. A
+ * backup is "suspect" if it has shrunk so much that it does not count as good, and `passedOver` is such a later backup
+ * that was skipped.
+ */
 export function listRestoreCaveats({ passedOver, log, replayed, shortfall }: StagedBackup, at: string): string[] {
   return [
     at !== '' && !log && `That is the last one before ${truncateToSecond(at)}`,

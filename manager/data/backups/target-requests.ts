@@ -27,7 +27,10 @@ import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { chooseNodeToReadTarget } from './nodes.js';
 import { getRepositoryAddress, getOwnRepository, withBackupStatus } from './repository.js';
 
-/** `onWorker` says whether a worker has run the test, and so has got the password. */
+/**
+ * The result of testing a backup target (S3, SFTP or a folder) from a node. `onWorker` is true if that node was a
+ * worker, which has thereby learnt the target's password.
+ */
 type TargetTestResult = Omit<BackupTargetResponse, 'target'> & { onWorker: boolean };
 
 /**
@@ -178,7 +181,10 @@ export class BackupTargetApi {
 
 const buildTargetUpdate = (object: BackupTarget): StoreChange => ({ action: 'update', kind: 'backup_target', object });
 
-/** Responses never show credentials, so a client sends only those that change. */
+/**
+ * Fills the credentials that `spec` leaves empty with the stored ones. Responses never show credentials, so a client
+ * sends only those that change.
+ */
 function withMergedCredentials(spec: BackupTargetSpec, { credentials: old }: BackupTargetSpec): BackupTargetSpec {
   const given = Object.entries(spec.credentials ?? {}).filter(([, value]) => value !== '');
   return { ...spec, credentials: old && { ...old, ...Object.fromEntries(given) } };
@@ -186,7 +192,7 @@ function withMergedCredentials(spec: BackupTargetSpec, { credentials: old }: Bac
 
 /**
  * Adds a recovery key, which encrypts the secrets in backup sets (the backups of whole stacks). `given` is "" for none.
- * Earlier keys are kept, since earlier sets need them.
+ * Earlier keys are kept, since earlier backups need them.
  */
 function withRecoveryKey(target: BackupTarget, given = ''): BackupTarget {
   const key = given.trim();
@@ -222,7 +228,7 @@ function describeTargetUsers(view: StoreView, target: string): string | undefine
   );
 }
 
-/** No error message contains a credential. */
+/** Validates a target's spec. No error message contains a credential. */
 function checkBackupTarget(spec: BackupTargetSpec): void {
   if (!isServiceName(spec.name))
     throw fieldError(

@@ -1,6 +1,10 @@
 /**
- * Decides when a scheduled restore test begins, and when it is cancelled in favor of a backup. A volume's `test_turn`
- * is when its last scheduled test began. Pure.
+ * Decides when a volume's scheduled restore test begins, and when it is cancelled in favor of a backup. A restore test
+ * checks that the volume's backup can really be restored. Pure.
+ *
+ * In the volume's `backup_status`, `test_turn` is when the last scheduled test began, and `untested_since` is "" unless
+ * a scheduled test has yet to pass. `volumeAllows` says whether the volume's current operation lets another kind of
+ * operation start.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { formatWait } from '../../../lib/format.js';
@@ -36,7 +40,8 @@ export function decideScheduledTest(context: ReconcileContext, volume: Volume): 
   const runAt = computeNextRunTime(policy.backup.test_schedule, status.test_turn, now) ?? now;
   const due = Math.min(runAt, computeTestRetryTime(volume, now));
   if (due > now) return { wait: computeWaitDuration(due, now) };
-  // The run stays due until the node is back, and the nodes have reported which of them have the volume (`survey`).
+  // The test stays due until the volume's node is up, and the managers have finished asking the nodes which of them
+  // have the volume (`survey`).
   if (!isNodeUp(view, node_id) || volume.survey !== 'done') return {};
   if (!hasTestCapacity(view, node_id)) return { wait: BLOCKED_POLL_INTERVAL };
   const test_turn = runAt <= now ? formatRfc3339(now) : status.test_turn;
@@ -51,7 +56,10 @@ export function decideScheduledTest(context: ReconcileContext, volume: Volume): 
   };
 }
 
-/** A good backup in an earlier target does not count. A WAL archive that lacks its base backup must get that first. */
+/**
+ * Whether there is a backup to test. A backup does not count if the volume has since been given another backup target
+ * (storage location). If a database's WAL archive lacks its base backup, that backup must be made first.
+ */
 function hasGoodBackup(view: StoreView, volume: Volume): boolean {
   const { policy, backup_status: status } = volume;
   if (status.archive?.has_base === false) return false;
@@ -76,7 +84,10 @@ function hasTestCapacity(view: StoreView, nodeId: string): boolean {
   return running.length < limits.volume_operations_max && !running.includes(nodeId);
 }
 
-/** Cancels a test that keeps a due backup from starting, once the test has had its guaranteed time. */
+/**
+ * Cancels a test that keeps a due backup from starting, but only after the test has run for
+ * `restore_test_undisturbed_ms`. 'urgent backup' is the priority of a backup that may preempt a test.
+ */
 function cancelTestForBackup(
   context: ReconcileContext,
   volume: Volume,

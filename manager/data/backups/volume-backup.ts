@@ -1,7 +1,8 @@
 /**
- * The steps of one volume's backup, which backup.ts and set-backup.ts run in order. Each pass stores a snapshot, but
- * only a confirmed snapshot counts as a backup. A backup is "suspect" if it is empty, or much smaller than the last
- * good one, unless the user has passed `accept`.
+ * The steps of one volume's backup. The callers (backup.ts, and set-backup.ts for a whole stack) run them in order, and
+ * pass `run`, the context of the running backup operation. Each pass over the data stores a restic snapshot, but only a
+ * confirmed snapshot counts as a backup. A backup is "suspect" if it is empty, or much smaller than the last good one,
+ * unless the user has passed `accept`.
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -64,8 +65,9 @@ export class VolumeBackup {
     const { backups } = await this.#storeSnapshot(getMethodDriver(policy).step, { ...pass, create }, signal);
     if (create)
       await run.update((volume) => withBackupStatus(volume, withRepository(volume.backup_status, repository)));
-    // Compare with the repository, not the volume's record, which may be from a backup of the managers, or about
-    // another target or method.
+    // `confirm` compares the new backup's size with these earlier backups. They are read from the repository, because
+    // the volume's record in the cluster store may be outdated after a restore of the managers, or describe another
+    // target or method.
     this.#earlierGoodBackups =
       backups ?? (await this.#callNode(run.volume.node_id, 'backup-list', { repository }, { signal })).backups;
   }
@@ -82,7 +84,7 @@ export class VolumeBackup {
 
   /**
    * Confirms the snapshot of the last pass, and removes the backups that have expired. `keptSets` is given if this is
-   * part of the backup of a whole stack, and names the stack's backups whose snapshots must stay.
+   * part of the backup of a whole stack (a "backup set"), and names the backup sets whose snapshots must stay.
    */
   async confirm(signal: AbortSignal, keptSets?: RetainedBackupSets): Promise<ConfirmedBackup> {
     const { volume, operation, view } = this.run;
@@ -95,7 +97,8 @@ export class VolumeBackup {
       : isSuspectBackup(size, this.#earlierGoodBackups, volume.backup_status.empty_accepted);
     const suspect = hasShrunk && !operation.accept;
     const node = view.nodes.get(volume.node_id);
-    // A node of an older version would confirm a suspect backup as a good one, and expire others for it.
+    // Leave a suspect snapshot unconfirmed if the node runs an older version. That node would confirm it as a good
+    // backup, and let older backups expire in its favour.
     if (suspect && (!node || getNodeLevel(node) < MARKS_LEVEL)) {
       this.warnings.push(
         `${formatNodeName(view, volume.node_id)} runs an older version of swarm-ts, so only restic itself can list and restore it`,
@@ -152,9 +155,10 @@ export class VolumeBackup {
 }
 
 /**
- * Whether this backup may make older ones expire. The first base backup of a WAL history may not: nobody has requested
- * it, and after a restore the user may want to try another time. Nor may the backups of a database that has replaced
- * another by accident.
+ * Whether this backup may make older ones expire. It may not in two cases, both of a database with a WAL archive. (1)
+ * It is the first base backup of a new WAL history. That backup is automatic, and after a restore the user may still
+ * want to restore to another point in time. (2) The database has been replaced by a different one (`replaced_at`),
+ * perhaps by accident, and the user has not accepted that.
  */
 function mayExpireOthers({ volume, operation }: SingleVolumeRun): boolean {
   const { archive } = volume.backup_status;
@@ -187,8 +191,9 @@ async function checkDataLocation(
   if (strayVolumes.length === 0) return;
   const isEmpty = async (): Promise<boolean> =>
     (await callNode(nodeId, 'volume-survey', { names: [name] }, { signal })).found.some(([, { empty }]) => empty);
-  // An anonymous volume with `isShadow` is mounted inside the volume, and hides a part of it. If the volume is mounted
-  // at an unrelated path instead, it stays empty. Only a dump would then still look like a good backup.
+  // There are two ways to miss the data. An anonymous volume may be mounted inside the volume, and hide a part of it
+  // (`isShadow`). Or the volume may be mounted at a path that the program does not use, and stay empty. The second case
+  // matters only for a database dump, which would still look like a good backup.
   const misplaced =
     strayVolumes.find(({ isShadow }) => isShadow) ??
     (kind === 'dump' && (await isEmpty()) ? strayVolumes[0] : undefined);

@@ -1,7 +1,7 @@
 /**
- * Replicates filesets between managers, outside raft. A fileset is one mounted file or folder of a user's project, as a
- * deploy uploads it. This manager fetches the filesets that the store refers to, removes the rest, and serves them to
- * nodes.
+ * Replicates filesets between managers, outside raft. A fileset is a local file or folder that a stack file mounts, and
+ * that a deploy has uploaded (also called "project files"). This manager fetches the filesets that the cluster store
+ * refers to, serves them to nodes, and removes all others from its disk.
  *
  * Watches: services and revisions (the stored versions of stacks). Never: sets a timer while no service has project
  * files.
@@ -36,7 +36,7 @@ interface FilesetReplicatorOptions {
   log: Log;
 }
 
-/** A deploy changes several services in a row. */
+/** The delay before a reconciliation, since a deploy changes several services in a row. */
 const DEBOUNCE_MS: Millis = 500;
 export const NO_FILESET: FilesetRef = { stack: '', digest: '' };
 
@@ -162,7 +162,7 @@ export class FilesetReplicator {
     if (caller.kind === 'node' && caller.role === 'manager') return;
     const isAllowed = (): boolean =>
       caller.kind === 'node' && mayReadFileset(store.view, caller.nodeId, fileset ?? NO_FILESET);
-    if (!isAllowed()) await barrier(); // the node's task may come from a manager that is ahead
+    if (!isAllowed()) await barrier(); // this manager's store may not have the task yet
     if (!isAllowed())
       throw swarmError('METHOD_REFUSED', { method: 'Filesets.Read', detail: "is for a node's own tasks" });
   }

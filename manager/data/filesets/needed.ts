@@ -1,6 +1,7 @@
 /**
- * Decides which filesets (uploaded files and folders of users' projects) the managers must keep, and which of them a
- * node may read. Revisions are the stored versions of stacks and services, to which a rollback can return.
+ * Decides which filesets the managers must keep, and which of them a node may read. A fileset is the content of a local
+ * file or folder that a stack mounts, and that a deploy has uploaded. Revisions are the stored versions of stacks and
+ * services, to which a rollback can return.
  */
 import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { listFilesetRefs } from '../../../model/project/mounts.js';
@@ -28,8 +29,8 @@ export function listNeededFilesets(view: StoreView): FilesetRef[] {
 }
 
 /**
- * Returns the filesets of a revision's writable project folders, which are kept in volumes: all, or only that of
- * `volume`.
+ * Returns the filesets of the folders that a revision mounts writable. Each such folder is kept in a volume. With
+ * `volume`, returns only the filesets for that volume.
  */
 const listFolderFilesets = (revision: StackRevision, volume?: string): FilesetRef[] =>
   getFolderVersions(revision)
@@ -49,6 +50,9 @@ export function mayReadFileset(view: StoreView, nodeId: string, { stack, digest 
   const restoring = [...view.volumes.values()].filter(
     ({ operation }) => operation?.node_id === nodeId && (operation.kind === 'restore' || operation.kind === 'test'),
   );
+  /**
+   * The specs of the services whose containers the node may start in order to restore a backup, or to test a restore.
+   */
   const loaderSpecs = restoring
     .flatMap((volume) => [volume, view.volumes.get(volume.operation?.backup?.volume_id ?? '')])
     .flatMap((volume) => (volume ? [volume.policy.backup?.service ?? '', ...volume.services] : []))

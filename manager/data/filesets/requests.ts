@@ -1,8 +1,8 @@
 /**
- * Serves the API calls with which a deploy uploads the files of a user's project, and previews what they would change.
- * Each mounted file or folder of a project is uploaded as one "fileset", identified by its digest, and described by a
- * manifest (its list of files). A writable folder lives in a volume: the uploaded files first fill ("seed") it, and
- * later deploys merge their changes into it.
+ * Serves the API calls with which a deploy uploads the local files that a stack mounts (its project files), and
+ * previews what they would change. Each mounted file or folder of a project is uploaded as one "fileset", identified by
+ * its digest, and described by a manifest (its list of files). A writable folder lives in a volume: the uploaded files
+ * first fill ("seed") it, and later deploys merge their changes into it.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
@@ -55,13 +55,15 @@ export class FilesetApi {
   }
 
   /**
-   * Returns the digests that this manager lacks, after making sure that a majority of the managers has the others. With
-   * `assembled_manifest`, it also builds a new fileset from the files of these.
+   * Returns the digests of the filesets that this manager lacks, after making sure that a majority of the managers has
+   * the remaining ones. With `assembled_manifest`, it also builds a new fileset from files of the filesets in
+   * `digests`.
    */
   async commit({ stack, digests, assembled_manifest: assembled }: CommitFilesetsRequest): Promise<string[]> {
     const filesets = this.#options.filesets();
     const all = digests.map((digest) => ({ stack, digest }));
-    // A fileset that the store refers to was replicated to a majority, but this manager may not be part of it.
+    // First fetch the filesets that the cluster store refers to. They were replicated to a majority of the managers,
+    // but this manager may not be among them.
     const referenced = new Set(listNeededFilesets(this.#options.store.view).map(getFilesetKey));
     await Promise.allSettled(all.filter((one) => referenced.has(getFilesetKey(one))).map((one) => filesets.fetch(one)));
     const stored = all.filter((one) => filesets.disk.has(one));
@@ -79,17 +81,26 @@ export class FilesetApi {
     if (nextChunk.is_last) await filesets.replicate([target]);
   }
 
+  /**
+   * Returns how a fileset differs from the deployed one. For a writable folder (`volume` is not ""), also returns the
+   * conflicts and deletions that a merge into the volume would cause.
+   */
   async preview(request: PreviewFilesetRequest, signal: AbortSignal): Promise<PreviewFilesetResponse> {
     const fileset = request.fileset ?? NO_FILESET;
     const { manifest, volume } = request;
     const { view } = this.#options.store;
     const desiredFolder = listDesiredFolderVersions(view, fileset.stack).find((folder) => folder.volume === volume);
+    /** "" if no fileset is deployed yet. */
     const deployedDigest = desiredFolder?.digest ?? request.deployed_digest;
     const newManifest = manifest.length > 0 ? parseManifest(manifest.toString()) : await this.#findManifest(fileset);
     if (!newManifest) return NO_PREVIEW;
     const oldManifest =
       deployedDigest === fileset.digest ? undefined : await this.#findManifest({ ...fileset, digest: deployedDigest });
     const isDeployedFilesetLost = !oldManifest && ![fileset.digest, ''].includes(deployedDigest);
+    /**
+     * Whether there is no earlier version of the files to merge from: none is stored, or the folder began without
+     * project files (`is_data`).
+     */
     const isFirstMerge =
       deployedDigest === fileset.digest
         ? desiredFolder?.is_first === true
@@ -107,8 +118,8 @@ export class FilesetApi {
     };
   }
   /**
-   * Asks the nodes with the volume's data about merge conflicts. The nodes of running tasks are asked too, since a
-   * first write takes a while to reach the store.
+   * Asks the nodes with the volume's data about merge conflicts. The nodes of running tasks are asked too, since it
+   * takes a while until the cluster store records that a task has written to the volume.
    */
   async #previewMerge(
     request: NodeCallRequest<'project-merge-preview'>,
@@ -184,7 +195,7 @@ export class FilesetApi {
     }
   }
 
-  /** Returns undefined if the node does not answer in time. */
+  /** Returns undefined if the node cannot be asked, fails, or does not answer in time. */
   async #queryNode<Name extends keyof ProjectCalls>(
     nodeId: string,
     name: Name,

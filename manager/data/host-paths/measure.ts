@@ -76,8 +76,9 @@ async function findNodesWithData(options: MeasureOptions, path: string, signal: 
 }
 
 /**
- * Returns the nodes that meet the first criterion that any node meets: a service has its data there, a task has written
- * there, the path has content, the node has not answered (`unknown`), or the path exists.
+ * Returns the nodes that most likely have the data. The criteria are tried in this order, and the first one that any
+ * node meets decides: a service has its data there, a task has written there, the path has content, the node has not
+ * answered (`unknown`), the path exists.
  */
 function selectNodesWithData(answers: readonly NodeFinding[], path: string): NodeFinding[] {
   const criteria: ((answer: NodeFinding) => boolean)[] = [

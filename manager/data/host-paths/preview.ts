@@ -1,6 +1,6 @@
 /**
- * Lets the preview of a deploy see what the nodes have at the sources of its bind mounts right now, since the store
- * only knows the paths that existing tasks mount.
+ * Lets the preview (dry run) of a deploy see what the nodes have right now at the host paths that its services
+ * bind-mount. The nodes must be asked, since the cluster store only knows the host paths that existing tasks mount.
  */
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { UNKNOWN_PATH_STATE } from '../../../model/host-paths/calls.js';

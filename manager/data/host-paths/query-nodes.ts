@@ -74,7 +74,7 @@ async function queryNode(
 
 const CONTENT_KINDS: readonly HostPathState['content'][] = ['missing', 'empty', 'files', 'file', 'special'];
 
-/** A worker may answer anything, and findings are written to the store. */
+/** Validates a node's answer: a worker is not trusted, and findings are written to the cluster store. */
 const sanitizeFinding = (finding: Partial<HostPathState> | undefined): HostPathState =>
   finding?.content && CONTENT_KINDS.includes(finding.content)
     ? { content: finding.content, shared: finding.shared === true, real_path: sanitizeRealPath(finding.real_path) }

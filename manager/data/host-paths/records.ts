@@ -1,7 +1,8 @@
 /**
- * Computes `Node.host_paths`, the record of what each node has at the sources of bind mounts, from the tasks and the
- * nodes' answers. An entry's `content` is what the node has reported, `written` says that a task has written there, and
- * `services` have their data there. Pure.
+ * Computes `Node.host_paths`, the record of what each node has at the host paths that tasks bind-mount. The inputs are
+ * the stored tasks, and the nodes' answers when the leader asks them about these paths. An entry's `content` is what
+ * the node has reported, `written` says that a task has written there, and `services` lists the services that have
+ * their data there. Pure.
  */
 import { limits } from '../../../lib/limits.js';
 import { listHostBinds, mustFollowData } from '../../../model/host-paths/binds.js';
@@ -20,10 +21,14 @@ import { findLastWriter } from '../../rules/volumes/host-path-homes.js';
 import { getTriggeringVersion } from '../../rules/volumes/host-path-placement.js';
 import type { StoreView } from '../../store/types.js';
 
+/** Says that the leader needs to know what a node has at a host path, because a task mounts that path. */
 export interface HostPathNeed {
-  /** The store version of the latest change that led to a task that mounts the path. Answers must be newer. */
+  /**
+   * The raft index of the latest change that led to a task that mounts the path. A node's answer counts only if it is
+   * newer.
+   */
   specVersion: number;
-  /** Whether one of those tasks is waiting for its paths. */
+  /** Whether such a task cannot start until its paths have been looked up. */
   isAwaited: boolean;
 }
 
@@ -54,7 +59,8 @@ export class HostPathUsage {
       if (isDesiredToRun(task)) this.#addNeed(task, path);
       if (!bind.writes || !hasStarted(task)) continue;
       const isPinnedToData = service !== undefined && mustFollowData(service.spec, bind, task);
-      // An older task must not bring back a record that was dropped.
+      // Counts only the last writer if the service must run where its data is, and otherwise only tasks that have not
+      // terminated. An older task must not bring back a record that was dropped.
       const isRelevant = isPinnedToData
         ? findLastWriter(this.#view, service, path) === task
         : !isTerminal(task.status.state);
@@ -144,9 +150,9 @@ const createBlankEntry = (path: string): HostPath => ({
 });
 
 /**
- * Returns the node's entry for the path after an answer. For an `unknown` answer the last one is kept, except that an
- * empty folder that a task writes to is assumed to have files by now. `asked_after` is the store version that the
- * answer is known to follow, or 0 if the path has content.
+ * Returns the node's entry for the path after an answer. If the answer is `unknown`, the previous content is kept,
+ * except that an empty folder that a task writes to is assumed to have files by now. `asked_after` is a raft index
+ * after which the node was asked. It is 0 if the path has content.
  */
 export function applyAnswer(node: Node, path: string, answer: HostPathState, specVersion: number): HostPath {
   const last = findHostPathEntry(node, path) ?? createBlankEntry(path);

@@ -19,7 +19,10 @@ import type { Watches } from '../../store/watches.js';
 import { queryHostPaths, type HostPathFindings, type HostPathQuery } from './query-nodes.js';
 import { HostPathUsage } from './records.js';
 
-/** The loop has a single key. The answers of all nodes are stored together, or the fastest node would get all tasks. */
+/**
+ * The loop's work queue has a single key, so that the answers of all nodes are stored together. Otherwise the node that
+ * answers first would get all tasks.
+ */
 const ONLY_KEY = '';
 
 export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNode }> {
@@ -28,7 +31,10 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
   readonly #staleNodeIds = new Set<string>();
   /** Whether any task or node entry had a host path in the last run. In most clusters, none has. */
   #hasHostPaths = false;
-  /** When to poll the paths that tasks are waiting for, and the delay until the poll after that. */
+  /**
+   * `at`: when to next poll the host paths that tasks are waiting for, or 0 for at once. `pause`: the delay until the
+   * poll after that.
+   */
   #poll = { at: 0, pause: 0 };
   /** When to ask again about the paths that tasks have written to, or whose content is unknown. */
   #recheckAt: Millis = 0;
@@ -72,7 +78,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
     const { store, clock } = this.options;
     const { view } = store;
     if (!tracksHostPaths(view.cluster())) return;
-    this.#hasHostPaths = true; // events during the run may matter
+    this.#hasHostPaths = true; // so that the watches stay active
     const usage = new HostPathUsage(view);
     await runInSlices(
       forEachInSteps([...view.tasks.values()], (task) => usage.add(task)),
@@ -131,7 +137,10 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
   }
 }
 
-/** Whether the node may have other mounts now, or can answer for the first time. */
+/**
+ * Whether the node's host has rebooted, so that it may have other mounts, or the node's ability to report host paths
+ * has changed.
+ */
 const hasRestarted = (old: Node, node: Node): boolean =>
   canReportPaths(old) !== canReportPaths(node) || old.description?.boot_id !== node.description?.boot_id;
 

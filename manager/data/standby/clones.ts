@@ -1,8 +1,9 @@
 /**
- * Tracks the "clones" of a database, and decides when one may be deleted. A clone is the copy of the primary's data in
- * a standby's volume, and the "true copy" is the primary's volume. In the volume's standby status, `last_clone` is the
- * last clone that has streamed, `left` maps former standbys to the nodes that still have their clones, and `unproven`
- * lists the standbys that have not streamed since the primary restarted. Pure.
+ * Tracks the "clones" of a PostgreSQL database with a standby, and decides when one may be deleted. A clone is a
+ * standby's volume, which has a copy of the primary's data. The standby status is stored in the record of the primary's
+ * volume. There, `id` is the current standby ("" if there is none), `last_clone` is the last clone that has streamed
+ * WAL, `left` maps former standbys to the nodes that still have their clones, and `unproven` lists the standbys that
+ * have not streamed since the primary restarted. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import {
@@ -23,7 +24,10 @@ import { findPrimaryTask } from './placement.js';
 import { getStandbyStatus, withStandby } from './record.js';
 import { listStandbyTasks } from './service.js';
 
-/** Records a clone that streams for the first time. It has at least the commits from before its standby was created. */
+/**
+ * Records a clone that streams for the first time. `name` is its volume's name. The clone has at least the commits from
+ * before its standby was created. That time is read from the secret that was created for the standby.
+ */
 export function withClone(view: StoreView, volume: Volume, name: string | undefined): Volume {
   const { id, node_id, last_clone } = getStandbyStatus(volume);
   if (name === undefined || name === last_clone?.name) return volume;
@@ -33,9 +37,9 @@ export function withClone(view: StoreView, volume: Volume, name: string | undefi
 
 /**
  * Records whether the standby has streamed since the primary's last restart. `followed_task` is the primary's task from
- * which it last streamed. The leader's periodic examination proves the primary's history only up to the previous
- * examination. A restarted primary may have lost later commits, for example by reverting to a disk snapshot. Only a
- * standby that streams again shows that it has not.
+ * which it last streamed. This matters because a restarted primary may have lost its latest commits, for example by
+ * reverting to a disk snapshot. The leader's periodic check of the primary cannot notice the loss of commits made after
+ * the previous check. Only a standby that streams again shows that none were lost.
  */
 export function withStreamingProof(view: StoreView, volume: Volume, isStreaming: boolean): Volume {
   const { id, followed_task, unproven } = getStandbyStatus(volume);
@@ -54,8 +58,9 @@ export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now 
   withCopy(withoutClone(volume, id), convertCloneToCopy(id, nodeId, markStale(formatRfc3339(now)), formatRfc3339(now)));
 
 /**
- * Returns the record after the primary has gone back in time, or has other data. Its clones are kept as diverged
- * (split) copies, since they may have the only copy of confirmed commits.
+ * Returns the volume's record after the primary has gone back in time, or has other data. Any running operation on the
+ * volume is preempted. The clones are kept as diverged (split) copies, since they may have the only copy of confirmed
+ * commits.
  */
 export const withDivergence = (volume: Volume, moment: StoreMoment): Volume =>
   withNextGeneration(
@@ -66,8 +71,8 @@ export const withDivergence = (volume: Volume, moment: StoreMoment): Volume =>
 
 /** Returns a former standby whose volume can be deleted now. */
 export function findRemovableClone(view: StoreView, volume: Volume): [id: string, nodeId: string] | undefined {
-  // Without the true copy, a former standby may be the best data that is left. So the true copy must be known to exist:
-  // its node is up and has it, and all nodes have reported their copies (`survey`).
+  // Without the primary's volume, a former standby may be the best data that is left. So that volume must be known to
+  // exist: its node is up and has it, and all nodes have reported their copies (`survey`).
   if (!isNodeUp(view, volume.node_id) || volume.missing !== 'present' || volume.survey !== 'done') return undefined;
   const { left, last_clone, node_id: currentNodeId } = getStandbyStatus(volume);
   return Object.entries(left).find(([id, nodeId]) => {

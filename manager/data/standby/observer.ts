@@ -1,7 +1,7 @@
 /**
- * Keeps what the leader observes about a database's primary and standby between reconciliations. The leader
- * periodically "examines" the primary with a query. A "clone" is the standby's copy of the data. This stays in memory,
- * since it changes too often for raft.
+ * Keeps what the leader observes about a PostgreSQL primary and its standby between reconciliations. The observations
+ * stay in memory, since they change too often for raft. An "examination" is the result of a query that the leader
+ * periodically runs on the primary. A "clone" is the standby's copy of the data.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -43,7 +43,10 @@ export class StandbyObserver {
   #dataBytes = 0;
   /** When `history` was last written to the store, in monotonic time. */
   #storedAt = -Infinity;
-  /** Set while the standby does not stream although its node is up. Times are monotonic. */
+  /**
+   * Set while the standby does not stream although its node is up. `id` is the clone's, and `readAt` is when the
+   * standby's log was last read. Times are monotonic.
+   */
   #stall: { id: string; since: Millis; readAt: Millis; error: string } | undefined;
 
   constructor(options: StandbyObserverOptions, volume: Volume) {
@@ -73,8 +76,8 @@ export class StandbyObserver {
   }
 
   /**
-   * Returns the history to store in the record. Writes are throttled, but the last history of a server that has stopped
-   * is stored at once.
+   * Returns the value of `history` (the primary's WAL position and checksum) that the cluster store should have. A new
+   * value is stored only at intervals, but at once if the primary has stopped (there is no examination).
    */
   chooseHistoryToStore({ history }: StandbyStatus, { found: examination }: StandbyObservation): string {
     const now = this.#options.clock.monotonic();
@@ -94,8 +97,8 @@ export class StandbyObserver {
   ): Promise<StandbyObservation['failure']> {
     const [{ view }, now] = [this.#options.store, this.#options.clock.monotonic()];
     const { id, node_id, phase, last_clone: lastStreamedClone } = getStandbyStatus(volume);
-    // While the primary requires a synchronous standby (`rule`), commits wait for this reconciliation, so do nothing
-    // slow.
+    // Look for a failure only in asynchronous replication. While the primary requires a synchronous standby
+    // (`examination.rule`), its commits wait for this reconciliation, which therefore must not read logs.
     if (!examination || examination.replica || examination.rule || phase !== 'async' || !isNodeUp(view, node_id))
       return (this.#stall = undefined);
     if (this.#stall?.id !== id) this.#stall = { id, since: now, readAt: -Infinity, error: '' };

@@ -43,7 +43,8 @@ export function explainStandbyObstacle(
 ): string {
   const task = findPrimaryTask(view, volume);
   if (!examination || !task) return '';
-  // The task has another local volume: it has written to files of its project, so they count as data now.
+  // Another local volume of the task rules out a standby. The task can gain one by writing to files that a deploy has
+  // uploaded, which then count as data.
   const other = listVolumesUsedByTask(task, view).find(({ id, has_driver }) => id !== volume.id && !has_driver);
   if (other) return describeBlockingVolume(other.name);
   const { data, obstacle } = examination;
@@ -61,9 +62,10 @@ export function gatherPairInput(
   const forcedClone = isForcingFailover(volume) ? getStandbyStatus(volume).last_clone : null;
   const { view, unusedId } = context;
   const isStandbyDesired = shouldHaveStandby(volume) && explainStandbyObstacle(view, volume, examination) === '';
-  // The copy of the latest primary, unless its node has lost it. Its mark (an id stored beside its files) contains an
-  // epoch that rises with each new primary. After the managers were restored, a survey has asked all nodes for their
-  // copies, and has made the one with the highest epoch the true copy.
+  // The copy of the latest primary, unless its node has lost it (`missing` is not 'present'). The copy's mark, an id
+  // stored beside its files, contains an epoch that rises with each new primary. After a restore of the managers, the
+  // copy is only known once `survey` is done: all nodes were asked for their copies, and the one with the highest epoch
+  // became the true copy.
   const latestCopies =
     volume.missing === 'present' ? [{ node: volume.node_id, epoch: parseMarkEpoch(volume.mark) }] : [];
   return {

@@ -1,6 +1,7 @@
 /**
- * The state machine of a database's primary and its synchronous standby (the "pair"): what raft records, what the
- * leader observes, and which calls it makes to nodes. A "clone" is the standby's copy of the data. README.md has the
+ * The types of the state machine for a PostgreSQL primary and its synchronous standby (the "pair"): the record that
+ * raft stores, what the leader observes, and which calls it makes to nodes. A "clone" is the standby's copy of the
+ * data. A "rule" is the primary's setting that makes commits wait for a clone (`SyncRule`). README.md has the
  * invariants, and step.ts the transitions.
  */
 
@@ -9,8 +10,8 @@ export type Lsn = bigint;
 
 export interface StandbyPair {
   /**
-   * Rises with each new primary. The primary's node stores it beside the data, where a restore of the managers cannot
-   * undo it.
+   * Rises with each new primary. The primary's node also stores it beside the data, so it survives if the managers are
+   * restored from an older backup.
    */
   epoch: number;
   /** The id of the node with the authoritative copy. */
@@ -37,7 +38,10 @@ export type StandbyPhase =
   | { is: 'leaving'; rule: SyncRule }
   /** The managers were restored from a backup, so the whole record may be out of date. */
   | { is: 'in_doubt' }
-  /** The primary was found with the epoch `found`, and is being given the epoch of the record. */
+  /**
+   * After `in_doubt`: the primary's data was found with the epoch `found`, and is being raised to the epoch in the
+   * record.
+   */
   | { is: 'reclaiming'; found: number };
 
 /**

@@ -1,6 +1,8 @@
 /**
- * Finds the tasks of a database's primary and standby, decides whether the standby should stay on its node, and chooses
- * the node for the next one. Pure.
+ * Places the standby of a PostgreSQL database: a second server that replays the primary's write-ahead log (WAL) on
+ * another node. Finds the tasks of both servers, decides whether the standby should stay on its node, and chooses the
+ * node for a new standby. A database is represented by its data volume. A `StoreMoment` is a view of the cluster's
+ * state with the current time. Pure.
  */
 import { STANDBY_LEVEL } from '../../../model/features/table.js';
 import { isAwayForReboot } from '../../../model/node/reboot.js';
@@ -20,7 +22,7 @@ import type { PrimaryExamination } from './postgres/server.js';
 import { getStandbyStatus } from './record.js';
 import { listStandbyTasks } from './service.js';
 
-/** What a reconciliation knows in addition to the store. */
+/** What the caller has found out from the nodes, in addition to the stored cluster state. */
 export interface StandbyObservation {
   /** The result of examining the primary, if it has answered. */
   found: PrimaryExamination | undefined;
@@ -42,8 +44,8 @@ export function findStandbyTask(view: StoreView, volume: Volume): Task | undefin
 
 /**
  * Returns the standby's condition: `up`, `down`, `blocked` (it runs, but no primary could start on its node), or
- * `unfit` (it should be replaced). A faulty standby is kept while no other node is free, since it still has a second
- * copy of the data. `hasGap` means that the primary has removed WAL that the standby needs.
+ * `unfit` (it should be replaced). A standby that is down, blocked or failing is kept while no other node is free,
+ * since it still has a second copy of the data. `hasGap` means that the primary has removed WAL that the standby needs.
  */
 export function assessStandby(
   volume: Volume,
@@ -60,7 +62,8 @@ export function assessStandby(
     isNodeDownTooLong || isBlocked || observation.failure?.isLasting
       ? chooseStandbyNode(view, volume, observation)
       : undefined;
-  // A fault that all nodes have must not cause the database to be cloned again and again.
+  // `failed_nodes` lists the nodes on which a standby has already failed. Moving to one of those is avoided, so that a
+  // problem that all nodes have does not cause the database to be cloned again and again.
   if (replacementNode && (isNodeDownTooLong || !Object.hasOwn(failed_nodes, replacementNode.id))) return 'unfit';
   if (!findStandbyTask(view, volume) || isAwayForReboot(node)) return 'down';
   return isBlocked ? 'blocked' : 'up';

@@ -1,8 +1,8 @@
 /**
- * One reconciliation of a database with a synchronous standby: queries ("examines") the primary, and executes the step
- * that step.ts decides for the pair of servers. The "true copy" is the primary's volume, and a "clone" is a standby's.
- * A "mark" is an id beside a copy's files, with an epoch that rises with each new primary. The volume's `generation`
- * rises whenever its data is replaced, and its `survey` is 'done' once the nodes have reported their copies.
+ * One reconciliation of a PostgreSQL database that has a synchronous standby. It queries ("examines") the primary, lets
+ * step.ts decide the next step for the pair of servers, and executes that step. The state is kept in the cluster store,
+ * in the record of the database's volume. The "true copy" is the volume of the primary, and a "clone" is the volume of
+ * a standby. A "mark" is an id stored beside a copy's files. It contains an epoch, which rises with each new primary.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -57,14 +57,17 @@ import { applyCallResult, decideStandbyStep } from './step.js';
 
 export type StandbyReconcileOptions = StandbyObserverOptions & { callNode: CallNode };
 
-/** When the next reconciliation is due. */
+/** When the next reconciliation is due: after this delay (0 means at once), or only when the stored state changes. */
 type NextRun = Millis | 'on change';
 
 const DEFAULT_PORT = 5432;
 
 const createStandbyError = (reason: string): SwarmError => swarmError('STANDBY_FAILED', { why: reason });
 
-/** The fields of the record that a decision depends on. */
+/**
+ * The fields of the volume's record that a decision depends on. `generation` rises whenever the volume's data is
+ * replaced. `survey` is 'done' once the nodes have reported their copies.
+ */
 const pickDecisionFields = ({ generation, standby, survey, operation }: Volume) => ({
   generation,
   standby,
@@ -103,7 +106,8 @@ export class StandbyReconciliation {
     const [volume, view] = [this.#volume, this.#view];
     const [status, pair, task] = [getStandbyStatus(volume), toStandbyPair(volume), findPrimaryTask(view, volume)];
     if (!volume.in_use && !isPromoting(volume)) return this.#retire();
-    // A task that is about to start expects the current mark, so only change it once a task runs.
+    // The volume's data was replaced, as by a restore. Recording that leads to a new epoch in the mark. A task that is
+    // about to start still expects the current mark, so this waits until a task runs.
     if (status.generation !== volume.generation)
       return listTasksOnTrueCopy(view, volume).some((each) => isRunningAsDesired(each, view)) &&
         volume.survey === 'done'
@@ -146,7 +150,8 @@ export class StandbyReconciliation {
         );
       return examination;
     } finally {
-      // A primary that stops because its service was removed has not failed.
+      // `isProven` says that the last examination has found the primary with all its earlier WAL. It is left alone if
+      // the service was removed, since a primary that stops for that reason has not failed.
       if (findPrimaryService(this.#view, this.#volume))
         observer.isProven = Boolean(examination?.history) && !examination?.hasDiverged;
     }
@@ -163,7 +168,8 @@ export class StandbyReconciliation {
         withPair(stored, { ...pair, standby: undefined, phase: { is: 'async' } }, context),
       );
     if (isTrueCopyLost(volume, this.#view) || volume.survey !== 'done') return 'on change';
-    // Keep the clones: a user may remove a stack because its database is broken.
+    // The primary is not known to have all its data, so keep the clones: a user may remove a stack because its database
+    // is broken.
     if (!this.#observer.isProven && listClonesWithData(volume).length > 0)
       return this.#commit((stored, { now }) =>
         withoutStandby(stored, markStale(formatRfc3339(now)), formatRfc3339(now)),
@@ -171,7 +177,10 @@ export class StandbyReconciliation {
     return (await this.#removeClone()) ?? 'on change';
   }
 
-  /** Does the maintenance that no database commit waits for. Returns undefined if there is none. */
+  /**
+   * Does the less urgent work, which blocks no database transaction: sets up the standby's access and service, or
+   * dismisses a standby that is no longer wanted. Returns undefined if there is nothing to do.
+   */
   async #maintainStandby(examination: server.PrimaryExamination | undefined): Promise<NextRun | undefined> {
     const [volume, view] = [this.#volume, this.#view];
     if (isForcingFailover(volume) || (isStandbyInSync(volume) && isTrueCopyLost(volume, view)))
@@ -207,8 +216,8 @@ export class StandbyReconciliation {
 
   async #recordWait(wait: StandbyWaitReason, observation: StandbyObservation): Promise<NextRun> {
     const [volume, view, { found: examination }] = [this.#volume, this.#view, observation];
-    // Until an examination has shown that the primary still has its earlier WAL, it may have gone back in time, behind
-    // a former standby.
+    // A former standby's clone is only deleted once an examination has shown that the primary still has its earlier
+    // WAL. Otherwise the primary may have lost commits that only the clone has.
 
     const isProven = this.#observer.isProven || getStandbyStatus(volume).service === '';
     const removed = isProven && !isPromoting(volume) ? await this.#removeClone() : undefined;
@@ -265,8 +274,9 @@ export class StandbyReconciliation {
   }
 
   /**
-   * `require` makes commits wait for the standby, `release` undoes that, and `reclaim` raises the epoch of the
-   * primary's copy. `setAside` is the new name of a volume that a promotion has moved out of the way.
+   * `require` makes database commits wait for the standby, `release` undoes that, `promote` makes the standby the
+   * primary, and `reclaim` raises the epoch of the primary's copy. `setAside` is the new name of a volume that a
+   * promotion has moved out of the way.
    */
   async #performCall(call: StandbyCall): Promise<{ answer: StandbyCallResult; setAside?: string }> {
     const { name, mark } = this.#volume;
@@ -353,7 +363,10 @@ export class StandbyReconciliation {
     );
   }
 
-  /** Writes nothing if the record has changed since the reconciliation began. The next one then decides again. */
+  /**
+   * Applies `change` to the volume's record in the cluster store. Writes nothing if the record has changed since the
+   * reconciliation began. The next reconciliation then decides again.
+   */
   async #commit(change: (stored: Volume, context: StandbyContext) => Volume): Promise<NextRun> {
     await this.#options.store.update((view) => {
       const stored = view.volumes.get(this.#volume.id);

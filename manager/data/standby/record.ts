@@ -1,9 +1,10 @@
 /**
- * Stores the state of a database's primary and standby (a `StandbyPair`) in its volume's record, with the related
- * changes of the record. The "true copy" is the primary's volume, and a "clone" is a standby's. A "mark" is an id
- * beside a copy's files, with an epoch that rises with each new primary. A copy that has been replaced is "stale", or
- * "split" if it may have data that the true copy lacks. In the phase `in_doubt`, the managers were restored from a
- * backup, and in `reclaiming`, the primary's copy is being given a higher epoch. Pure.
+ * Writes the state of a PostgreSQL primary and its standby (a `StandbyPair`) into the stored object of the database's
+ * volume. Pure.
+ *
+ * The volume has several copies: the primary's is the authoritative one (the true copy), and a standby's is a clone.
+ * Beside each copy's files lies an id (`mark`) with an epoch that rises with each new primary. A replaced copy becomes
+ * stale, or split if it may have data that the true copy lacks.
  */
 import { millisToNanos, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -45,6 +46,12 @@ export function toStandbyPair(volume: Volume): StandbyPair {
   return { epoch, primary: volume.node_id, standby: id === '' ? undefined : { id, node }, phase: toPhase(status) };
 }
 
+/**
+ * Converts the stored phase. In `in_doubt`, the managers were restored from a backup, so the status may be outdated. In
+ * `reclaiming`, the primary's copy was found with the epoch `found`, and is being given a higher one. In `joining`, all
+ * commits after the WAL position `barrier` have waited for the standby. `rule` is the primary's setting for synchronous
+ * replication.
+ */
 function toPhase({ phase: is, clone, token, barrier, found_epoch: found }: StandbyStatus): StandbyPhase {
   if (is === 'async' || is === 'in_doubt') return { is };
   if (is === 'reclaiming') return { is, found };
@@ -81,7 +88,7 @@ function withPairFields(volume: Volume, { epoch, standby, phase }: StandbyPair):
  * that the pair has had.
  */
 export function withNewData(stored: Volume, { now }: StandbyContext): Volume {
-  // A leader before 0.16.0 leaves the standby in the record.
+  // Removes a standby that a leader before 0.16.0 has left in the status.
   const volume =
     getStandbyStatus(stored).id === '' ? stored : withoutStandby(stored, markSplit('lost'), formatRfc3339(now));
   const foundEpoch = parseMarkEpoch(volume.mark);
@@ -100,6 +107,7 @@ export const getPromotedMark = (volume: Volume, epoch: number): string => withEp
 export interface StandbyContext {
   view: StoreView;
   now: Millis;
+  /** A fresh random id. */
   unusedId: string;
 }
 
@@ -115,8 +123,9 @@ export function withPromotion(volume: Volume, promotion: 'switchover' | 'failove
 }
 
 /**
- * Returns the record with the new state of the pair. A promotion is shown to users as an operation, whose hold stops
- * the primary's task. `setAside` is the new name of a volume that the promotion has moved out of the way.
+ * Returns the record with the new state of the pair. A promotion is shown to users as an operation on the volume. It
+ * sets the volume's `hold`, which stops the primary's task. `setAside` is the new name of a volume that the promotion
+ * has moved out of the way.
  */
 export function withPair(stored: Volume, pair: StandbyPair, context: StandbyContext, setAside = ''): Volume {
   if (pair.primary !== stored.node_id)
@@ -142,9 +151,10 @@ export function withPair(stored: Volume, pair: StandbyPair, context: StandbyCont
 }
 
 /**
- * Handles the end of the phase `in_doubt`. The data may have been replaced after the managers' backup if the epoch is
- * higher now, or if the primary has restarted since. Its clones may then have more data, so they are listed as
- * `unproven`, which keeps them from being deleted.
+ * Handles the end of the phase `in_doubt`, which follows a restore of the managers from a backup. The database may have
+ * been replaced since that backup: if the epoch differs now, if there is no record of how far its WAL had come
+ * (`history`), or if the primary has restarted. The clones may then have data that the primary lacks, so they are
+ * listed as `unproven`, which keeps them from being deleted.
  */
 function withDoubtResolved(view: StoreView, volume: Volume): Volume {
   const { epoch, history, followed_task } = getStandbyStatus(volume);
@@ -197,7 +207,7 @@ function withPromotedStandby(
     now: formatRfc3339(now),
   };
   const promotedVolume = withFilledCopy(withStandby(stored, { id: '' }), trueCopyChange);
-  // The promotion has emptied the standby's volume.
+  // The promotion has emptied the standby's volume, so that volume is listed for deletion.
   const left = { ...getStandbyStatus(promotedVolume).left, [id]: node_id };
   const loss =
     isForced && last_clone ? `, which may lack the commits after ${truncateToSecond(last_clone.complete_until)}` : '';
@@ -209,9 +219,9 @@ function withPromotedStandby(
 }
 
 /**
- * Abandons a promotion that keeps failing, unless its standby has the only complete copy available. No task has run on
- * that copy, so the primary lacks nothing. The volume's `generation` is raised as if its data were replaced, so the
- * primary gets an epoch that outranks a promotion that succeeds late.
+ * Abandons a promotion that keeps failing, unless the standby has the only complete copy available. No task has run on
+ * the standby's copy, so the old primary lacks nothing. The volume's `generation` is raised, as if its data had been
+ * replaced. That gives the primary a higher epoch, so it still wins if the promotion succeeds late.
  */
 export function abandonFailingPromotion(volume: Volume, { view, now }: StandbyContext): Volume {
   const { phase, trouble_since, waits_for } = getStandbyStatus(volume);

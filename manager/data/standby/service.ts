@@ -1,6 +1,7 @@
 /**
- * Defines the service that runs a database's standby, its volume (which holds the "clone" of the primary's data) and
- * its password. Pure.
+ * Defines the service that runs a PostgreSQL standby, with its volume and its password. The standby's volume holds the
+ * "clone": its copy of the primary's data. Each standby has an id, which is part of these objects' names, and is "" if
+ * the primary's volume has no standby. Pure.
  */
 import { createHash } from 'node:crypto';
 import { generateId, generateTokenSecret } from '../../../lib/id.js';
@@ -83,7 +84,8 @@ export function buildStandbyServiceChanges(
     return [{ action: 'create', kind: 'secret', object: makeSecret({ id: generateId(random), spec }) }];
   }
   const spec = buildStandbySpec(source, secret);
-  // The digest also changes when a new version adds a field, so the templates are compared too.
+  // The digest also changes when a new version of swarm-ts adds a field to the spec, so the task templates are compared
+  // too.
   if (
     service &&
     (service.spec.labels[PLAN_LABEL] === spec.labels[PLAN_LABEL] ||
@@ -98,6 +100,10 @@ export function buildStandbyServiceChanges(
   });
 }
 
+/**
+ * Derives the standby's spec from the primary's task. The standby gets the primary's `project_mounts` (files that a
+ * deploy has uploaded from the Compose project's folder) read-only.
+ */
 function buildStandbySpec({ volume, primary, port }: StandbyServiceInput, secret: Secret): ServiceSpec {
   const { id, node_id } = getStandbyStatus(volume);
   const { container_spec: container, resources } = primary.spec;

@@ -1,11 +1,13 @@
 /**
- * Keeps the synchronous standbys of databases, and promotes them.
+ * The leader's reconciliation loop for PostgreSQL databases with a synchronous standby server: it keeps the standby
+ * running, and promotes it to primary. The state of both is stored in the object of the primary's volume.
  *
- * - Owns: `standby` of a volume; an operation with `promotion`, and its `hold`, which stops the primary; the service
- *   and the secret of a standby.
+ * - Owns: the volume's `standby`; a promotion's operation, and its `hold`, which stops the primary; the service and the
+ *   secret of a standby.
  * - Watches: volumes with a standby; their tasks; nodes.
- * - Writes: what it owns; the volume's authoritative copy after a promotion; the volume's next `generation` (which
- *   rises whenever its data is replaced), and the standbys' copies that are kept, if the primary has gone back in time.
+ * - Writes: what it owns; which copy of the volume is authoritative after a promotion. If the primary has reverted to
+ *   older data, it also raises the volume's `generation` (a counter of data replacements), and records the standbys'
+ *   copies that are kept.
  * - Never: has a timer for a volume without a standby; starts or stops a task, which the orchestrator does.
  */
 import { swarmError } from '../../../lib/errors.js';
@@ -73,7 +75,8 @@ export class StandbyLoop extends KeyedLoop<StandbyReconcileOptions> {
       if (old && isSameMessage(pickNodeFields(old), pickNodeFields(node))) return;
       for (const [id, reconciliation] of this.#reconciliations) {
         const volume = this.options.store.view.volumes.get(id);
-        // A call to a host without power would hang until its timeout.
+        // Abort the running reconciliation if the primary's or the standby's node is down: its calls to that node would
+        // hang until they time out.
         if (node.status.state === 'down' && [volume?.node_id, volume?.standby?.node_id].includes(node.id))
           reconciliation.controller.abort(swarmError('CANCELLED', { why: 'a node is down' }));
         this.enqueue(id);

@@ -1,6 +1,6 @@
 /**
- * Builds the status that tells users what a database's standby is waiting for, and stores the leader's observations in
- * the volume's record. Pure.
+ * Builds the status that tells users what a PostgreSQL standby is waiting for. Also writes what the leader has observed
+ * of the standby into the record of the database's volume. Pure: the `with…` functions return an updated record.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -69,8 +69,8 @@ function explainMissingNode(
 }
 
 /**
- * Stores the standby's lag, its lasting failure, and which copy of the data (clone) is streaming from the primary
- * (`replica`).
+ * Records the standby's lag, a failure that has lasted, and which copy of the data (`clone`) streams from the primary.
+ * `examination` is the result of querying the primary, and has a `replica` while a standby is streaming.
  */
 export function withObservation(
   view: StoreView,
@@ -88,8 +88,9 @@ export function withObservation(
 }
 
 /**
- * Stores the note. A promotion shows it as its progress, and a promotion that has not yet stopped the primary (no
- * `hold`) fails with it after a timeout.
+ * Writes the note into the volume's record. While the standby is being promoted to primary, the note also becomes the
+ * progress text of that operation. `hold` is set once the operation has stopped the primary. Until then, the operation
+ * fails after a timeout, with the note as its reason.
  */
 export function withNote(stored: Volume, note: StandbyNote, now: Millis): Volume {
   const [previous, { trouble }] = [getStandbyStatus(stored), note];

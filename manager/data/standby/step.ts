@@ -1,7 +1,7 @@
 /**
- * The transitions of the state machine for a database's primary and its synchronous standby. The "rule" is the
- * primary's setting that makes commits wait for one "clone" (the standby's copy of the data), and the epoch rises with
- * each new primary. Pure, and without a clock. README.md has the invariants.
+ * The transitions of the state machine for a database's primary and its synchronous standby. The "pair" is the stored
+ * record of the two. The "rule" is the primary's setting that makes commits wait for one "clone" (the standby's copy of
+ * the data), and the epoch rises with each new primary. Pure, and without a clock. README.md has the invariants.
  *
  * The phases: `async` (no rule), `joining` (the rule is being set), `in_sync`, `stopping` (the primary stops for a
  * switchover), `promoting`, `leaving` (the rule is being removed), `in_doubt` (the managers were restored from a
@@ -24,8 +24,9 @@ const beginLeaving = (pair: StandbyPair, rule: SyncRule): StandbyStep => enterPh
 const getStandbyNode = ({ standby }: StandbyPair): string => must(standby, 'the standby of a promotion').node;
 
 /**
- * Returns the next step: store a new record of the pair, make a call to a node, or wait. A call depends on the record
- * alone, so a deposed leader can only repeat what raft has once agreed to.
+ * Returns the next step: store a new record of the pair, make a call to a node, or wait. The calls are `require` (set
+ * the rule), `release` (remove it), `promote` and `reclaim`. A call depends on the record alone, so a deposed leader
+ * can only repeat what raft has once agreed to.
  */
 export function decideStandbyStep(pair: StandbyPair, input: StandbyPairInput): StandbyStep {
   const { phase, primary: node, epoch } = pair;
@@ -89,7 +90,8 @@ function requireReport({ primary }: StandbyPairInput, decide: (report: PrimaryRe
 /** `replica` is the clone that is streaming, if any. An `unfit` standby is one that should be replaced. */
 function decideWhileAsync(pair: StandbyPair, input: StandbyPairInput, { rule, replica }: PrimaryReport): StandbyStep {
   const { desired, standby, freeNode, unusedId } = input;
-  // A delayed call has set this rule, or a restored record has forgotten it. It blocks all commits, so remove it.
+  // The primary has a rule although the record has none: a delayed call has set it, or the record was restored from
+  // before it was set. Such a rule blocks all commits, so remove it.
   if (rule) return beginLeaving(pair, rule);
   if (!pair.standby) {
     if (desired === 'no standby') return { wait: 'not wanted' };
@@ -139,7 +141,9 @@ function decideWhileStopping(
   return isPrimaryDown ? enterPhase(pair, { is: 'promoting', rule }) : { wait: 'primary stops' };
 }
 
-/** Promotes a clone that may lack commits, since that loss has been accepted. */
+/**
+ * A failover was forced (`input.forced`): promotes a clone that may lack commits, since that loss has been accepted.
+ */
 function decideWhileForced(
   pair: StandbyPair,
   { clone, ...standby }: NonNullable<StandbyPairInput['forced']>,
@@ -150,7 +154,10 @@ function decideWhileForced(
   return input.standby === 'up' ? enterPhase(pair, { is: 'promoting', rule }) : { wait: 'both lost' };
 }
 
-/** Any node may have become the primary since the managers' backup, and any standby may have left. */
+/**
+ * The managers were restored from a backup. Since that backup, any node may have become the primary, and any standby
+ * may have fallen out of sync. So the copy with the highest epoch becomes the primary, without a standby.
+ */
 function decideWhileInDoubt(pair: StandbyPair, { copies }: StandbyPairInput): StandbyStep {
   if (!copies) return { wait: 'nodes must answer' };
   const [latest] = copies.toSorted((a, b) => b.epoch - a.epoch);
@@ -163,7 +170,10 @@ function decideWhileInDoubt(pair: StandbyPair, { copies }: StandbyPairInput): St
 
 const hasRule = (report: PrimaryReport, { token }: SyncRule): boolean => report.rule?.token === token;
 
-/** A `blocked` standby runs too, although no primary could start on its node. */
+/**
+ * Whether the standby is wanted, runs, and streams with the rule's clone. A `blocked` standby counts: it runs, although
+ * its node could not start a primary.
+ */
 const canBeSynchronous = (
   { clone }: SyncRule,
   { desired, standby }: StandbyPairInput,

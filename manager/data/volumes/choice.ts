@@ -1,9 +1,9 @@
 /**
- * Computes the records of a volume name after a user has chosen, with `swarm volume use`, which node's copy is the
- * "true copy": the authoritative one, which tasks use. The other copies become stale (replaced). A record is the stored
- * `Volume`; a name has several if tasks keep separate data under it. Services are "bound" to a record if their tasks
- * follow its true copy. A "mark" is the id beside a copy's files, and a "clone" is the volume of a database's standby.
- * Pure.
+ * Implements `swarm volume use`. Several nodes may have a volume of the same name, and the user chooses which of these
+ * copies is the "true copy": the authoritative one, which tasks use. The other copies become stale (replaced). This
+ * file computes the changes to the name's records (`Volume` objects in the cluster store). A name has several records
+ * if tasks keep separate data under it. A service is "bound" to a record if its tasks must run on the node with the
+ * true copy. Pure.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -33,7 +33,10 @@ import { findFormerRecord, resolveVolume, formatNodeName, listTasksOnTrueCopy } 
 import { withPreemption } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 
-/** `nodeId` is "" for a new, empty volume. `mark` is set if the chosen copy has got a new mark. */
+/**
+ * `nodeId` is "" for a new, empty volume. `mark` is set if the chosen copy has got a new mark: the random id that a
+ * node keeps beside a copy's files.
+ */
 export interface CopyChoice {
   nodeId: string;
   mark?: string;
@@ -58,7 +61,10 @@ export const confirmsTrueCopy = ({ node_id, missing }: Volume, nodeId: string): 
 const getChoiceRequestKind = (volume: Volume, nodeId: string): DataRequest =>
   confirmsTrueCopy(volume, nodeId) ? 'choice of the true copy' : 'choice of another copy';
 
-/** Throws VOLUME_BUSY, VOLUME_UNBOUND and VOLUME_TAKEN. */
+/**
+ * Throws VOLUME_BUSY if another operation is in the way, VOLUME_UNBOUND if the volume has no single true copy, and
+ * VOLUME_TAKEN if another record that is in use has the node's copy.
+ */
 export function checkChoice(view: StoreView, stored: Volume, nodeId: string): void {
   const volume = withReplicatedServices(view, stored, nodeId);
   const { name, spread_services, has_driver } = volume;
@@ -108,8 +114,8 @@ const isAmongReplicas = (view: StoreView, volume: Volume, nodeId: string): boole
   nodeId !== '' && nodeId === volume.node_id && ![...view.volumes.byName(volume.name)].some(hasBoundServices);
 
 /**
- * Records the replicated services in `spread_services`, so that they return to this copy once they have one replica or
- * `x-shared`.
+ * Records the replicated services that mount the volume in `spread_services`. Such services run on any node while they
+ * have several replicas, and return to this copy once they have one replica or `x-shared`.
  */
 function withReplicatedServices(view: StoreView, volume: Volume, nodeId: string): Volume {
   if (!isAmongReplicas(view, volume, nodeId)) return volume;
@@ -121,7 +127,9 @@ function withReplicatedServices(view: StoreView, volume: Volume, nodeId: string)
 function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now: Millis): Volume {
   const { nodeId, mark = volume.mark } = choice;
   /**
-   * The user gives up what a task writes while it is being stopped, but not the writes of a task that nobody can stop.
+   * Marks a copy as stale from the time when its tasks will have stopped. So the user also gives up what these tasks
+   * write while they stop. Tasks on a lost node do not count, since nobody can stop them, and their later writes are
+   * not given up.
    */
   const abandonCopy = (node_id: string): CopyDisposition => {
     const tasks = listTasksOnTrueCopy(view, { ...volume, node_id }).filter((task) => !isOnLostNode(task, view));
@@ -133,11 +141,13 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
   const hasOldCopy =
     view.nodes.get(volume.node_id) !== undefined && !(chosenCopy && isReturnedTrueCopy(volume, chosenCopy));
   const time = formatRfc3339(now);
-  // Choosing another node cannot refer to a standby's volume, so it does not give that volume up either.
+  // A "clone" is the volume of a database's standby. The user cannot choose it by naming another node, so such a choice
+  // does not give it up either.
   const staysUndecided = (copy: VolumeCopy): boolean => isClone(copy) && !confirmsTrueCopy(volume, nodeId);
   const copies = volume.copies.map((copy) =>
     copy.state === 'stale' || staysUndecided(copy) ? copy : { ...copy, ...abandonCopy(copy.node_id) },
   );
+  /** The volume without a pending survey (the leader's search for copies on all nodes), since the user has decided. */
   const settled = withSurveyEnded({ ...volume, copies });
   if (confirmsTrueCopy(volume, nodeId)) return { ...settled, mark };
   // Without its primary, a standby may have the only copy of the latest commits, so its volume is then kept as split
@@ -156,8 +166,9 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
 }
 
 /**
- * The copy of a replica was backed up under its own record, `origin`. Until the next backup, a restore must use that
- * record's backup, and not a backup of the copy that the user has given up.
+ * Makes restores use the backups of the chosen copy. That copy belonged to a replica, and was backed up under its own
+ * record, `origin`. Until the next backup, a restore must use that record's backup, and not a backup of the copy that
+ * the user has given up.
  */
 function withOriginBackups(view: StoreView, origin: Volume | undefined, next: Volume, before: Volume): Volume {
   const former = findFormerRecord(view, before);

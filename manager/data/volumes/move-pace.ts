@@ -1,6 +1,7 @@
 /**
- * A volume is moved in passes: several while its tasks run, and a last one while they are stopped. This file decides
- * when enough passes have run, and estimates how long the last one will take. Pure.
+ * A volume is moved to another node in passes, each of which copies what has changed since the previous one: several
+ * while its tasks run, and a last one while they are stopped. This file decides when enough passes have run, and
+ * estimates how long the last one will take. Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -41,8 +42,8 @@ export class MovePacer {
   }
 
   /**
-   * `scanTime` is how long finding the changes took. The new node needs as long again to check its copy.
-   * `changes.others` counts the entries that are not regular files.
+   * Estimates how long the tasks will be stopped for the last pass. `scanTime` is how long finding the changes took.
+   * The new node needs as long again to check its copy. `changes.others` counts the entries that are not regular files.
    */
   estimatePause(changes: TransferChanges, scanTime: Millis): Millis {
     return HANDOVER_TIME + 2 * scanTime + this.#estimateTime(computeWeight(changes) + changes.others * ENTRY_BYTES);

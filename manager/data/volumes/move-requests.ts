@@ -30,8 +30,11 @@ import {
 import type { Store, StoreView } from '../../store/types.js';
 
 /**
- * Stores the request to move a volume, which the leader then carries out. If such a move is in progress, only `force`
- * changes it, which stops a member of a clustered store even while another member is unavailable.
+ * Stores the request to move a volume, which the leader then carries out. An empty `node` lets the managers choose the
+ * destination. `max_pause` limits how long the volume's tasks may be stopped.
+ *
+ * `force` lets the move stop a member of a replicated data store, such as etcd, even while another member is
+ * unavailable. If the requested move is already in progress, the request can only add `force` to it.
  */
 export async function moveVolume(
   { store, clock, random }: { store: Store; clock: Clock; random: Random },
@@ -72,7 +75,10 @@ export async function moveVolume(
   return result;
 }
 
-/** Returns what `moveVolume` would move, to where, and what would stay behind. */
+/**
+ * Returns what `moveVolume` would move, to where, and what would stay behind. For that last part, `listMoveWarnings`
+ * gets the volumes that move (`moving`) and all volumes of the cluster (`volumes`).
+ */
 export function previewMove(moment: StoreMoment, { ref, node, force }: MoveVolumeRequest): MovePreview {
   const { view } = moment;
   const volume = resolveVolume(view, ref);

@@ -40,7 +40,9 @@ class VolumeMove {
   /** Gets a task's image onto a node, from a registry or from another node. */
   readonly #pullOrCopy: PullOrCopy | undefined;
   readonly #transfers: VolumeTransfer[];
-  /** Keeps the move from stopping a member of a clustered store while another member is unavailable. */
+  /**
+   * Keeps the move from stopping a member of a clustered database, such as etcd, while another member is unavailable.
+   */
   readonly #quorumGate: QuorumGate;
   readonly #nodeId: string;
   readonly #nodeName: string;
@@ -67,7 +69,8 @@ class VolumeMove {
     await run.hold(limit, run.volumes, this.#quorumGate);
     await this.#copy(await this.#scan(true), true, `copying the rest to ${this.#nodeName}`);
     this.#replan();
-    // If the move ends between the adoption and its commit, the new node has a copy that no task may use.
+    // Record the new node's copy as stale first. If the move is interrupted after the adoption but before the final
+    // commit, no task may use that copy.
     await run.update((volume) => this.#withStaleCopy(volume));
     const adopted = new Map<string, AdoptionResult>();
     for (const transfer of this.#transfers) adopted.set(transfer.volume.id, await transfer.adopt(run.mark));
@@ -78,8 +81,8 @@ class VolumeMove {
           throw this.#createError('a task has started on it');
         const now = formatRfc3339(run.clock.now());
         /**
-         * The volumes of a database's standbys (`clones`) have nothing that the moved data lacks, and its archived WAL
-         * history (chain) continues.
+         * The copies of the database's standbys (`clones`) are redundant, since the moved data has everything that they
+         * have. The move does not interrupt the archived WAL history, so `withSameChain` keeps it.
          */
         const trueCopyChange = {
           nodeId: this.#nodeId,
@@ -176,14 +179,15 @@ class VolumeMove {
     return swarmError('MOVE_REFUSED', { name: this.#run.volume.name, why });
   }
 
+  /** Records a stale copy on the new node, unless a copy is recorded there already. */
   #withStaleCopy(volume: Volume): Volume {
     if (findCopyOnNode(volume, this.#nodeId)) return volume;
     const since = formatRfc3339(this.#run.clock.now());
     return withCopy(volume, { node_id: this.#nodeId, since, mark: this.#run.mark, ...markStale(since) });
   }
   /**
-   * Removes the provisional stale copy again. Data that the new node had under this name, and has renamed (set aside),
-   * is only stale if it was so before this move.
+   * Removes the record that `#withStaleCopy` has added. If the new node already had a volume of this name, the adoption
+   * has renamed that volume ("set aside"), and it counts as stale only if it was stale before this move.
    */
   #withoutStaleCopy(volume: Volume): Volume {
     return { ...volume, copies: volume.copies.filter(({ mark }) => mark !== this.#run.mark) };

@@ -1,9 +1,11 @@
 /**
- * Builds the query with which one node is asked about all its volumes (a "survey"), and applies its answer. A volume's
- * record names its "true copy" (the authoritative one) and its stale (replaced) copies. A "mark" is a random id beside
- * the files that identifies the true copy. A "split" copy may have data that the true copy lacks. A record's `survey`
- * is 'done' unless a survey of all nodes is pending, and services are "bound" to it if their tasks follow its true
- * copy. Pure.
+ * Asks one node which local volumes it has (a "survey"), and updates the managers' volume records from its answer.
+ * Pure.
+ *
+ * A volume can exist on several nodes. Its record names the "true copy", which tasks use, and lists the others: a copy
+ * is "stale" if it was replaced, and "split" if it may have data that the true copy lacks. A "mark" is a random id,
+ * stored beside the files, that identifies the true copy. A service is "bound" to a record if its tasks must run where
+ * the true copy is. A record's `survey` is 'done' unless a survey of all nodes is pending.
  */
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { isRelocating } from '../../../model/volume/activity.js';
@@ -27,8 +29,9 @@ import {
 import type { VolumeSurveyQuery } from './ask-node.js';
 
 /**
- * With `reads`, the node scans its stale copies for late writes, which may take seconds. It does not scan the volumes
- * in `unread`, and with `marked` it also reports all other volumes that have a mark.
+ * Builds the query. With `reads`, the node scans its stale copies for writes made after they were replaced, which may
+ * take seconds. In the query, `unread` lists the volumes not to scan, and `marked` also asks for all other volumes that
+ * have a mark.
  */
 export function buildSurveyQuery(
   volumes: readonly Volume[],
@@ -51,9 +54,9 @@ export const isIdleTrueCopyOn = (view: StoreView, volume: Volume, nodeId: string
   !listTasksOnTrueCopy(view, volume).some(({ status }) => status.state === 'running');
 
 /**
- * Returns the copies whose marks must be removed. A store that is restored from an earlier backup would take one of
- * them for the true copy, and must be able to see that it is not. A copy that a survey has discovered (cause `found`),
- * or has seen changed after it became stale (`written`), keeps its mark until a user has decided.
+ * Returns the copies whose marks must be removed. If the managers are restored from an earlier backup, their record may
+ * name such a copy as the true one, and only the missing mark shows that it is not. A copy that a survey has discovered
+ * (cause `found`), or has seen changed after it became stale (`written`), keeps its mark until a user has decided.
  */
 export function listCopiesToUnmark(volume: Volume): VolumeCopy[] {
   if (volume.survey !== 'done' || isRelocating(volume)) return [];
@@ -93,8 +96,8 @@ interface AnswerContext {
 }
 
 /**
- * Returns the changes for the records of a name, or undefined if they have changed since the query, so that the node
- * must be asked again.
+ * Returns the changes for the records with this volume name, or undefined if they have changed since the query, so that
+ * the node must be asked again.
  */
 export function buildAnswerWrites(
   view: StoreView,

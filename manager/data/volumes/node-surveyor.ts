@@ -1,7 +1,7 @@
 /**
- * The node surveyor: compares the volume records with what a node actually has, whenever that may have changed
- * unnoticed. So it asks each node that returns or joins, and a new leader asks all of them. The "true copy" is a
- * volume's authoritative copy, and a "mark" is the id beside its files that identifies it.
+ * The node surveyor: compares the stored volume records with the local volumes that a node actually has (a "survey"),
+ * whenever those may have changed unnoticed. It asks each node that returns or joins, and a new leader asks all of
+ * them. The "true copy" is a volume's authoritative copy, and a "mark" is the id beside its files that identifies it.
  *
  * - Owns: `missing` of a volume ('present' while its node has the true copy); the marks of copies that are not in use;
  *   `unsurveyed_nodes` of the cluster (the nodes that have not been asked since the managers were restored).
@@ -37,7 +37,10 @@ import {
 } from './node-survey.js';
 import { canBeSurveyed } from './survey.js';
 
-/** By then, the agents of a dead manager have reconnected to another one. */
+/**
+ * How long a new leader waits before its surveys. By then, the agents of a dead manager have reconnected to another
+ * one.
+ */
 const AFTER_ELECTION_MS: Millis = 5000;
 const RETRY_DELAY_MS: Millis = 5000;
 
@@ -76,7 +79,8 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
       log.debug({ loop: this.name, node: nodeId, reason: getErrorMessage(error) }, 'a node has not told its volumes');
       this.#retryLater(nodeId);
     }
-    // Check idle true copies more often: no container keeps anybody from removing them, and no task would notice.
+    // Check more often if the node has a true copy that no container uses: anybody could remove that volume, and no
+    // task would notice.
     const hasIdleTrueCopy = [...store.view.volumes.values()].some((volume) =>
       isIdleTrueCopyOn(store.view, volume, nodeId),
     );
@@ -87,7 +91,10 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     this.enqueueAfter(nodeId, RETRY_DELAY_MS);
   }
 
-  /** Returns false if a record has changed meanwhile, so that the answer says nothing about it. */
+  /**
+   * Asks the node, and updates the records. Returns false if a record has changed since the question, so that the
+   * answer is outdated.
+   */
   async #surveyAndApply(nodeId: string, scansStaleCopies: boolean): Promise<boolean> {
     const { store, clock, ask } = this.options;
     const queried = new Map([...store.view.volumes.values()].map((volume) => [volume.id, volume]));
@@ -153,7 +160,11 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     volume: (event) => event.action === 'update' && this.#handleVolumeChange(event.object, event.old),
   };
 
-  /** A task that terminates may have found its volume missing, or have written to a copy other than the true copy. */
+  /**
+   * A task that terminates may have found its volume missing, or have written to a copy other than the true copy. An
+   * empty `running_since` means that it never ran. Only volumes whose true copy some service needs (`hasBoundServices`)
+   * matter.
+   */
   #handleTaskChange(task: Task): void {
     const { view } = this.options.store;
     const { node_id: nodeId, status } = task;
@@ -180,8 +191,8 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     if (lacksMark(volume) && (!lacksMark(old) || old.node_id !== node_id)) this.enqueue(node_id);
     if (old.operation && !operation && history.at(-1)?.state !== 'succeeded')
       for (const id of [node_id, old.operation.node_id]) this.survey(id);
-    // The volume of a database's former standby (a clone) has become a copy. The standby may have stopped before it had
-    // any data.
+    // If the volume of a database's former standby (a clone) was just recorded as a copy, survey its node: the standby
+    // may have stopped before it had any data.
     for (const copy of volume.copies.filter(isClone))
       if (!old.copies.some(({ name }) => name === copy.name)) this.survey(copy.node_id);
     const before = listCopiesToUnmark(old).map((copy) => copy.mark);
@@ -190,8 +201,8 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
 }
 
 /**
- * A cluster without volumes needs no surveys. Writable folders of deployed projects count, since they are kept in
- * volumes.
+ * A cluster without volumes needs no surveys. Writable folders that were uploaded with a stack (`project_mounts`)
+ * count, since they are kept in volumes.
  */
 function isSurveyNeeded(view: StoreView): boolean {
   if (!tracksVolumes(view.cluster())) return false;
@@ -199,7 +210,10 @@ function isSurveyNeeded(view: StoreView): boolean {
   return [...view.tasks.values()].some(({ spec }) => spec.container_spec.project_mounts.some(mayBeReproducible));
 }
 
-/** Whether the node can be surveyed again, or was upgraded, so that it may now support marks. */
+/**
+ * Whether the node can be surveyed again, or was upgraded (its feature level has changed), so that it may now support
+ * marks.
+ */
 const hasReturned = (node: Node, old: Node | undefined): boolean =>
   canBeSurveyed(node) && (!old || !canBeSurveyed(old) || getNodeLevel(old) !== getNodeLevel(node));
 

@@ -1,10 +1,11 @@
 /**
- * The leader's loop that runs the operations on volumes: moves, backups and restores.
+ * The leader's loop that runs the operations on volumes: moves, backups and restores. An operation may set `hold` on a
+ * volume, which has the volume's tasks stopped for a limited time.
  *
- * - Owns: `hold` of a volume (a time-limited stop of its tasks), and its `operation` from the request to the end.
+ * - Owns: a volume's `hold`, and its `operation` from the request to the end.
  * - Watches: volumes.
- * - Writes: these fields, and what a procedure commits with them.
- * - Never: lets a hold outlast its limit; stops or starts a task, which the orchestrator does for a hold.
+ * - Writes: these fields, and what an operation's procedure commits with them.
+ * - Never: lets a hold outlast its limit; stops or starts a task itself, which is the orchestrator's job.
  */
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -23,13 +24,14 @@ import type { Watches } from '../../store/watches.js';
 import { VolumeOperationRun, type VolumeProcedure } from './run.js';
 
 /**
- * The procedure for each kind of operation. Keys that begin with "set" are for backup sets, which cover whole stacks.
+ * The procedure that carries out each kind of operation. Keys that begin with "set " are for operations that belong to
+ * the backup or restore of a whole stack.
  */
 export type VolumeProcedures = Partial<Record<`${'' | 'set '}${VolumeOperation['kind']}`, VolumeProcedure>>;
 
 export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: VolumeProcedures }> {
   readonly name = 'volume-operations';
-  /** The runs in progress, by volume id. */
+  /** The operations that this leader is running, by volume id. */
   readonly #runs = new Map<string, VolumeOperationRun>();
   /** The ids of the volumes whose operations wait until fewer are running. */
   readonly #queued = new Set<string>();
@@ -73,7 +75,10 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
     },
   };
 
-  /** Returns the writes that end an operation on all its volumes after it was preempted on one of them. */
+  /**
+   * A more urgent request can end (preempt) an operation on one of its volumes. Returns the writes that then end the
+   * operation on its other volumes too.
+   */
   #buildPreemptionWrites(id: string): StoreChange[] {
     const {
       store: { view },
@@ -92,8 +97,9 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
   }
 
   /**
-   * Scheduled backups and tests each have their own queue, so that no restore waits for them. An operation that has
-   * already begun never waits, since it may have stopped tasks.
+   * Whether the operation may start now. Scheduled backups and scheduled restore tests each have their own queue, so
+   * that no restore waits for them. An operation that an earlier leader has begun (`attempts > 0`) never waits, since
+   * it may have stopped tasks.
    */
   #hasCapacity(operation: VolumeOperation): boolean {
     const sameQueue = [...this.#runs.values()].filter((run) => getQueueName(run.operation) === getQueueName(operation));

@@ -16,8 +16,9 @@ export interface NodePollOptions {
 }
 
 /**
- * `among` restricts the call to these node ids. The oldest nodes are asked first, since only a limited number is asked,
- * and callers look for what Docker Compose has left, which usually ran on the swarm's first server.
+ * Returns the answers that arrive within `ms`. `among` restricts the call to these node ids. Nodes that cannot take
+ * calls (`canBeSurveyed`) are skipped, and only a limited number of nodes is asked. The oldest nodes are preferred:
+ * callers look for leftovers of Docker Compose, which usually ran on the swarm's first server.
  */
 export async function pollNodes<Name extends NodeCallName>(
   { store, callNode, clock }: NodePollOptions,

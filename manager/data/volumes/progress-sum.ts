@@ -1,4 +1,7 @@
-/** Adds up the progress of several volumes in one step. */
+/**
+ * Adds up the byte progress of several volumes that one step of an operation copies, such as the backup of a whole
+ * stack. A `total_bytes` of 0 means that the total is not known yet.
+ */
 import type { VolumeProgress } from '../../../proto/types.js';
 
 type ByteProgress = Pick<VolumeProgress, 'bytes' | 'total_bytes'>;

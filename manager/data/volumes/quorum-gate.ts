@@ -1,6 +1,7 @@
 /**
- * Keeps a move or a scheduled backup from stopping a member of a quorum group (a clustered store such as etcd) while
- * another member is unavailable.
+ * A volume move or a scheduled backup briefly stops the tasks that use the volume. If such a task is a member of a
+ * quorum group (a clustered database such as etcd), this gate delays the stop while another member is unavailable. A
+ * `VolumeOperationRun` is the running move or backup.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -13,7 +14,10 @@ import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreChange } from '../../store/types.js';
 import type { HoldGate, VolumeOperationRun } from './run.js';
 
-/** The gate polls, since no commit signals that a member has been running for long enough. */
+/**
+ * The gate polls, because a member counts as available only after it has run for some time, and no change in the
+ * cluster store signals that moment.
+ */
 const POLL_INTERVAL: Millis = 1_000;
 
 export class QuorumGate implements HoldGate {
@@ -58,8 +62,8 @@ export class QuorumGate implements HoldGate {
   }
 
   /**
-   * Decides whether the tasks that use the volumes may stop. `awaited` is the unavailable member that they must wait
-   * for, if any.
+   * Decides whether the tasks on the volumes' authoritative copies (their true copies) may stop. `awaited` is the
+   * unavailable member that they must wait for, if any.
    */
   #decide(): StopDecision {
     const { view, clock, volume, volumes } = this.#run;

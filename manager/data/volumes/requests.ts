@@ -52,10 +52,12 @@ interface VolumeApiOptions {
 const MAY_HAVE_MORE_DATA = 'may have data that the true copy lacks';
 
 /**
- * Serves the users' requests about volume records and their copies. A record names the "true copy" (the authoritative
- * one), and lists stale (replaced) and split (diverged) copies. A "mark" is the id beside a copy's files, and a
- * "survey" asks a node about its volumes. A record's `generation` rises whenever its data is replaced, and `missing` is
- * 'present' while its node really has the true copy.
+ * Serves the users' requests about local volumes, of which several nodes may each have a copy.
+ *
+ * A volume's record in the cluster store names its "true copy": the authoritative one. It also lists the other copies,
+ * which are stale (replaced), split (diverged) or `copied` (by a user). Its `generation` rises whenever the data is
+ * replaced, and its field `missing` has the value 'present' while the node really has the true copy. A "mark" is a
+ * random id in a file beside a copy's data, which identifies that copy. A "survey" asks a node about its volumes.
  */
 export class VolumeApi {
   readonly #options: VolumeApiOptions;
@@ -75,6 +77,7 @@ export class VolumeApi {
     return resolveVolume(this.#store.view, ref);
   }
 
+  /** Returns the sizes of a node's volumes, by volume name. */
   async measure(node: string, signal: AbortSignal): Promise<{ bytes: Record<string, number> }> {
     const { found } = await this.#options.callNode(
       resolveNode(this.#store.view, node).id,
@@ -109,6 +112,7 @@ export class VolumeApi {
     });
     return this.#getRecord(initial.id);
   }
+  /** Forces a failover of the volume's database to its standby. */
   async promoteStandby(ref: string): Promise<Volume> {
     let volume = this.get(ref);
     await this.#store.update((view) => {
@@ -162,8 +166,9 @@ export class VolumeApi {
   }
 
   /**
-   * Records that a user has copied files into the node's volume. A name without a record needs no entry: the data is
-   * discovered when a service mounts it.
+   * Records that a user has copied files into the node's volume. On the node of the true copy, that replaces the data,
+   * and so interrupts a running operation (`withPreemption`) and ends the PostgreSQL WAL history (`withChainEnded`). A
+   * volume name without a record needs no entry: the data is discovered when a service mounts it.
    */
   async noteCopy({ name, node }: VolumeOnNode, signal: AbortSignal): Promise<void> {
     const { id: nodeId } = resolveNode(this.#store.view, node);
@@ -218,7 +223,7 @@ export class VolumeApi {
   }
   /**
    * Returns why a stale copy is still needed, after inspecting both it and the true copy. The record may not know yet
-   * that somebody has written to the one, or removed the other.
+   * that somebody has written to the stale copy, or removed the true copy.
    */
   async #recheckCopyNeeded(owner: CopyOwner | undefined, signal: AbortSignal): Promise<string | undefined> {
     if (!owner?.copy) return undefined;
@@ -254,6 +259,7 @@ export class VolumeApi {
     return [buildVolumeUpdate(withoutTrueCopy(volume, formatRfc3339(this.#clock.now())))];
   }
 
+  /** Cancels the operation that runs on the volume, such as a move or a restore, for all volumes that it covers. */
   async cancel(ref: string): Promise<Volume> {
     let volume = this.get(ref);
     await this.#store.update((view) => {
@@ -298,8 +304,8 @@ function findCopyOwner(view: StoreView, name: string, nodeId: string): CopyOwner
 }
 
 /**
- * Returns why a copy must not be removed without `force`. Only a stale copy is known to have a successor, and only
- * while that successor can be reached.
+ * Returns why a copy must not be removed without `force`. Only a stale copy may be removed, and only while the true
+ * copy that has replaced it can be reached.
  */
 function explainCopyNeeded(view: StoreView, owner: CopyOwner | undefined): string | undefined {
   if (!owner)

@@ -1,7 +1,8 @@
 /**
- * One attempt at a volume operation (a move, backup, restore or restore test), and the store updates that its procedure
- * may make. A "hold" stops the volume's tasks for a limited time. The "true copy" is the volume's authoritative copy, a
- * "record" is a volume's object in the store, and its `generation` rises whenever its data is replaced.
+ * A "run" is one attempt at a volume operation: a move, backup, restore or restore test. The run gives the operation's
+ * procedure the means to report progress and to update the volume's "record", its object in the cluster store. A "hold"
+ * stops the volume's tasks for a limited time. The "true copy" is the copy of the volume that tasks use, and the
+ * record's `generation` rises whenever that data is replaced.
  */
 import { must } from '../../../lib/assert.js';
 import {
@@ -63,7 +64,7 @@ export interface VolumeProcedure {
 export interface HoldGate {
   /** Resolves when `admit` is likely to agree. */
   wait(): Promise<unknown>;
-  /** Returns the writes to commit together with the hold, or undefined if the hold must not begin now. */
+  /** Returns the writes to commit together with the hold, or undefined if the hold must not begin yet. */
   admit(): StoreChange[] | undefined;
 }
 
@@ -85,7 +86,10 @@ export class VolumeOperationRun {
   readonly operation: VolumeOperation;
   /** `volume`, and the records that share its operation. Each change applies to all of them. */
   readonly volumes: readonly Volume[];
-  /** The mark (an id stored beside the files) for the copy that this attempt fills. */
+  /**
+   * The id that is stored beside the files of the copy that this attempt fills, so that the copy can be recognized
+   * later.
+   */
   readonly mark: string;
   readonly view: StoreView;
   readonly clock: Clock;
@@ -93,7 +97,7 @@ export class VolumeOperationRun {
   readonly #store: Store;
   readonly #abort = new AbortController();
   #progress: VolumeProgress;
-  /** The progress of each volume (part) within the current step. */
+  /** In an operation on several volumes, each volume is a "part". This sums their progress within the current step. */
   #partProgress = new ProgressSum([]);
   #cancelReport: Cancel | undefined;
   #cancelDeadline: Cancel | undefined;
@@ -130,7 +134,8 @@ export class VolumeOperationRun {
       ...(isNewStep && { bytes: 0, total_bytes: 0, phase: 'working' }),
       ...progress,
     };
-    // Skip byte counts of automatic operations: nobody watches a scheduled backup, which may take hours.
+    // For an automatic operation, only new steps are stored, and not byte counts: nobody watches a scheduled backup,
+    // which may take hours.
     const shouldStore = isNewStep || !this.operation.automatic;
     if (!shouldStore || this.#cancelReport || this.signal.aborted) return;
     this.#cancelReport = this.clock.after(limits.volume_progress_ms, () => {

@@ -1,9 +1,10 @@
 /**
- * Applies what one node reports about its volumes (its answer to a "survey") to a volume's record. The record names the
- * "true copy" (the authoritative one), and lists stale (replaced) and split (diverged) copies. A "mark" is a random id
- * beside the files that identifies the true copy. In the record, `missing` says whether the true copy is 'present',
- * 'gone' or 'replaced' by other files, and `survey` is 'after_recovery' after the managers were restored from a backup.
- * A finding is `shared` if the volume has a driver, so that other nodes may reach its data. Pure.
+ * The leader asks nodes which volumes they have (a "survey"). This file applies one node's answer, which has a
+ * "finding" for each volume, to the managers' record of a volume. Pure.
+ *
+ * The record names the node with the "true copy" (the authoritative one), and lists stale (replaced) and split
+ * (diverged) copies. A "mark" is a random id beside the files that identifies the true copy. The record's `survey` is
+ * 'after_recovery' after the managers were restored from a backup.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -79,7 +80,10 @@ export function applySurveyAnswer(
   return withCopy(volume, { node_id: nodeId, mark: finding.mark ?? '', since: now, ...markSplit('found') });
 }
 
-/** Whether the files of the copy have changed since the time up to which its writes are accounted for. */
+/**
+ * Whether the files of the copy have changed unexpectedly: after `settled_at`, up to which its writes are accounted
+ * for, or else later than its tasks needed to stop.
+ */
 export function isWrittenLate(copy: VolumeCopy, { modified }: VolumeFinding): boolean {
   const until: Millis = copy.settled_at ? parseTime(copy.settled_at) : parseTime(copy.since) + limits.volume_stop_ms;
   return modified > until;
@@ -97,7 +101,8 @@ function updateCopy(
 ): VolumeCopy | undefined {
   // Accessing a volume that is gone creates an empty one, so that counts as gone too.
   if (!finding || (finding.empty && (finding.mark === '' || copy.state === 'split'))) return undefined;
-  // A store that was restored from a backup may not know that this copy has been the true copy since.
+  // The copy has another mark than the record knows. Managers that were restored from a backup may not know that it has
+  // been the true copy since that backup.
   const isMarkedAgain = Boolean(finding.mark) && finding.mark !== copy.mark;
   const isCheckedForWrites = survey === 'after_recovery' ? copy.cause !== 'found' : copy.state === 'stale';
   const updatedCopy = { ...copy, mark: finding.mark ?? copy.mark };
@@ -107,6 +112,11 @@ function updateCopy(
   return { ...updatedCopy, ...markSplit('written'), since: now, settled_at: now };
 }
 
+/**
+ * Applies the finding of the node that should have the true copy. The record's `missing` says whether that copy is
+ * 'present', 'gone' or 'replaced' by other files. A finding is `shared` if the volume has a driver, so that other nodes
+ * may reach its data.
+ */
 function applyTrueCopyFinding(
   view: StoreView,
   volume: Volume,
@@ -136,8 +146,9 @@ function applyTrueCopyFinding(
 }
 
 /**
- * Whether tasks must wait if the true copy is missing, rather than start on an empty volume. A user who removes an
- * unused volume wants to start afresh, unless the volume has backups.
+ * Whether tasks must wait if the true copy is missing, rather than start on an empty volume. They wait only if the
+ * volume has data, and ties services to its node ("bound" services). A user who removes an unused volume wants to start
+ * afresh, unless the volume has backups.
  */
 function mustWaitIfMissing(view: StoreView, volume: Volume): boolean {
   const { has_data, in_use, survey, missing, backup_status } = volume;

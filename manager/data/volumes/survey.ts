@@ -18,7 +18,8 @@ export const canBeSurveyed = ({ status, description }: Node): boolean =>
   status.state === 'ready' && description?.tunnels === true;
 
 /**
- * Returns the nodes to ask: those with a known copy, or all nodes if one may have data that the store does not know.
+ * Returns the nodes to ask: those with a known copy, or all nodes if one may have data that the cluster store does not
+ * know.
  */
 export function listNodesToSurvey(view: StoreView, volume: Volume): string[] {
   const mayBeAnywhere = volume.survey === 'after_recovery' || (volume.survey === 'due' && volume.services.length > 0);
@@ -32,14 +33,15 @@ export interface SurveyRound {
   answers: readonly VolumeSurveyAnswer[];
   /** An RFC 3339 time. */
   now: string;
-  /** Whether nodes have had enough time to reconnect to the manager after a recovery. */
+  /** Whether nodes have had enough time to reconnect to the manager after the managers were restored from a backup. */
   isLate: boolean;
 }
 
 /** Returns the record after a round of the survey. The survey is still open if the record has `awaited_nodes`. */
 export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyRound): Volume {
   const { answers, now } = round;
-  // The volume has never had data (`generation` is 0). Its record was only kept for the result of a restore or a test.
+  // The volume has never had data (`generation` is 0). Its record was only kept for the result of a restore or of a
+  // restore test.
   if (stored.generation === 0 && !stored.in_use && stored.survey === 'done') return { ...stored, history: [] };
   const volume = answers.reduce((each, answer) => applySurveyAnswer(view, each, answer, now), stored);
   const recoveredAt = view.cluster()?.recovered_at ?? '';
@@ -67,8 +69,9 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   }
   const hasAnswered = answers.some(({ nodeId }) => nodeId === volume.node_id) || !view.nodes.get(volume.node_id);
   if (stored.survey !== 'after_recovery' || !hasAnswered) return done;
-  // A copy loses its mark when it is replaced. Among the marked copies, the true one has the highest epoch, or else has
-  // changed last. The recorded true copy only competes if its node still has it.
+  // A copy loses its mark when another copy replaces it. So among the marked copies, the true copy is the one with the
+  // highest epoch, or else the one that has changed last. If the node of the recorded true copy no longer has it, its
+  // time counts as -1, which is older than any other.
   const trueCopyModified = (volume.missing === 'present' ? getFinding(volume.node_id)?.modified : undefined) ?? -1;
   const isNewerThanTrueCopy = ({ mark, modified }: CandidateCopy): boolean =>
     (mark !== '' || volume.mark === '') &&

@@ -1,11 +1,12 @@
 /**
- * The volume surveyor: asks the nodes what they have under a volume's name (a "survey") before tasks use it. So the
- * store learns about volumes that are older than their record, or that somebody has created or removed by hand.
+ * The volume surveyor: before tasks use a volume, asks the nodes whether they have a volume of that name (a "survey").
+ * So the cluster store learns about volumes that are older than their record, or that somebody has created or removed
+ * by hand. After the managers were restored from a backup (a "recovery"), volumes are surveyed again.
  *
  * - Owns: `survey`, `awaited_nodes` and `has_driver` of a volume.
  * - Watches: volumes; nodes that go down, come back or are removed.
- * - Writes: these fields; what the answers show about the volume's copies; the true (authoritative) copy of a record
- *   that has none, or after the managers were restored from a backup (a "recovery").
+ * - Writes: these fields; what the answers show about the volume's copies; which copy is authoritative, if the record
+ *   names none or after a recovery.
  * - Never: changes a node's volumes; lets a task wait for a node without saying so in the record.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
@@ -25,8 +26,8 @@ import type { SurveyNodeFunction } from './ask-node.js';
 import { canBeSurveyed, listNodesToSurvey, applySurveyRound } from './survey.js';
 
 /**
- * The loop has only two keys. One stands for all volumes whose survey is due, and one for all unused volumes, which are
- * rechecked periodically. So a node is asked once for a whole stack.
+ * The loop's work queue has only two keys. One stands for all volumes whose survey is due, and one for all unused
+ * volumes, which are rechecked periodically. So a node is asked once for a whole stack.
  */
 const DUE_KEY = 'due';
 const UNUSED_KEY = 'unused';
@@ -56,7 +57,8 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
     if (volumes.length === 0) return;
     if (volumes.some(({ survey }) => survey === 'after_recovery')) this.#recoveredAt ??= clock.monotonic();
     const getAnswers = await this.jobs.run((signal) => this.#queryNodes(volumes, signal));
-    // Each volume gets its own transaction, because a copy that one record claims is not a candidate for the next.
+    // Each volume gets its own transaction, so that it sees the previous results: a node's copy that one volume record
+    // has claimed must not be claimed by the next record too.
     for (const queried of volumes) {
       const answers = getAnswers(queried);
       await store.update((view) => {

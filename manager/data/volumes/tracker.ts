@@ -1,9 +1,10 @@
 /**
- * The volume tracker: the leader's loop that gives each local volume that a task mounts a record (a `Volume` in the
- * store), which says where its data is.
+ * The volume tracker is a loop of the leader. For each local volume that a task mounts, it maintains a record (a
+ * `Volume` in the cluster store) that says which node has the data.
  *
- * - Owns: which records exist, and their `services` (whose tasks follow the data), `spread_services` (which did, but
- *   now run several tasks), `bypassed` (all such tasks are on other nodes), `in_use`, `has_data` and `policy`.
+ * - Owns: which records exist, and their fields `in_use`, `has_data`, `policy`, `services` (those whose tasks must run
+ *   on the node with the data), `spread_services` (those that had to, but now run several tasks) and `bypassed` (all
+ *   tasks of the latter are on other nodes).
  * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the
  *   cluster's feature level (version).
  * - Writes: volumes.
@@ -49,6 +50,7 @@ export class VolumeTracker extends KeyedLoop {
         if (isOnNode(volume) || volume.copies.some(isOnNode)) this.enqueue(volume.name);
     },
   };
+  /** Enqueues the task's local volumes, except those whose name depends on the node or the task id. */
   #enqueueTaskVolumes(task: Task): void {
     for (const name of listStableVolumeNames(task)) this.enqueue(name);
   }

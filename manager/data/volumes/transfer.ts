@@ -1,6 +1,8 @@
 /**
- * Copies one volume to a staging volume on another node, in passes (model/volume/calls/transfer.ts). The data streams
- * through this manager.
+ * Moves the data of one volume to a temporary "staging" volume on another node, which replaces the real volume there at
+ * the end. The data streams through this manager. It is copied in passes: each pass copies what has changed since the
+ * previous one, and the tasks are stopped only for the final pass. The calls to the nodes are defined in
+ * model/volume/calls/transfer.ts.
  */
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
@@ -17,7 +19,10 @@ import type { VolumeOperationRun } from './run.js';
 
 const RESERVED_LABEL_PREFIX = 'com.docker.swarm.';
 
-/** A node may report anything, and these numbers go into the store and to the other node. */
+/**
+ * Replaces an implausible number by 0. A node's report is untrusted, and these numbers go into the store and to the
+ * other node.
+ */
 const sanitizeCount = (number: number): number => (Number.isSafeInteger(number) && number > 0 ? number : 0);
 
 export type AdoptionResult = Required<Pick<TrueCopyChange, 'setAside' | 'mark'>>;
@@ -28,10 +33,10 @@ export class VolumeTransfer {
   readonly #callNode: CallNode;
   readonly #names: TransferRef;
   readonly #destinationId: string;
-  /** The ids that root in a container has on the new node's host. */
+  /** The uid and gid that a container's root user has on the new node's host. */
   #root: ContainerRootIds = { uid: 0, gid: 0 };
   #labels: Record<string, string> = {};
-  /** Says which uploaded project files the volume was filled from, if any. It moves with the volume. */
+  /** Says which files, uploaded by a deploy, the volume was filled from, if any. This record moves with the volume. */
   #seed: NodeCallResult<'transfer-send'>['seed'];
 
   constructor(volume: Volume, run: VolumeOperationRun, callNode: CallNode) {
@@ -49,7 +54,7 @@ export class VolumeTransfer {
     return freeBytes;
   }
 
-  /** Returns how much the next pass must copy. `last` is true for the pass during which the tasks are stopped. */
+  /** Returns how much the next pass must copy. During the final pass, the tasks are stopped. */
   async scan(last: boolean): Promise<TransferChanges> {
     const request = { ...this.#names, last, mark: this.volume.mark };
     const { bytes, files, others } = await this.#call(this.volume.node_id, 'transfer-scan', request);
@@ -97,7 +102,8 @@ export class VolumeTransfer {
 
   /**
    * Puts the staging volume in place. Returns the name under which the new node has set aside its existing volume (or
-   * ""), and the mark (the id beside the files) that it has stored.
+   * ""), and the mark that it has stored (or ""). A mark is a random id beside the files that identifies the
+   * authoritative copy.
    */
   async adopt(mark: string): Promise<AdoptionResult> {
     const request = { ...this.#names, labels: this.#labels, mark, ...(this.#seed && { seed: this.#seed }) };

@@ -1,12 +1,9 @@
 /**
- * The leader's loop that checks for problems every few seconds, and maintains the incidents. An incident groups the
- * lasting problems of one cause; a notice is a stored message for the alert channels.
- *
- * Owns: incidents; the removal of expired silences.
- * Watches: the cluster's feature level (whether all managers support monitoring), and its alert delay (how long a
- * problem must last).
- * Writes: incidents, and a notice for each message.
- * Never: sends anything; writes while nothing changes.
+ * The leader's loop that checks the cluster for problems every few seconds, and maintains the incidents. An incident is
+ * an open alert: it groups the problems of one cause that have lasted longer than the cluster's alert delay. For each
+ * message to the alert channels, the loop stores a "notice", but it sends nothing itself. It also removes expired
+ * silences, and writes nothing while nothing changes. It only works once the cluster's feature level says that all
+ * managers support monitoring.
  *
  * It runs on a timer, not after each change: most rules depend on the time, and a storm of changes must not add to its
  * work.
@@ -61,8 +58,8 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
     const times = computeAlertTimes(store.view.cluster());
     const { settle, delay } = times;
     const timeUntilSettled = this.#leaderSince + settle - clock.monotonic();
-    // For the time `settle` after an election, nodes are still reconnecting. So a new leader only checks whether open
-    // incidents have ended.
+    // For the time `settle` after an election, nodes are still reconnecting. During that time a new leader opens no
+    // incidents, and only checks whether open ones have ended.
     if (timeUntilSettled > 0 && store.view.incidents.size === 0)
       return this.enqueueAfter(WORK_QUEUE_KEY, timeUntilSettled);
     seen.countFrom(this.#leaderSince + settle);
@@ -91,7 +88,7 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
    */
   *#findProblems(healthContext: HealthContext): PausableWork<TracedProblem[]> {
     const ruleResults = yield* runHealthRules(healthContext);
-    // A service has not recovered until its new tasks run.
+    // A service whose new tasks are still starting does not count as recovered yet.
     const starting = [...ruleResults.services.values()]
       .filter(({ slots }) => slots.some(({ state }) => state === 'starting'))
       .map(({ service: { id } }) => toSubjectKey({ kind: 'service', id }, 'tasks'));

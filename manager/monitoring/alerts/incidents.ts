@@ -1,7 +1,9 @@
 /**
- * Decides which incidents open, change and resolve, and which alert channels are notified. An incident groups the
- * lasting problems of one cause. A notice is a stored message for the channels: "firing", or the all-clear, "resolved".
- * An incident resolves when its problems have been absent for the time `times.calm`. A silence mutes alerts. Pure.
+ * Decides which incidents open, change and resolve, and which alert channels are notified. Pure.
+ *
+ * An incident groups the lasting problems that have one cause. When it opens, the channels get a "firing" message. When
+ * its problems have been absent for the time `times.calm`, it resolves, and they get a "resolved" message, the
+ * all-clear. These messages are stored as notices until they are sent.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -99,8 +101,8 @@ function planIncident({ incident: old, problems: allProblems }: ProblemGroup, co
   const changed = makeIncident({
     ...(old ?? { id: context.newId() }),
     ...(summary && describeIncident(summary, old, context)),
-    // Later problems add no cause. Otherwise a long-lasting incident would hide everything else that happens to their
-    // services.
+    // An incident keeps its original causes. If later problems added theirs, a long-lasting incident would absorb, and
+    // so hide, everything else that happens to its services.
     causes: old?.causes ?? union(problems.map(({ cause }) => cause)),
     problems: keys,
     channel_ids: union(notifiedIds, idsToNotify),

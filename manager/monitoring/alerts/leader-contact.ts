@@ -5,15 +5,18 @@
  * Owns: one record in a database of its own.
  * Never: writes to raft; stops the manager.
  *
- * The new leader's own time without a leader equals that of the whole cluster. A manager that was down while the others
- * had a leader cannot win an election before it has followed a leader again, because its raft log lacks at least the
- * entry that marked it unreachable.
+ * One manager's record is enough, because the new leader's own time without a leader equals that of the whole cluster.
+ * Suppose that a manager was down while the others had a leader. Its raft log then lacks at least the entry that marked
+ * it unreachable. So it cannot win an election before it has followed a leader again.
  */
 import { parseTime, formatRfc3339, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import type { HistoryDb, OpenHistoryDb } from '../../../lib/history/sealed-db.js';
 
-/** After a crash, an outage seems to begin up to this much too early. */
+/**
+ * How often the time of the last contact with a leader is saved. After a crash, an outage therefore seems to begin up
+ * to this much too early.
+ */
 export const CONTACT_SAVE_INTERVAL: Millis = 10_000;
 const LAST_CONTACT_KEY = 'last';
 
@@ -34,8 +37,8 @@ export class LeaderContactTracker {
   readonly #options: LeaderContactOptions;
   readonly #db: HistoryDb;
   /**
-   * When the last leader was lost, in monotonic time, since the clock may be set meanwhile. Undefined if that was
-   * before this process started.
+   * When the last leader was lost, in monotonic time, since the wall clock may be changed meanwhile. Undefined if that
+   * was before this process started.
    */
   #lostAt: Millis | undefined;
   #hasLeader = false;
@@ -82,7 +85,8 @@ export class LeaderContactTracker {
     this.#hasLeader = leader !== undefined;
     if (leader === undefined) {
       this.#cancelSave?.();
-      // If this manager stops leading before the period was recorded, the period continues.
+      // If this manager stops leading before its caller has reported and cleared the leaderless period, that period
+      // continues, and keeps its start.
       if (!hadLeader || this.#leaderlessPeriod) return;
       this.#lostAt = clock.monotonic();
       this.#saveContactTime();

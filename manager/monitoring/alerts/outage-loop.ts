@@ -27,11 +27,11 @@ import { CONTACT_SAVE_INTERVAL, type LeaderContactTracker, type LeaderlessPeriod
 
 const WORK_QUEUE_KEY = 'cluster';
 /**
- * Longer than an election, and than a restart of the only manager, even if that manager crashed just before it would
- * have saved its last contact with a leader.
+ * A shorter period without a leader is not an outage. This exceeds an election, and a restart of the only manager. It
+ * also allows for the time since that manager last saved its contact with a leader, which it does only periodically.
  */
 const OUTAGE_MIN: Millis = 20_000;
-/** Time for the other managers to store their all-clears. */
+/** The new leader waits this long before it notifies, so that the other managers can store their all-clears first. */
 const NOTIFY_DELAY: Millis = 20_000;
 
 export class OutageLoop extends KeyedLoop<
@@ -39,7 +39,8 @@ export class OutageLoop extends KeyedLoop<
 > {
   readonly name = 'outages';
   /**
-   * When each channel last got the all-clear of a `no_leader` alert. A notice is removed as soon as it is delivered.
+   * By channel id: when the channel last got the all-clear of a `no_leader` alert. This is kept in memory, since a
+   * notice is removed from the cluster store as soon as it is delivered.
    */
   readonly #allClearTimes = new Map<string, string>();
   #leaderSince: Millis = 0;
@@ -91,8 +92,9 @@ export class OutageLoop extends KeyedLoop<
 }
 
 /**
- * An outage that closely follows one that is not reported yet is merged with it. The outage of a planned reboot is not
- * reported.
+ * Returns the change that stores `period` as the last outage. Returns none if it is already stored, or if some
+ * manager's version is too old for that. An outage that closely follows one that is not reported yet is merged with it.
+ * The outage of a planned reboot is stored as already reported.
  */
 function planOutageRecord(view: StoreView, period: LeaderlessPeriod): StoreChange[] {
   const last = view.cluster()?.last_outage;
@@ -107,8 +109,9 @@ function planOutageRecord(view: StoreView, period: LeaderlessPeriod): StoreChang
 }
 
 /**
- * Returns the start of the outage. The last contact is only saved periodically, so the start is moved past any change
- * made just after it: the event history must not show a change during the outage.
+ * Returns the start of the outage. `from` is the last saved contact with a leader, and the real one may be up to
+ * CONTACT_SAVE_INTERVAL later. So the start is moved to the last change of an object within that interval: the event
+ * history must not show a change during the outage.
  */
 function findLastActivityTime({ nodes, services, tasks }: StoreView, { from }: LeaderlessPeriod): string {
   const nextSave = formatRfc3339(from + CONTACT_SAVE_INTERVAL);

@@ -6,6 +6,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import type { HealthProblem } from '../../../model/health/problem.js';
 
+/** `key` identifies what is wrong with which object. Several rules may report the same key. */
 type ProblemRef = Pick<HealthProblem, 'key' | 'rule'>;
 
 /**
@@ -39,8 +40,8 @@ export class ProblemTracker {
 
   /**
    * Records the problems of one check. `incidentKeys`: the keys of the problems in open incidents (stored groups of
-   * problems that were alerted). `unsettled`: the keys of problems that are not found now, but whose service has not
-   * recovered yet.
+   * problems that were alerted). `recoveringKeys`: the keys of problems that are not found now, but whose service has
+   * not recovered yet.
    */
   record(
     now: Millis,
@@ -62,8 +63,9 @@ export class ProblemTracker {
     ]);
   }
   /**
-   * Records services whose problems have an external cause. Each item of `changes` identifies a service's last change,
-   * which is then not blamed for RECOVERY_GRACE. Must be called after `record`.
+   * Records the services whose problems currently have an external cause. Each item of `changes` is a key for the last
+   * update of such a service. For the next RECOVERY_GRACE, that update is not blamed for problems. Must be called after
+   * `record`.
    */
   recordExplained(changes: readonly string[]): void {
     for (const change of changes) this.#explainedAt.set(change, this.#now);
@@ -76,6 +78,7 @@ export class ProblemTracker {
   getAbsentDuration(key: string): Millis {
     return this.#getDurationSince(this.#lastSeen.get(key));
   }
+  /** Whether the problem is no longer found, but its service has not recovered yet. */
   isUnsettled(key: string): boolean {
     return this.#unsettled.has(key);
   }
@@ -84,6 +87,7 @@ export class ProblemTracker {
    * disk became full.
    */
   readonly findSince = (problem: ProblemRef): Millis | undefined => this.#firstSeen.get(getProblemId(problem))?.since;
+  /** Whether `recordExplained` has recently received this update, so that it must not be blamed. */
   readonly wasExplained = (change: string): boolean => this.#explainedAt.has(change);
 
   #getDurationSince(time = this.#now): Millis {

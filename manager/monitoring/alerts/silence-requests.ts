@@ -52,7 +52,10 @@ export class SilenceApi {
     return this.#store.view.silences.get(silence.id) ?? silence;
   }
 
-  /** Looks `ref` up among the silences, since the silenced object may be gone by now. */
+  /**
+   * Ends a silence early. An empty `ref` means the whole cluster. `ref` is looked up among the silences, since the
+   * silenced object may be gone by now.
+   */
   async end(ref: string, author = ''): Promise<Silence> {
     const ended = resolveTarget('silence of', ref || getSilenceId(WHOLE_CLUSTER), this.list());
     await this.#store.update(

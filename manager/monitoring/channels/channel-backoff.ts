@@ -8,7 +8,10 @@ import type { AlertChannelSpec, DeliveryResult } from './types.js';
 /** The interval of periodic messages: pings to a dead man's switch, and repeats of firing alerts. */
 export const PERIODIC_INTERVAL_MS = 60_000;
 
-/** Computes the delay between attempts to send to one alert channel: its rate limit, and backoff after failures. */
+/**
+ * Computes the delay between attempts to send to one alert channel (a receiver of alerts, such as a webhook): its rate
+ * limit, and backoff after failures.
+ */
 export class ChannelBackoff {
   readonly #minInterval: Millis;
   readonly #backoff: Backoff;
@@ -19,6 +22,10 @@ export class ChannelBackoff {
     this.#backoff = new Backoff({ first: 4_000, most: periodic ? PERIODIC_INTERVAL_MS : 300_000, random });
   }
 
+  /**
+   * Returns the time until the next message may be sent. `outcome.after` is the delay that the receiver has asked for
+   * (Retry-After).
+   */
   nextDelay(outcome: DeliveryResult): Millis {
     if (outcome.result !== 'failed') {
       this.#backoff.reset();

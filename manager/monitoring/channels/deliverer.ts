@@ -1,6 +1,6 @@
 /**
- * Sends the stored notices (alert messages) to their channels. Also sends the periodic messages that some kinds need:
- * pings for a dead man's switch, and repeats of firing alerts.
+ * Sends the stored notices (alert messages) to their channels (destinations such as a webhook). Also sends the periodic
+ * messages that some kinds of channel need: pings for a dead man's switch, and repeats of firing alerts.
  *
  * Owns: the status of channels, and notices once they are stored.
  * Watches: notices, channels, the end of incidents.

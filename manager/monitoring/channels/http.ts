@@ -61,7 +61,10 @@ function parseRetryAfterHeader({ headers }: IncomingMessage, now: Millis): Milli
   return Number.isNaN(delay) ? undefined : delay;
 }
 
-/** Discord and Telegram name the seconds in JSON, at different depths. */
+/**
+ * Returns the delay that Discord or Telegram asks for. Both put `retry_after` (in seconds) into the JSON body, but at
+ * different depths, so it is searched with a pattern.
+ */
 async function readRetryAfterFromBody(response: IncomingMessage): Promise<Millis | undefined> {
   const [, seconds] = /"retry_after"\s*:\s*(\d+(?:\.\d+)?)/.exec(await readBodyStart(response)) ?? [];
   return seconds === undefined ? undefined : Number(seconds) * 1000;

@@ -14,7 +14,10 @@ export const toChannelMessage = (view: StoreView, notice: Notice): ChannelMessag
   swarm: getClusterId(view),
 });
 
-/** Also serves as the ping to a dead man's switch, which ignores the content. */
+/**
+ * Builds the message that tests a channel. It is also sent as the periodic ping to a dead man's switch (an external
+ * monitor that alerts when the pings stop), which ignores the content.
+ */
 export const buildTestMessage = (view: StoreView, id: string, now: Millis): ChannelMessage => ({
   id,
   kind: 'test',

@@ -1,8 +1,8 @@
 /**
- * Alerts the channels that the cluster has no leader, which the leader's loops cannot do. Runs on every manager, with
- * the channels in its local store. Managers take turns, and ask each other which channels they have notified. Managers
- * that cannot reach each other both send: a duplicate is better than a lost alert. A notice is an alert message, and
- * the all-clear is the notice that the outage is over.
+ * Sends an alert when the cluster has no leader. The leader sends all other alerts, so this class runs on every
+ * manager, and uses the alert channels (destinations, such as a webhook) in its local store. Managers take turns, and
+ * ask each other which channels they have notified. Managers that cannot reach each other both send: a duplicate is
+ * better than a lost alert. A notice is an alert message, and the all-clear is the notice that the outage is over.
  */
 import { once } from 'node:events';
 import { formatRfc3339, sleep, type Cancel, type Millis } from '../../../lib/clock.js';
@@ -25,17 +25,21 @@ import type { ChannelSender } from './types.js';
 
 const ALERT_DELAY_MS = 60_000;
 /**
- * The delay between managers. It is as long as one attempt may take, so that the previous manager has finished its
- * first.
+ * The delay between the turns of two managers. It is as long as one attempt to send may take, so that the previous
+ * manager has finished its first attempt.
  */
 const STAGGER_MS = 15_000;
 const STORE_RETRY_MS = 5_000;
 
 export interface NoLeaderOptions extends LoopOptions {
   send: ChannelSender;
+  /** The raft group of the managers. */
   group: {
     status(): { id: string; membership: { members: readonly string[] } };
-    /** Calls `listener` at once too. */
+    /**
+     * Calls `listener` with the current leader at once, and again at each change. Undefined means that there is no
+     * leader.
+     */
     onLeader(listener: (leader: string | undefined) => void): Cancel;
   };
   /** Asks another manager for its view of the outage. Returns undefined if it does not answer. */
@@ -105,7 +109,10 @@ export class NoLeaderAlerter {
     await this.#storeAllClear(notice, outage);
   }
 
-  /** Returns when the channel needs nothing more from this manager, or the outage is over. */
+  /**
+   * Sends the alert to one channel, and retries failures. Kinds of channel that need an alert repeated get it
+   * periodically. Returns when the channel needs nothing more from this manager, or the outage is over.
+   */
   async #notifyChannel(
     { id, spec }: AlertChannel,
     notice: Notice,

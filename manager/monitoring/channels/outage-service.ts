@@ -1,6 +1,7 @@
 /**
- * Server and client of `GetOutage`, with which managers without a leader ask each other which alert channels they have
- * notified.
+ * Server and client of the call `GetOutage`. While the cluster has no leader, the managers themselves send the alert
+ * about that outage. With this call, they ask each other which alert channels (destinations for alerts) they have
+ * already notified.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import type { OutagesHandlers } from '../../../proto/gen/swarm/v1/Outages.js';
@@ -18,6 +19,10 @@ export const createOutageHandlers = (alerter: NoLeaderAlerter): OutagesHandlers 
   GetOutage: unaryHandler(() => Promise.resolve(alerter.state)),
 });
 
+/**
+ * Returns a function that asks one manager. Its result is undefined if that manager's address is unknown, or if the
+ * call fails.
+ */
 export const createOutageQuery =
   (view: StoreView, dialer: ManagerDialer): NoLeaderOptions['queryManager'] =>
   async (nodeId) => {

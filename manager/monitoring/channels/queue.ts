@@ -1,9 +1,10 @@
 /**
- * The queue of notices (stored alert messages) for each channel, and the store changes after an attempt to send one. A
- * notice lists the channels that have yet to get it. It reports an incident as `firing`, or as `resolved` (the
- * all-clear). Some kinds of channels get `periodic` messages: a `ping` in place of all notices, or a `repeat` of the
- * alerts in their `status.firing`. A channel is `stopped` once its receiver has answered that the URL is `gone` for
- * good. Pure.
+ * The queue of notices (stored alert messages) for each alert channel, and the changes to the cluster store after an
+ * attempt to send one. A notice lists the channels that have yet to get it. It reports an incident as `firing`, or as
+ * `resolved` (the all-clear). A channel is `stopped` once its receiver has answered that the URL is `gone` for good.
+ *
+ * Some kinds of channels get `periodic` messages. A `ping` channel gets only a heartbeat, and no notices. A `repeat`
+ * channel gets its open alerts again and again, and keeps them in `status.firing`. Pure.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -29,16 +30,20 @@ export function findNextNotice(view: StoreView, channel: AlertChannel): Notice |
   const { firing } = channel.status;
   const [notice] = listQueuedNotices(view, channel.id);
   if (!notice) {
-    // Resolves a firing alert whose incident is gone, and whose all-clear was silenced or dropped.
+    // The channel may still repeat an alert whose incident is gone, because the all-clear was silenced or dropped. Send
+    // an all-clear for it.
     const stale = firing.find(({ incident_id }) => !view.incidents.get(incident_id)) as Notice | undefined;
     return stale && { ...stale, kind: 'resolved' };
   }
-  // A receiver of repeats identifies an alert by these fields, so they stay as they were first sent.
+  // The receiver of a `repeat` channel identifies an alert by these fields, so they stay as they were first sent.
   const { rule, severity, labels } = firing.find(({ incident_id }) => incident_id === notice.incident_id) ?? notice;
   return { ...notice, rule, severity, labels };
 }
 
-/** Returns no change if nothing is new, so that a channel that stays down causes no writes. */
+/**
+ * Returns the writes after an attempt to send. `lost` counts the notices that the channel will never get. Returns no
+ * change if nothing is new, so that a channel that stays down causes no writes.
+ */
 export function planAttemptResult(
   view: StoreView,
   channelId: string,

@@ -28,7 +28,10 @@ interface Options {
   clock: Clock;
 }
 
-/** Handles the API requests for alert channels. A URL is stored only after a test message has reached it. */
+/**
+ * Handles the API requests for alert channels: the receivers of alerts, such as webhooks. A channel is stored only
+ * after a test message has reached its URL.
+ */
 export class AlertChannelApi {
   readonly #options: Options;
 
@@ -36,6 +39,7 @@ export class AlertChannelApi {
     this.#options = options;
   }
 
+  /** Returns the channels without their secrets, and in `waiting` the number of queued notifications by channel id. */
   list(): { channels: AlertChannel[]; waiting: Record<string, number> } {
     const { view } = this.#options.store;
     const channels = [...view.alertChannels.values()].map(redactAlertChannel);
@@ -60,7 +64,7 @@ export class AlertChannelApi {
       spec,
       status: { delivered_at: formatRfc3339(clock.now()) },
     });
-    // These checks come before the test message, since people see that message.
+    // Check before sending the test message, so that nobody gets a message for a channel that is then refused.
     checkFeaturesAvailable(knownFeatures, store.view, 'Change', { alert_channel: object });
     checkCanAdd(store.view, spec);
     const outcome = await this.#sendTest(spec, signal);

@@ -1,6 +1,6 @@
 /**
- * One attempt to send a message to an alert channel, with the rules that hold for every kind of channel: a timeout, and
- * no link-local addresses.
+ * One attempt to send a message to an alert channel (a destination such as a webhook), with the rules that hold for
+ * every kind of channel: a timeout, and no link-local addresses.
  */
 import { once } from 'node:events';
 import type { Clock } from '../../../lib/clock.js';
@@ -36,7 +36,7 @@ export const createChannelSender =
   async (channel, message, stop) => {
     const abort = new AbortController();
     const abortAttempt = (): void => abort.abort();
-    const timeout = once(abort.signal, 'abort').then(() => TIMED_OUT); // the lookup of a name cannot be aborted
+    const timeout = once(abort.signal, 'abort').then(() => TIMED_OUT); // a DNS lookup cannot be aborted
     const cancel = clock.after(limits.channel_attempt_ms, abortAttempt);
     stop.addEventListener('abort', abortAttempt);
     if (stop.aborted) abortAttempt();

@@ -5,8 +5,8 @@ import type { AlertChannel, Notice } from '../../../proto/types.js';
 export type AlertChannelSpec = AlertChannel['spec'];
 
 /**
- * What is sent to an alert channel: a notice (a stored alert message), a test, or a ping to a dead man's switch. The
- * text is complete without the title, which not every kind has.
+ * What is sent to an alert channel (a receiver such as Slack or e-mail): a notice (a stored alert message), a test, or
+ * a ping to a dead man's switch. `text` is complete without `title`, since some kinds of channel show no title.
  */
 export interface ChannelMessage extends Pick<
   Notice,
@@ -49,7 +49,7 @@ export interface DeliveryAttempt {
 export interface ChannelDriver {
   /** Such as "https:". */
   protocols: readonly string[];
-  /** Whether the URL shows that it is of this kind. */
+  /** Whether the URL is recognizably one of this kind of channel. */
   recognizes(url: URL): boolean;
   /** Returns what is wrong with the URL, without quoting it. */
   findUrlProblem?(url: URL): string | undefined;

@@ -1,3 +1,7 @@
+/**
+ * Parses the URL of an alert channel: a destination to which the cluster sends its alerts, such as a webhook, a chat or
+ * an e-mail server.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { fieldError } from '../../rules/validate/errors.js';
@@ -47,7 +51,7 @@ function parseUrl(text: string): URL {
 }
 
 function parseKind(text: string): Kind | undefined {
-  const word = text.trim().toLowerCase().replaceAll('-', ''); // "e-mail", "dead-man"
+  const word = text.trim().toLowerCase().replaceAll('-', ''); // accepts spellings such as "e-mail"
   if (word === '') return undefined;
   const kind = KIND_NAMES.find((each) => each === word);
   if (!kind) throw fieldError('kind of an alert channel', text, `one of ${KIND_NAMES.join(', ')}`);

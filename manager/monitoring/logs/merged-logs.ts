@@ -87,7 +87,10 @@ class MergedLogStream {
   readonly #requestedTaskIds = new Set<string>();
   /** Unreachable nodes that the reader has had a notice about. */
   readonly #unreachableNodeIds = new Set<string>();
-  /** Notices about tasks whose lines cannot be read. Successive tasks in a slot have the same name. */
+  /**
+   * The notices already sent about tasks whose lines cannot be read. They are compared by text, because successive
+   * tasks in a slot have the same name, and would repeat the notice.
+   */
   readonly #sentNotices = new Set<string>();
   #openStreams = 0;
   #end: (error?: Error) => void = () => undefined;

@@ -1,4 +1,4 @@
-/** Validates the log lines that an agent of an earlier version sends with `PublishLogs`. Pure. */
+/** Validates the log lines that an agent of an earlier swarm-ts version sends with the RPC `PublishLogs`. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import {

@@ -1,7 +1,7 @@
 /**
  * Reads log lines from agents of earlier versions, which cannot open a connection (tunnel) for a manager to read their
- * engine's logs. The leader requests the lines over the agent's session, and the agent calls `PublishLogs`. For nodes
- * whose description has `tunnels`, task-lines.ts reads the lines.
+ * engine's logs. The leader requests the lines over the agent's session, and the agent calls `PublishLogs`. Newer
+ * agents are handled by task-lines.ts.
  */
 import type { EngineLogLine } from '../../../engine/streams/logs.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -47,6 +47,7 @@ export class PublishedLineReader implements TaskLogReader {
     this.#options = options;
   }
 
+  /** Yields batches of the task's log lines. The first batch is empty, and signals that the agent has answered. */
   async *read(task: Task, options: LogOptions, signal: AbortSignal): AsyncGenerator<EngineLogLine[]> {
     const { agents, random, store } = this.#options;
     const { id: taskId, node_id: nodeId } = task;
@@ -101,8 +102,8 @@ export class PublishedLineReader implements TaskLogReader {
   }
 
   /**
-   * Accepts an agent's stream, and reads it no faster than its reader does. Throws the stream's errors, and CANCELLED
-   * if no reader waits for it.
+   * Accepts an agent's stream, and hands it to the waiting call of `read`, which sets the pace. Throws the stream's
+   * errors, and CANCELLED if no such call waits.
    */
   async publish(nodeId: string, stream: AsyncIterable<LogPublication>): Promise<void> {
     const publications = stream[Symbol.asyncIterator]();

@@ -1,6 +1,6 @@
 /**
- * Purges the logs of services: stores a purge record, which reaches every node sooner or later, and waits for the nodes
- * that are reachable now.
+ * Deletes the logs that nodes have kept of services. It adds a purge record to the cluster object, which reaches every
+ * node sooner or later. It also calls the nodes that are reachable now, and waits until they confirm the purge.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';

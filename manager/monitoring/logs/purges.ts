@@ -17,7 +17,10 @@ import type { Cluster } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { ValidatedLogSearch } from './search/request.js';
 
-/** The last lines of a failed task are read a moment before their timeline entry gets its time. */
+/**
+ * The last lines of a failed task are read shortly before their timeline entry gets its timestamp. So an entry up to
+ * this long after a purge may contain purged lines.
+ */
 const LAST_LINES_DELAY: Millis = 1_000;
 
 /** After this time, neither a node nor the timeline has a line that a purge record covers. */
@@ -31,7 +34,7 @@ const getPurgeRecordLifetime = ({ spec }: Cluster): Millis =>
 export function addPurgeRecords(cluster: Cluster, names: readonly string[], now: Millis): LogPurge[] {
   const added = [...new Set(names)].map((service_name) => {
     const [before, until] = [findPurgeCutoff(cluster.log_purges, service_name), toLogStamp(now)];
-    return { service_name, until: until > before ? until : before }; // the clocks of managers differ
+    return { service_name, until: until > before ? until : before }; // never move back: managers' clocks differ
   });
   const all = [...cluster.log_purges.filter(({ service_name }) => !names.includes(service_name)), ...added];
   const dropped = all.splice(0, Math.max(0, all.length - limits.log_purges_max));

@@ -1,4 +1,7 @@
-/** Limits on the clients (readers) of live logs and searches, and backpressure for each of them. */
+/**
+ * Limits how many clients may read task logs through this manager at the same time, by live streams or searches, and
+ * applies backpressure to each. A `LogReader` is one such client's request.
+ */
 import { setMaxListeners } from 'node:events';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -6,8 +9,9 @@ import { getConnectionLimit } from '../../../lib/open-files.js';
 import type { StreamSink } from '../../../model/cluster-api.js';
 
 /**
- * Each class has its own quota, so that read-only clients cannot use up what administrators need. The class `readers`
- * is that of read-only clients: users of the read-only socket, workers, and users with a role below `admin`.
+ * Each class of clients has its own quota, so that less privileged clients cannot use up what administrators need.
+ * `readers` here means the less privileged ones: users of the read-only socket, workers, and users with a role below
+ * `admin`.
  */
 export type LogClientClass = 'administrators' | 'readers';
 
@@ -16,7 +20,10 @@ export interface LogReader<Message> {
   send: (message: Message) => Promise<void>;
   /** Aborted when the reader has left, or its request has ended. */
   signal: AbortSignal;
-  /** Limits the connections to nodes that are open at the same time. */
+  /**
+   * Limits the connections to nodes that are open at the same time. Undefined for administrators, who have no such
+   * limit.
+   */
   connections: Quota | undefined;
 }
 

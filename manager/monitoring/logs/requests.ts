@@ -51,8 +51,8 @@ export function getLogClientClass(view: StoreView, caller: Caller): LogClientCla
 }
 
 /**
- * Whether there are agents of earlier versions, which cannot open connections (`tunnels`) to any manager. They send
- * their lines to the leader only.
+ * Whether any agent has an earlier version that cannot open a log connection to a manager of its choice (`tunnels` is
+ * unset). Such agents send their lines only to the leader.
  */
 export const hasOlderAgents = (view: StoreView): boolean =>
   [...view.nodes.values()].some(({ status, description }) => status.state !== 'down' && description?.tunnels !== true);

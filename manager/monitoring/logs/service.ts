@@ -6,7 +6,10 @@ import { toCallStatus } from '../../../proto/rpc/handlers.js';
 import { getCaller } from '../../../proto/rpc/authorize.js';
 import type { PublishedLineReader } from './published-lines.js';
 
-/** Binds `PublishedLineReader` to the call with which an agent of an earlier version publishes lines. */
+/**
+ * Creates the gRPC handler of PublishLogs, the call with which agents of earlier versions stream their tasks' log lines
+ * to a manager. It passes the stream on to `lines`.
+ */
 export function createPublishLogsHandler(lines: PublishedLineReader): DispatcherHandlers['PublishLogs'] {
   return (call, callback) => {
     const caller = getCaller(call);

@@ -99,7 +99,10 @@ export async function* readExistingLines(
   }
 }
 
-/** A container whose health check has not passed yet runs, but its task is still `starting`. */
+/**
+ * Whether the task may have written log lines. That includes a task that is still `starting`, since its container
+ * already runs while it waits for its health check to pass.
+ */
 export const mayHaveLines = ({ status: { state, container_status: container } }: Task): boolean =>
   isAtLeast(state, 'running') || (state === 'starting' && container !== null);
 

@@ -1,11 +1,11 @@
 /**
- * This manager's copy of the timeline (the cluster's event history). Each entry belongs to one of two retention classes
- * ("budgets"), `changes` or `activity`. Each class has its own limits of age and size, and its own partition of the
- * database. New entries are buffered, and then written in compressed pages. A span is a range of raft commits, and a
- * run is all entries of one span.
+ * Stores this manager's copy of the timeline (the cluster's event history) in a local database. New entries are
+ * buffered, and then written in compressed pages. `append` never touches the disk, and a failing disk never fails the
+ * manager.
  *
- * Owns: the database, when it is written, and its bounds.
- * Never: touches the disk in `append`; fails because the disk does.
+ * Each entry belongs to one of two retention classes (`RetentionBudget`), `changes` or `activity`. Each class has its
+ * own limits of age and size, and its own partition of the database. Entries arrive in batches: a `TimelineRun` has all
+ * entries of one `span`, which is a range of consecutive raft commits.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import type { OpenHistoryDb } from '../../../lib/history/sealed-db.js';
@@ -29,8 +29,8 @@ export interface TimelineArchiveOptions {
 }
 
 /**
- * What one budget contains at a moment. `known` has the spans of commits that it covers. An entry may be both in a page
- * and in `unwritten`.
+ * What one retention class contains at a point in time. `known` has the ranges of commits that it covers. An entry may
+ * be both in a page and in `unwritten`.
  */
 export interface BudgetSnapshot {
   budget: RetentionBudget;
@@ -45,7 +45,7 @@ export interface BudgetSnapshot {
   read: (head: PageHeader, mentions: readonly string[]) => Promise<TimelineEntry[]>;
 }
 
-/** The more valuable budget comes first. */
+/** The more valuable class comes first. */
 const BUDGETS = ['changes', 'activity'] as const;
 const BOUNDS = {
   changes: { age: limits.timeline_changes_ms, bytes: limits.timeline_changes_bytes },
@@ -53,7 +53,7 @@ const BOUNDS = {
 };
 /** Entries that a crash loses within this delay come back from the raft log, or from other managers. */
 const WRITE_DELAY: Millis = 2_000;
-/** Unwritten entries are written, or dropped, in runs of about this many. */
+/** Unwritten entries are written, or dropped, in batches of about this many. */
 const RUN_ENTRIES = 1_000;
 /** Without commits, pages still expire, and other programs may fill the disk. */
 const MAINTENANCE_INTERVAL: Millis = 30_000;
@@ -62,8 +62,9 @@ export class TimelineArchive {
   readonly #options: TimelineArchiveOptions;
   readonly #store: HistoryStore<Record<RetentionBudget, TimelinePartition>>;
   readonly #mutex = new Mutex();
-  /** The buffered entries of both budgets, oldest first. A run that is being written does not change. */
+  /** The buffered entries of both retention classes, oldest first. A batch that is being written does not change. */
   #unwritten: TimelineRun[] = [];
+  /** The last batch of `#unwritten`, as long as `append` may still add to it. */
   #openRun: TimelineRun | undefined;
   #cancel: Cancel = () => undefined;
   #isWriteScheduled = false;
@@ -122,8 +123,8 @@ export class TimelineArchive {
   }
 
   /**
-   * Serves another manager's fetch: returns the first part of `span` that this manager has in the budget `name`. Throws
-   * HISTORY_UNAVAILABLE.
+   * Serves another manager's fetch: returns the first part of `span` that this manager has in the retention class
+   * `name`. Throws HISTORY_UNAVAILABLE.
    */
   async readFirstRun(name: string, span: CommitSpan): Promise<TimelineRun | undefined> {
     await this.write();
@@ -131,7 +132,7 @@ export class TimelineArchive {
     return budget && this.#store.use((stored) => stored[budget].readFirstRun(span));
   }
 
-  /** Stores a run of another manager. Throws HISTORY_UNAVAILABLE. */
+  /** Stores a batch that was fetched from another manager. Throws HISTORY_UNAVAILABLE. */
   async add(budget: RetentionBudget, run: TimelineRun): Promise<void> {
     await this.#addPages(budget, run);
     await this.#expire(budget);
@@ -147,14 +148,14 @@ export class TimelineArchive {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#cancel();
-    // A manager that could not start leaves its files alone.
+    // With nothing buffered, only wait for a running write. So a manager that could not start leaves its files alone.
     await (this.#unwritten.length > 0 ? this.write() : this.#mutex.run(() => Promise.resolve()));
     await this.#store.db.close();
   }
 
   /**
-   * Negative `room` is the number of bytes that must be freed on the disk. The less valuable budget gives them up
-   * first.
+   * Negative `room` is the number of bytes that must be freed on the disk. The less valuable retention class gives them
+   * up first.
    */
   async #write(): Promise<void> {
     for (const budget of BUDGETS.toReversed()) {

@@ -103,8 +103,9 @@ function toVisitNote(view: StoreView, { action, container_id: id, attributes, ti
   const { user: author = '', task: name = '', node = '', command } = attributes;
   const task = view.tasks.get(findContainer(view, id)?.taskId ?? '');
   return {
-    // The CLI attaches to the one-off task of `swarm run` before the task starts, and such a task has entries of its
-    // own. So that visit gets the type `touched`, which the timeline does not show.
+    // The CLI attaches to the one-off task of `swarm run` (`task.run`) before the task starts. That visit need not be
+    // shown, since such a task has timeline entries of its own. So it gets the type `touched`, which the timeline
+    // hides.
     type: task?.run && task.desired_state === 'ready' ? 'touched' : 'task.visited',
     ...(task ? getTaskSubjectFields(view, task) : { subject: { kind: 'task', name }, node }),
     time,
@@ -114,7 +115,7 @@ function toVisitNote(view: StoreView, { action, container_id: id, attributes, ti
   };
 }
 
-/** Returns one entry, since an image archive may have any number of names. */
+/** Returns a single entry for all images of the load, since an image archive may have any number of names. */
 function toImageLoadNote(view: StoreView, { images, nodeId, author }: ImageLoad): TimelineNote {
   const [name = '', ...others] = images;
   const node = view.nodes.get(nodeId);

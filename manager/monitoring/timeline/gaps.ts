@@ -1,8 +1,8 @@
 /**
- * Fills the gaps in this manager's copy of the timeline (the cluster's event history) from other managers: after a raft
- * snapshot, a crash, or the loss of its database. A span is a range of commits, a run is the entries of a span, and a
- * budget is one of the two retention classes, which are stored separately. A gap that no manager can fill is retried
- * later, since a manager that has the entries may return.
+ * Fills the gaps in this manager's copy of the timeline (the cluster's event history) from other managers. Gaps arise
+ * from a raft snapshot, a crash, or the loss of the timeline's database. A gap is a range of raft commits (a "span")
+ * whose entries are missing. Entries belong to one of two retention classes ("budgets"), which are stored and filled
+ * separately. A gap that no manager can fill is retried later, since a manager that has the entries may return.
  *
  * Never: calls a manager while there is no gap; fetches beyond the commits that this manager has applied.
  */
@@ -17,7 +17,9 @@ import { findMissingSpans, type CommitSpan } from './spans.js';
 
 /** The calls that one manager makes to another. */
 export interface TimelinePeerCalls {
-  /** Returns the first part of the span that the peer knows, if any. */
+  /**
+   * Returns the first part of the span that the peer has, with its entries. Undefined if the peer has no part of it.
+   */
   fetch(budget: RetentionBudget, span: CommitSpan, signal: AbortSignal): Promise<TimelineRun | undefined>;
 }
 

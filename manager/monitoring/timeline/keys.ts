@@ -23,7 +23,10 @@ export const buildEntryKey = (position: TimelinePosition, indexInCommit: number)
 /** Returns the position after the commit of an entry. */
 export const getPositionAfterKey = (key: string): TimelinePosition => `${key.slice(0, key.lastIndexOf('-'))}-z`;
 
-/** Returns the key of a gap that begins at `position`. */
+/**
+ * Returns the key of a gap marker: an entry which says that entries are missing after `position`. The added "z" sorts
+ * it after that position.
+ */
 export const buildGapKey = (position: TimelinePosition): string => `${position}z`;
 
 export const compareByKey = (a: { key: string }, b: { key: string }): number =>

@@ -2,8 +2,8 @@
  * Adds the last log lines of a failed task to the timeline (the cluster's event history), since its container is soon
  * removed.
  *
- * Watches: tasks that fail, except those that were lost with their node (`unheard`). Writes: timeline entries
- * ("notes"). Never: delays a restart or a removal, or retries a task.
+ * Watches: tasks that fail, except those that were lost with their node (`status.unheard`). Writes: "notes", which are
+ * timeline entries without a change of a stored object. Never: delays a restart or a removal, or retries a task.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -68,7 +68,10 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
     }
   }
 
-  /** Requires that all managers support notes, and that no label of the service or the cluster turns this off. */
+  /**
+   * Requires that all managers are new enough to support notes (`supportsOrigins` checks that too), and that no label
+   * of the service or the cluster turns this feature off.
+   */
   #isEnabled(serviceId: string): boolean {
     const { view } = this.options.store;
     const owners = [view.services.get(serviceId), view.cluster()];

@@ -13,7 +13,10 @@ export class NewLeaderLoop extends KeyedLoop<LoopOptions & { nodeId: string }> {
   protected enqueueAll(): void {
     this.enqueue(this.options.nodeId);
   }
-  /** The founder of a swarm leads before its agent has reported its name. */
+  /**
+   * The entry needs this node's name. The first manager of a swarm becomes leader before its agent has reported that
+   * name in the node's `description`, so the loop runs again when the description arrives.
+   */
   protected readonly watches: Watches = {
     node: (event) => {
       if (event.action !== 'update' || event.object.id !== this.options.nodeId) return;

@@ -20,7 +20,7 @@ export interface EncodedTimelinePage {
   content: Buffer;
 }
 
-/** Entries expire by the page, so a page does not collect them for longer than this. */
+/** Entries expire a whole page at a time, so one page covers at most this much time. */
 const PAGE_SPAN_MAX_MS = 24 * 3_600_000;
 
 const pageCodec = getCodec<TimelinePage, TimelinePage>('TimelinePage');
@@ -31,8 +31,9 @@ export const hasPageRoom = ({ content_bytes, earliest }: PageHeader, { time }: T
   content_bytes < limits.timeline_page_bytes && parseTime(time) - parseTime(earliest) < PAGE_SPAN_MAX_MS;
 
 /**
- * Adds entries from the beginning of the list to `page`, or to a new one, and returns how many. A page ends only
- * between two commits. The entries of one commit have the same `getPositionAfterKey`.
+ * Adds entries from the beginning of `entries` to `page`, or to a new page, and returns the page and how many were
+ * taken. The entries that come from one commit of the cluster store stay in one page; `getPositionAfterKey` gives the
+ * same result for all of them.
  */
 export function fillPage(
   page: EncodedTimelinePage | undefined,

@@ -1,10 +1,11 @@
 /**
- * Stores the entries of one retention class ("budget") of the timeline, the cluster's event history, in compressed
- * pages. A span is a range of raft commits, from `after` (exclusive) to `through`. Entry keys and the ends of spans
- * sort as text.
+ * Stores one part of the timeline (the cluster's event history) on disk, in compressed pages of entries. Each class of
+ * entries has its own limits of age and size (its "budget"), and its own partition. A "span" is a range of raft
+ * commits, from `after` (exclusive) to `through`. Entry keys and the ends of spans sort as text.
  *
- * Owns: its pages, and `known`, the spans of commits that they cover. Each write changes both together. Never: stores
- * an entry twice; lets a page reach across commits that it has not seen.
+ * A manager may have missed some commits. So the partition also stores `known`, the spans that it has seen, and each
+ * write changes the pages and `known` together. It never stores an entry twice, and no page reaches across commits that
+ * it has not seen.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { HistoryDb, HistoryWrite } from '../../../lib/history/sealed-db.js';
@@ -81,7 +82,8 @@ export class TimelinePartition {
   }
 
   /**
-   * Stores at most one page from the parts of the run that are not known yet. Returns false if the whole run is known.
+   * Stores at most one page of the given entries, from the parts of their span that are not known yet. Returns false if
+   * the whole span is known.
    */
   async addPage(run: TimelineRun): Promise<boolean> {
     const [span] = findMissingSpans(this.known, run.span);
@@ -116,7 +118,10 @@ export class TimelinePartition {
     return { span: head && next ? { after: part.after, through: getPositionAfterKey(head.last) } : part, entries };
   }
 
-  /** Removes the oldest pages beyond the bounds. Their commits stay known, since nobody should send them again. */
+  /**
+   * Removes the oldest pages beyond the bounds. Their commits stay in `known`, so that other managers do not send them
+   * again.
+   */
   expire({ age, bytes }: RetentionBounds, now: Millis): Promise<void> {
     const { pages } = this;
     const oldest = formatRfc3339(now - age);

@@ -1,7 +1,10 @@
 /**
- * Reads past entries of the timeline (the cluster's event history) in order. They are stored in two retention classes
- * ("budgets"), each with pages on disk, `unwritten` entries in memory, and the `known` spans of commits that it covers.
- * The two are merged, with an entry for each gap. Holds one page of each budget in memory at a time.
+ * Reads past entries of the timeline (the cluster's event history) in order.
+ *
+ * Entries are stored in two retention classes, called budgets: one for rare changes, one for frequent activity. Each
+ * has pages on disk (summarized by `heads`), `unwritten` entries in memory, and the ranges of store commits for which
+ * it has all entries (`known`). This file merges both, adds an entry for each gap, and holds only one page of each in
+ * memory at a time.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
@@ -98,7 +101,8 @@ async function* mergeSources(sources: readonly BatchSource[], direction: Directi
         else cursor.entries = next.value;
       }
     }
-    // No source has anything more to add up to the end of the batch that ends first.
+    // Entries up to the earliest end of the sources' current batches can be yielded, since no source can still deliver
+    // an earlier one.
     const [end] = [...cursors].flatMap(({ entries }) => entries.slice(-1)).sort(compare);
     if (!end) return;
     const batch = [...cursors]
@@ -109,8 +113,8 @@ async function* mergeSources(sources: readonly BatchSource[], direction: Directi
 }
 
 /**
- * A gap (a span of commits whose entries are missing) is timed by the entries around it, so it may be shorter than it
- * looks.
+ * Returns an entry for each gap (a range of commits whose entries are missing). A gap takes its times from the entries
+ * around it, so the real gap may be shorter.
  */
 function buildGapEntries(contents: readonly BudgetSnapshot[], through: TimelinePosition, now: string): TimelineEntry[] {
   const holes = contents.flatMap(({ budget, known }) =>

@@ -1,6 +1,7 @@
 /**
- * Filters the entries of the timeline (the cluster's event history) by a request, and by what its caller may see. The
- * type `touched` marks entries that only carry a Docker event. Pure.
+ * Filters the entries of the timeline (the cluster's event history) by a request, and by what its caller may see. Each
+ * entry has a key that sorts in the order of the history. An entry may also carry an event in the format of `docker
+ * events`. An entry of the type `touched` carries nothing else, and is not shown in the history. Pure.
  */
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -29,19 +30,22 @@ function normalizeTime(field: string, text: string): string {
   return formatRfc3339(Math.min(time, LAST_TIME));
 }
 
-/** Later years have a sign, and would sort first. */
+/** Years after 9999 are formatted with a leading "+", and would sort first. */
 const LAST_TIME = parseTime('9999-12-31T23:59:59.999Z');
 
 const overlaps = ({ since, until }: TimelineQuery, from: string, to: string): boolean =>
   to >= since && (until === '' || from <= until);
 
-/** Decides from the header of a stored page of entries whether the page must be read. */
+/**
+ * Whether a stored page of entries may have matches, and so must be read. Its header has its `last` key, and the
+ * `earliest` and `latest` times of its entries.
+ */
 export const mayPageMatch = (query: TimelineQuery, { last, earliest, latest }: PageHeader): boolean =>
   last > query.after && overlaps(query, earliest, latest);
 
 /**
- * `after`: only entries with a later key. `events`: only entries that carry a Docker event. A `gap` entry stands for
- * missing entries, and so matches every subject.
+ * A query with `after` matches only entries with a later key, and one with `events` only entries that carry a Docker
+ * event. A `gap` entry stands for missing entries, and so matches every subject.
  */
 export function matchesQuery(query: TimelineQuery, entry: TimelineEntry): boolean {
   const { after, events, types, subjects } = query;

@@ -17,7 +17,7 @@ import { matchesQuery, type TimelineQuery } from './query.js';
 export interface TimelineSubscriber {
   /** Called with the entries of each commit that has some. */
   onEntries(entries: readonly TimelineEntry[]): void;
-  /** Called if entries are missed, or none will come any more. */
+  /** Called if entries have been missed, or if no more entries will come. */
   onError(error: Error): void;
 }
 
@@ -33,7 +33,7 @@ export interface TimelineReader {
   query: TimelineQuery;
   sink: StreamSink<TimelineResponse>;
   signal: AbortSignal;
-  /** Returns what the reader may see of an entry. */
+  /** Returns what the client may see of an entry. */
   redact: (entry: TimelineEntry) => TimelineEntry[];
   /** Whether this manager has a quorum. Without one, the client is told that entries may be missing. */
   hasMajority: boolean;
@@ -41,7 +41,9 @@ export interface TimelineReader {
 
 const EMPTY_RESPONSE: TimelineResponse = { entries: [], synced: false, position: '', no_majority: false };
 
-/** Resolves at the end, or when the reader has gone. Throws HISTORY_UNAVAILABLE, LIMIT_REACHED, WATCH_RENEWED. */
+/**
+ * Resolves at the end, or when the client has disconnected. Throws HISTORY_UNAVAILABLE, LIMIT_REACHED, WATCH_RENEWED.
+ */
 export async function serveTimeline(
   { archive, clock, position, subscribe }: TimelineStreamSource,
   reader: TimelineReader,
@@ -49,7 +51,7 @@ export async function serveTimeline(
   const { query, sink, redact } = reader;
   const failed = new AbortController();
   const signal = AbortSignal.any([reader.signal, failed.signal]);
-  /** Ends the current wait: for the reader, for entries, or for the time `until`. */
+  /** Ends the current wait: for the client to accept more, for new entries, or for the time `query.until`. */
   let wake = (): void => undefined;
   const onAbort = (): void => wake();
   const waitUntil = async (isReady: () => boolean): Promise<void> => {
@@ -75,6 +77,7 @@ export async function serveTimeline(
       failed.abort(swarmError('LIMIT_REACHED', { what: 'the queue of unread entries', limit }));
     wake();
   };
+  /** How long to follow new entries. An empty `until` means no end. */
   const timeLeft = query.until === '' ? Infinity : parseTime(query.until) - clock.now();
   let isFollowing = query.follow && timeLeft > 0;
   const stopFollowing = (): void => {

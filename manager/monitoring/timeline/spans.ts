@@ -1,7 +1,7 @@
 /**
- * Operations on spans of commits, which record which commits a manager's event history (the timeline) covers. Their
- * ends are positions in the raft log, which sort as text. A span excludes `after` and includes `through`. Each list of
- * spans is sorted, and its spans do not touch. Pure.
+ * Operations on ranges ("spans") of raft commits. A manager uses a list of spans (`known`) to record which commits its
+ * event history (the timeline) covers. Their ends are positions in the raft log, which sort as text. A span excludes
+ * `after` and includes `through`. Each list of spans is sorted, and its spans do not touch. Pure.
  */
 import type { TimelineSpan } from '../../../proto/gen/swarm/v1/TimelineSpan.js';
 

@@ -1,8 +1,9 @@
 /**
- * The timeline (the cluster's event history) of one manager, derived from the store's commits. It runs on every
- * manager, not only on the leader.
+ * The timeline (the cluster's event history) of one manager, derived from the commits of the cluster store. It runs on
+ * every manager, not only on the leader.
  *
- * Owns: the archive, fetching missed entries from other managers, and the readers that follow.
+ * Owns: the archive (a local database of the entries), fetching missed entries from other managers, and the clients
+ * that follow new entries.
  * Watches: every commit, also those that are replayed at the start.
  * Writes: only to its own database. Never: makes a commit fail or wait.
  */
@@ -28,7 +29,10 @@ export interface TimelineOptions extends Omit<TimelineArchiveOptions, 'onLost'>,
   store: Store;
 }
 
-/** How long a reader waits for the latest commits, and then for gaps that are being filled. */
+/**
+ * How long a client's request waits for the latest commits, and then again for missed entries that are being fetched
+ * from other managers.
+ */
 const READ_WAIT_MAX: Millis = 2_000;
 
 export class Timeline {
@@ -77,8 +81,9 @@ export class Timeline {
   }
 
   /**
-   * Serves another manager's fetch: returns the entries of one retention class (`budget`) in the first part of `span`
-   * that this manager has. Throws HISTORY_UNAVAILABLE.
+   * Serves another manager that is fetching missed entries. This manager may have only parts of the commit range
+   * `span`. Returns the entries of the first such part (a "run"), for one retention class (`budget`). Throws
+   * HISTORY_UNAVAILABLE.
    */
   readFirstRun(budget: string, span: CommitSpan): Promise<TimelineRun | undefined> {
     return this.#archive.readFirstRun(budget, span);
@@ -140,7 +145,7 @@ export class Timeline {
 
   /**
    * Returns a function that reduces an entry to what the caller may see. Workers with read access (`readers`) may only
-   * see Docker events. Throws if the caller may not read.
+   * see Docker events. Entries with log lines that were purged are hidden. Throws if the caller may not read.
    */
   #getRedactor({ caller }: ClusterCall, onlyEvents: boolean): (entry: TimelineEntry) => TimelineEntry[] {
     const { view } = this.#options.store;

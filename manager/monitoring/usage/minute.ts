@@ -1,6 +1,7 @@
 /**
- * Sums up the resource usage samples of one minute. A frame is one sample of a node, with its tasks. `TalliesByVersion`
- * are counts of HTTP requests, separately for a service's stable tasks and its canaries. Pure.
+ * Aggregates the resource usage samples of one minute into means and peaks. A `UsageFrame` is one sample of a node and
+ * its tasks, and a `Use` has a value for each resource, such as CPU and memory. `TalliesByVersion` are counts of HTTP
+ * requests, separately for a service's stable tasks and its canaries. Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import {
@@ -46,13 +47,19 @@ export interface MinuteUsage {
 
 export class MinuteAggregator {
   readonly #nodes = new Map<string, NodeMinute>();
-  /** By service. */
+  /** By service id. */
   readonly #means = new Map<string, Use>();
-  /** By slot (the number of a sampling period), then by service. */
+  /**
+   * The total usage of all nodes: by the number of the sampling period (`frame.slot`, not a task's slot), then by
+   * service id.
+   */
   readonly #sumsBySlot = new Map<number, Map<string, Use>>();
   readonly #requests = new Map<string, RequestMinute>();
 
-  /** A node's share of a mean is taken over the samples that it has sent, so a lost sample does not count as 0. */
+  /**
+   * Adds one node's samples of the minute. The node's contribution to a mean is taken over the samples that it has
+   * sent, so a lost sample does not count as 0.
+   */
   add(nodeId: string, frames: readonly UsageFrame[]): void {
     const hosts = frames.flatMap(({ host }) => host ?? []);
     const uses = hosts.flatMap(({ use }) => use ?? []);
@@ -83,7 +90,8 @@ export class MinuteAggregator {
     const services = new Map<string, MeanAndPeak>();
     for (const [id, mean] of this.#means) {
       const sums = [...this.#sumsBySlot.values()].flatMap((slot) => slot.get(id) ?? []);
-      // If each slot lacks the sample of some node, all their sums may be below the mean.
+      // The mean is a candidate for the peak: if each period lacks the sample of some node, all their sums may be below
+      // the mean.
       services.set(id, { mean, peak: computePeakUsage([mean, ...sums]) });
     }
     return { at, nodes: this.#nodes, services, requests: this.#requests };

@@ -1,10 +1,11 @@
 /**
- * The counts of the HTTP requests that the proxies of all nodes have served in the last minutes, in the leader's
- * memory. Stable tasks and canaries are counted separately.
+ * Counts, in the leader's memory, the HTTP requests that the reverse proxies of all nodes have served in the last
+ * minutes. Each node reports one sample for each sampling period. Canaries (tasks of a new version on trial) are
+ * counted separately from the stable tasks; a "tally" has the counts of one of these two versions.
  *
  * Owns: each routed service's sums for each sampling period, and its counters.
  * Writes: nothing.
- * Never: accepts counts from a node without a proxy; holds the errors of earlier canaries against the current ones.
+ * Never: accepts counts from a node without a proxy; counts the errors of earlier canaries for the current ones.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { parseTime } from '../../../lib/clock.js';
@@ -45,7 +46,7 @@ interface ServiceRequests {
   canaryTrial?: { began: string; periods: RequestPeriods };
 }
 
-/** When a sample was measured, and the number of its period. */
+/** When a sample was measured. `slot` is the number of its sampling period, and unrelated to a task's slot. */
 interface SampleTime {
   at: Millis;
   slot: number;
@@ -140,7 +141,8 @@ export class RecentRequests implements CanaryRequestStats, RouteResponseStats {
     );
     const span = { from: at - 1000 * samples.reduce((most, { seconds }) => Math.max(most, seconds), 0), until: at };
     spreadOverPeriods(entry.periods, periodNumber, span, tallies);
-    // Agents resend recent samples to a new leader, and the previous leader has already counted those.
+    // Only samples from this leader's term add to the totals. Agents resend recent samples to a new leader, and the
+    // previous leader has already counted those.
     if (this.#clock.now() - at <= this.#getTimeAsLeader()) entry.total = addByVersion(entry.total, tallies);
 
     const began = service.update_status?.started_at ?? '';

@@ -1,6 +1,7 @@
 /**
  * The resource usage of nodes and tasks in the last 15 minutes, in the leader's memory. A frame is one sample of a
- * node, and a slot is the number of a sampling period.
+ * node, and its `slot` is the number of its sampling period (unrelated to a task's slot). A `Use` holds the measured
+ * values of a task or service.
  *
  * Owns: the samples.
  * Watches: the samples that the dispatcher passes on.
@@ -42,7 +43,9 @@ interface NodeSamples {
 
 export class RecentUsage implements LeaderLoop {
   readonly name = 'recent use';
+  /** The recent statistics of the services' HTTP requests. */
   readonly requests: RecentRequests;
+  /** Tracks the nodes' clocks, from the times at which they send their samples. */
   readonly clocks: NodeClockTracker | undefined;
   readonly #view: StoreView;
   readonly #clock: Clock;
@@ -79,7 +82,7 @@ export class RecentUsage implements LeaderLoop {
     const now = this.#clock.now();
     const at = now - age;
     let samples = this.#nodes.get(nodeId);
-    if (!samples || samples.at > now) samples = { frames: [], at }; // or this manager's clock was set back
+    if (!samples || samples.at > now) samples = { frames: [], at }; // start over if the clock was set back
     const previous = samples.frames.at(-1);
     const slot = assignSlot(at, previous && { slot: previous.slot, at: samples.at });
     if (previous && slot <= previous.slot) return;
@@ -94,7 +97,10 @@ export class RecentUsage implements LeaderLoop {
     this.requests.addSamples(nodeId, { at, slot }, requests);
   }
 
-  /** What a node uses now. Undefined: it is silent, or its agent is of a version without samples. */
+  /**
+   * What a node uses now. Undefined if the node has sent no recent sample, e.g. because its agent is too old to send
+   * any.
+   */
   getHostSample(nodeId: string): HostSample | undefined {
     return this.#findFreshFrame(nodeId)?.host ?? undefined;
   }
@@ -182,8 +188,8 @@ export class RecentUsage implements LeaderLoop {
 
 /**
  * Returns the period of a sample. If a node measures near the border of two periods, its samples would fall sometimes
- * into one, and sometimes into the other. So a sample's period follows from the previous sample's, as long as that is
- * less than half a period off.
+ * into one, and sometimes into the other. So the period is counted on from the previous sample's period, as long as the
+ * sample's time is less than half a period outside the result.
  */
 function assignSlot(at: Millis, previous: { slot: number; at: Millis } | undefined): number {
   const exact = at / SAMPLE_INTERVAL;

@@ -1,7 +1,8 @@
 /**
- * An index of all assigned addresses, subnets and VXLAN ids. It is kept up to date by events, so that the allocator
- * never has to walk over all tasks or parse all subnets. A new leader loads the same table from the store. Only the
- * positions from which searches continue are lost.
+ * An index of all assigned addresses, subnets and VXLAN ids. Events of the cluster store keep it up to date, so that
+ * the allocator never has to walk over all tasks or parse all subnets. A new leader rebuilds the table from the store.
+ * It loses only the exact positions from which the searches for free addresses continue. A network is "usable" once the
+ * allocator has given it subnets and a VXLAN id.
  */
 import type { IpBlock } from '../../../lib/ip.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
@@ -26,11 +27,9 @@ export class AddressTable {
   readonly requested = new Map<string, NetworkClaim>();
   /** By the id of a node: its addresses outside the cluster. */
   readonly hosts = new Map<string, readonly IpBlock[]>();
-  /**
-   * The networks of the routing mesh: the ingress network, and the extension networks that add addresses to it.
-   * `attachable` has the usable networks in which nodes get ranges.
-   */
+  /** The networks of the routing mesh: the ingress network, and the extension networks that add addresses to it. */
   readonly mesh = new Map<string, Network>();
+  /** The ids of the usable attachable networks, in which each node gets a range of addresses. */
   readonly attachable = new Set<string>();
   /** The last VXLAN network identifier that was assigned, and the last subnet that was cut from the cluster's pools. */
   lastVni = 0;
@@ -63,7 +62,7 @@ export class AddressTable {
   *#load(networks: Network[], nodes: Node[], services: Service[], tasks: Task[]): PausableWork {
     const byAge = networks.sort((a, b) => Number(a.created_at > b.created_at) - Number(a.created_at < b.created_at));
     yield* forEachInSteps(byAge, (network) => this.#putNetwork(network));
-    // In each network, the search continues after the addresses of the newest object.
+    // In each network, the search for a free address continues after the addresses of the newest object.
     const newestByNetwork = new Map<string, string>();
     const load = ({ created_at: time }: { created_at: string }, assignments: readonly Assignment[]): void => {
       this.#count(assignments, 1);

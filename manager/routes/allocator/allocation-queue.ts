@@ -48,12 +48,12 @@ export class AllocationQueue {
   setAwaited(kind: AllocationKind, id: string, awaited: readonly AwaitedResource[]): void {
     this.#waiting[kind].set(id, awaited);
   }
-  /** Records what the objects of a pass wait for, after the pass had nothing left to write. */
+  /** Records which resources the blocked objects wait for. Called when a pass has nothing left to write. */
   recordShortages({ blocked, outOfRanges }: AllocationResult): void {
     for (const { kind, id, awaited } of blocked) this.setAwaited(kind, id, awaited);
     for (const id of outOfRanges) this.#outOfRanges.add(id);
   }
-  /** Makes the objects due that have waited longest for this resource. Returns their number. */
+  /** Marks up to `limit` objects as due: those that have waited longest for this resource. Returns their number. */
   wake(resource: AwaitedResource, limit = Infinity): number {
     let count = 0;
     for (const kind of ALLOCATION_KINDS) {

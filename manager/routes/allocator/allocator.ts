@@ -1,17 +1,14 @@
 /**
- * The allocator: gives networks, services, tasks and nodes their addresses.
+ * The allocator: the leader's loop that gives networks, services, tasks and nodes their IP addresses.
  *
- * Owns: `state` of networks, `endpoint` of services, `networks` of tasks, `attachments` of nodes; the one-time creation
- * of the routing mesh's network.
- * Watches: networks; services whose specification or endpoint changes; tasks that wait for addresses or free them;
- * nodes that join and leave.
- * Writes: what it owns; `status.err` of tasks for which no address is left; `pending` together with the addresses, if a
- * task waits for nothing else.
- * Never: moves an address, or takes one from an existing object; changes a specification, except
- * that of the network that it creates itself.
+ * It writes `state` of networks, `endpoint` of services, `networks` of tasks and `attachments` of nodes, and creates
+ * the ingress network once. A task that waited only for addresses becomes `pending` in the same write. A task for which
+ * no address is left gets `status.err`. The allocator never moves an address, takes one from an existing object, or
+ * changes a user's specification.
  *
- * Events keep a table of all addresses up to date (address-table.ts). It is loaded from the store at each start, so
- * that a new leader assigns nothing twice.
+ * An object that lacks a resource (a subnet, a port, an address) waits in the queue until `wake` is called for that
+ * resource. Events keep a table of all addresses up to date (address-table.ts). It is loaded from the store at each
+ * start, so that a new leader assigns nothing twice.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
@@ -54,7 +51,8 @@ export class Allocator extends KeyedLoop {
       return task !== undefined && needsAddresses(task);
     };
     try {
-      // Level-triggered: another run finds what did not fit, or what depends on the values that were just assigned.
+      // If anything was written, queue the batch again: some objects may not have fitted into the transaction, or may
+      // depend on the values that were just assigned.
       if ((await this.#allocateBatch(batch)) > 0)
         this.#queue.addAll({ ...batch, tasks: batch.tasks.filter(stillWaits) });
     } catch (error) {
@@ -76,7 +74,8 @@ export class Allocator extends KeyedLoop {
         if (!this.#table.isLoaded) return [];
         const result = allocate({ view, now: clock.now(), newId: () => generateId(random) }, this.#table, batch);
         written = result.changes.length;
-        // Synchronously with the decision, so that everything freed from here on is noticed.
+        // Record the shortages in the same tick as the decision, so that no address that is freed afterwards goes
+        // unnoticed.
         if (written === 0) this.#queue.recordShortages(result);
         return result.changes;
       });

@@ -1,7 +1,8 @@
 /**
- * One pass of the allocator: computes what to write, given the store, the table of assigned addresses, and the ids of
- * the objects to check. The `draft` holds the addresses that this pass has taken so far. A shortage is a resource (an
- * address, a port or a subnet) of which none is left.
+ * One pass of the allocator, which gives subnets to networks, and IP addresses and published ports to nodes, services
+ * and tasks. The pass computes what to write, given the cluster's state, the table of assigned addresses, and the ids
+ * of the objects to check. The `draft` holds the addresses that this pass has taken so far. A shortage is a resource
+ * (an address, a port or a subnet) of which none is left.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { listHostSubnets } from '../../../model/network/host-subnets.js';
@@ -69,8 +70,11 @@ class AllocationPass implements AllocationResult {
 
   /**
    * Gives networks their subnets and VXLAN ids. These must not collide with those that other networks have `taken` or
-   * `requested`, with the nodes' own addresses (`hosts`), or with the subnets of the nodes' interfaces (`routed`). An
-   * extension is a network that adds addresses to the ingress network.
+   * `requested`, with the nodes' own addresses (`hosts`), or with the subnets of the nodes' interfaces (`routed`).
+   *
+   * An extension is a network that adds addresses to the ingress network. `ingressNetworks` are the ingress network and
+   * its extensions; a new extension must also avoid the subnets that differ from theirs only in the first byte
+   * (`computeLookalikeClaim`).
    */
   checkNetworks(ids: readonly string[]): void {
     const [view, table] = [this.#view, this.#table];
@@ -99,7 +103,10 @@ class AllocationPass implements AllocationResult {
     }
   }
 
-  /** Nodes get their ranges in the order of their ids. */
+  /**
+   * Gives nodes their addresses, and their address ranges for standalone containers in attachable networks. Nodes are
+   * served in the order of their ids.
+   */
   checkNodes(ids: readonly string[]): void {
     if (ids.length === 0) return;
     const nodeAllocator = new NodeAttachmentAllocator(this.#view, this.#table, this.#draft);

@@ -71,14 +71,17 @@ export class AddressDraft {
     return pool.formatRange(first);
   }
   /**
-   * Returns the ingress network, or its extension with the most free addresses if that has more. There, a freed address
-   * stays unused longest. Undefined if there is no ingress network.
+   * Returns the id of the mesh network with the most free addresses, where a freed address stays unused longest. The
+   * ingress network wins a tie with an extension. Undefined if there is no ingress network.
    */
   pickMeshNetwork(): string | undefined {
     const rank = ({ id, spec }: Network): number => this.#countFreeInNetwork(id) + (spec.extension ? 0 : 0.5);
     return this.#listOpenMeshNetworks().sort((a, b) => rank(b) - rank(a))[0]?.id;
   }
-  /** Returns how many more objects can get addresses. */
+  /**
+   * Returns how many more objects can get an address from `awaited`, which is a network's id, or MESH_ADDRESSES for the
+   * whole mesh.
+   */
   countAvailable(awaited: AwaitedResource): number {
     const ids = awaited === MESH_ADDRESSES ? this.#listOpenMeshNetworks().map(({ id }) => id) : [awaited];
     return ids.reduce((sum, id) => sum + this.#countFreeInNetwork(id), 0);

@@ -15,9 +15,10 @@ function buildIngressNetwork(id: string, ipv6_enabled: boolean): Network {
 const toCreateChange = (object: Network): StoreChange => ({ action: 'create', kind: 'network', object });
 
 /**
- * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. `founder` has
- * the addresses (`hosts`) and subnets (`routed`) that the first host uses, which the network must avoid. If it is
- * given, the network's subnet is chosen here, since the allocator would run before that node has reported them.
+ * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. `founder`
+ * describes the host that creates the cluster: it has the addresses (`hosts`) and subnets (`routed`) that this host
+ * uses, which the network must avoid. If it is given, the network's subnet is chosen here, since the leader's address
+ * allocator would otherwise choose it before that host has reported them.
  */
 export function planNewCluster(
   cluster: Cluster,
@@ -32,8 +33,8 @@ export function planNewCluster(
 }
 
 /**
- * Creates the ingress network, once, in a cluster from a version without the routing mesh. The cluster's `ingress_made`
- * records that, so the network is not created again if a user removes it.
+ * Creates the ingress network, once, in a cluster that was created by a version of swarm-ts without the routing mesh.
+ * The cluster's `ingress_made` records that, so the network is not created again if a user removes it.
  */
 export function planIngressCreation(view: StoreView, newNetworkId: () => string): StoreChange[] {
   const cluster = view.cluster();

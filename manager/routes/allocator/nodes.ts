@@ -1,7 +1,7 @@
 /**
- * Allocates a node's network attachments: its own address in the mesh (the ingress network, and the extensions that add
- * addresses to it), a membership in each extension, and in each attachable network a range from which its engine
- * assigns addresses.
+ * Allocates a node's network attachments. The "mesh" is the ingress network together with its "extensions", further
+ * networks that only add addresses to it. A node gets one address in the mesh, and an attachment to each extension. In
+ * each attachable network, it gets an address range from which its engine assigns addresses to standalone containers.
  */
 import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
 import { isNetworkUsable } from '../../../model/network/needs.js';
@@ -12,7 +12,10 @@ import type { AddressTable } from './address-table.js';
 import { isClosedExtension, type AddressDraft } from './draft.js';
 import type { AwaitedResource } from './wait-list.js';
 
-/** An older node would mistake an extension for the ingress network itself. */
+/**
+ * Checks the node's feature level (its version), since an older node would mistake an extension for the ingress network
+ * itself.
+ */
 export const supportsExtensions = (node: Node): boolean => getNodeLevel(node) >= EXTENSIONS_LEVEL;
 
 /** An instance serves the nodes of one pass of the allocator. */
@@ -35,14 +38,17 @@ export class NodeAttachmentAllocator {
       else this.outOfRanges.push(id);
   }
 
-  /** `awaited`: the networks of the mesh that the node may join, if none has an address left for it. */
+  /**
+   * Returns the node's attachments. If the mesh has no address left for the node, `awaited` lists the mesh's networks
+   * in which it waits for one.
+   */
   allocate(node: Node): { attachments: NetworkAttachment[]; awaited: AwaitedResource[] } {
     const mayJoin = (network: Network | undefined): boolean =>
       network !== undefined && isNetworkUsable(network) && (!network.spec.extension || supportsExtensions(node));
     const kept = node.attachments.filter(({ network_id }) => mayJoin(this.#view.networks.get(network_id)));
     const addressesByNetwork = new Map(kept.map(({ network_id, addresses }) => [network_id, addresses]));
-    // A "closed" extension is being removed, and gives out no addresses. The ingress network itself comes first: the
-    // node would lose an address in an extension that is removed.
+    // A "closed" extension is being removed, and gives out no addresses. Prefer an address in the ingress network
+    // itself, since an extension may be removed later.
     const mesh = [...this.#table.mesh.values()]
       .filter(mayJoin)
       .sort((a, b) => Number(a.spec.extension) - Number(b.spec.extension));

@@ -20,7 +20,7 @@ import type { AddressDraft } from './draft.js';
 import { NO_PORT_LEFT, type PortSearch } from './port-search.js';
 import type { AllocationShortage } from './wait-list.js';
 
-/** `shortages`: what is missing, and may become free later. */
+/** `shortages` lists the addresses and ports that could not be allocated because none is free at present. */
 export interface EndpointAllocation {
   endpoint: Endpoint | null;
   shortages: AllocationShortage[];
@@ -67,8 +67,9 @@ function allocateVirtualIps(
   if (!hasVirtualIps(service.spec.endpoint_spec)) return [];
   const old = service.endpoint?.virtual_ips ?? [];
   const isIngress = (id: string): boolean => view.networks.get(id)?.spec.ingress ?? false;
-  // Clients of the Docker API find services by their address in the ingress network. Nothing answers there, and no task
-  // waits for it.
+  // A service that publishes ports in the routing mesh gets a virtual IP in the ingress network, only because clients
+  // of the Docker API expect one to find the service by. Nothing answers at that address, so a lack of it is no
+  // shortage, and no task waits for it.
   const ingressId = old.find(({ network_id }) => isIngress(network_id))?.network_id ?? draft.pickMeshNetwork();
   const desired = [
     ...(ingressId !== undefined && usesMesh(service.spec) ? [ingressId] : []),
@@ -85,8 +86,8 @@ function allocateVirtualIps(
     else return [{ network_id, addr: must(taken.addresses[0]?.[0], 'an address') }];
     return [];
   });
-  // Networks that the service has left keep their addresses while tasks are there, or may return, so that clients can
-  // continue.
+  // The service keeps its virtual IP in a network that it has left while its tasks are still in that network, or may
+  // return to it. So clients there can continue to reach it.
   const former = old.filter(({ network_id: id }) => {
     if (desired.includes(id) || isIngress(id) || !view.networks.get(id)) return false;
     return usesObject(service, 'network', id) || hasTaskInNetwork(service, id, view);

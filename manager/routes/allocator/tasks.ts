@@ -21,8 +21,9 @@ export interface TaskAllocation {
 }
 
 /**
- * For a task that `needsAddresses`. `draft` hands out free addresses. `getEndpointState` returns whether the service's
- * endpoint is complete, and the shortage that prevents that.
+ * Allocates the addresses of a task that `needsAddresses`, given the cluster's stored state (`view`) and the time.
+ * `draft` hands out free addresses. `getEndpointState` returns whether the service has its virtual IPs and published
+ * ports, and otherwise which shortage prevents that.
  */
 export function allocateTask(
   task: Task,
@@ -31,7 +32,8 @@ export function allocateTask(
   getEndpointState: (service: Service) => { isReady: boolean; shortage: string },
 ): TaskAllocation {
   const service = view.services.get(task.service_id);
-  // Without a message, the task waits for something that will happen anyway.
+  // Returns the result for a task that must wait. `message` becomes the task's error. It is omitted if the wait will
+  // end by itself.
   const toWaiting = (awaited: AwaitedResource[], message = ''): TaskAllocation => ({
     task: message === '' ? undefined : withStatusError(task, message),
     awaited: [task.service_id, ...awaited],
@@ -49,7 +51,8 @@ export function allocateTask(
   }
   const endpoint = service && getEndpointState(service);
   if (endpoint && !endpoint.isReady) return toWaiting([], endpoint.shortage);
-  // The orchestrator stops a prepared task that gets no addresses. Its slot gets a new task when the update reaches it.
+  // A rolling update may create a task before its slot's turn (`prepared_ahead`). Such a task gets addresses only while
+  // most are free. Otherwise the orchestrator stops it, and the slot gets a new task when the update reaches it.
   if (task.prepared_ahead && !attachments.every(({ target }) => draft.isMostlyFree(target)))
     return toWaiting([], 'not prepared ahead, since half of the addresses of a network are in use');
   const taken = draft.take(attachments.map(({ target }) => target));
@@ -63,7 +66,7 @@ export function allocateTask(
     aliases,
     driver_opts,
   }));
-  // A task that also waits for other services shows that instead.
+  // Clears the error about addresses. A task that also waits for other services shows that wait instead.
   const err = getTaskReason(task.status) === 'awaits_dependencies' ? task.status.message : '';
   const status = needsOnlyAddresses(task)
     ? { ...buildWaitingStatus(task, 'pending'), timestamp: formatRfc3339(now) }
@@ -71,7 +74,11 @@ export function allocateTask(
   return { task: { ...task, networks, status }, awaited: [] };
 }
 
-/** A pod's member must also join the pod's owner, and a one-off task (`run`) must be checked by its own loop. */
+/**
+ * Whether addresses are all that the task waits for. A task that shares another service's network namespace
+ * (`network_owner`) must still join that service's task. A one-off task of `swarm run` (`run`) must still be checked by
+ * the loop for such tasks.
+ */
 const needsOnlyAddresses = ({ status, spec, run }: Task): boolean =>
   getTaskReason(status) === 'awaits_addresses' && spec.network_owner === '' && !run;
 

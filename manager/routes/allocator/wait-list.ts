@@ -4,7 +4,10 @@
  */
 import type { Network } from '../../../proto/types.js';
 
-/** The id of a network for its addresses, that of a service for its endpoint, or one of the constants. */
+/**
+ * What an object waits for: a network's id (for an address in that network), a service's id (for the allocation of that
+ * service's endpoint), or one of the constants below.
+ */
 export type AwaitedResource = string;
 /**
  * Addresses in the ingress network, or in an extension network, which adds addresses to it. A missing ingress network
@@ -13,7 +16,10 @@ export type AwaitedResource = string;
 export const MESH_ADDRESSES: AwaitedResource = 'ingress';
 export const FREE_PORT: AwaitedResource = 'a port';
 export const FREE_SUBNET: AwaitedResource = 'a subnet or an identifier';
-/** For an object whose write was refused: another service may be in conflict with it. */
+/**
+ * What an object waits for if the store has refused its allocation. Another service may be in conflict with it, so any
+ * change may help.
+ */
 export const ANY_CHANGE: AwaitedResource = 'a change of a service or network';
 
 export const getAddressResource = ({ id, spec }: Network): AwaitedResource => (spec.ingress ? MESH_ADDRESSES : id);

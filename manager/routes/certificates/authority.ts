@@ -8,8 +8,9 @@ export type AcmeAccount = Pick<Issuer, 'key' | 'account_url'>;
 export type ChallengeType = 'http-01' | 'dns-01';
 
 /**
- * What an order needs next. `challenged`: the challenge must be answered. `ready`: the CSR must be sent. `valid`: the
- * certificate can be downloaded. `busy`: the authority is working. `url` is where the next request goes.
+ * What an ACME order (the request for one certificate) needs next. `challenged`: the challenge must be answered.
+ * `ready`: the CSR must be sent. `valid`: the certificate can be downloaded. `busy`: the authority is working. `url` is
+ * where the next request goes.
  */
 export type AcmeOrderState =
   | { is: 'challenged'; url: string; token: string }
@@ -47,7 +48,7 @@ export interface AcmeAuthority {
 export type AcmeConnector = (settings: AcmeSettings, signal: AbortSignal) => Promise<AcmeAuthority>;
 
 /**
- * - `unavailable`, `no_account`: no name can get a certificate now.
+ * - `unavailable`, `no_account`: no host name can get a certificate now.
  * - `postponed`: a rate limit, or a fault of the authority. The same request may succeed later.
  * - `refused`: the same request would fail again.
  */

@@ -2,9 +2,9 @@
  * The leader's loop that gets one TLS certificate for each host name that the HTTP proxies serve, and renews it. The
  * keys of its work queue are the host names. next-step.ts decides each step, and this loop carries it out. In the
  * stored records, an issuer is an account at an ACME authority or the cluster's own CA, a `proof` is the TXT record of
- * a DNS-01 challenge, and a `setback` is the last failure with its backoff.
+ * a DNS-01 challenge, an `order` is an ACME order, and a `setback` is the last failure with its backoff.
  *
- * - Owns: certificates of sites, issuers, and the TXT records of their challenges.
+ * - Owns: the hosts' certificates, issuers, and the TXT records of their challenges.
  * - Watches: the routes of services, and the cluster's settings for ACME.
  * - Never: contacts an authority that no route asks for; sends a request whose step is not stored.
  */
@@ -48,7 +48,10 @@ type StepResult = CertificateWrites & { delay?: Millis };
 
 export class CertificateLoop extends KeyedLoop<Options> {
   readonly name = 'certificates';
-  /** Most hosts only wait for the network. The client sends one request at a time to the authority. */
+  /**
+   * Can be high, since the work for most hosts is waiting for the network. The ACME client still sends one request at a
+   * time to the authority.
+   */
   protected override readonly concurrency = 64;
   readonly #dnsChallenges = new DnsChallengeSolver(this.options);
   readonly #selfChecker = new SelfChecker(this.options, this.#dnsChallenges);
@@ -141,8 +144,8 @@ export class CertificateLoop extends KeyedLoop<Options> {
   /**
    * Carries out a step. `look` is the self-check, which tests whether an ACME validation would succeed. `resolve` looks
    * up the host's addresses in DNS. `sign` uses the cluster's own CA. `begin` and `continue` drive an ACME order.
-   * `ask_advice` asks the authority when to renew. (The step `rest`, which never comes here, means that nothing is to
-   * do.)
+   * `ask_advice` asks the authority when to renew. (The step `rest`, which never comes here, means that there is
+   * nothing to do.)
    */
   async #execute(step: WorkStep): Promise<StepResult> {
     const { store, clock, random } = this.options;
@@ -209,7 +212,8 @@ export class CertificateLoop extends KeyedLoop<Options> {
         { name: proof.name, reason: failure.message },
         'cannot remove the TXT record of a challenge',
       );
-    // An order that outlasts its route continues if the route returns, and then needs its TXT record again.
+    // An unfinished ACME order outlives the removal of its route, and continues if the route returns. It then needs its
+    // TXT record again, so it goes back to the step 'placed'.
     const { order } = record;
     const isNeeded = order?.step === 'publishing' || (order?.step === 'validating' && !order.is_accepted);
     return { ...record, proof: null, order: isNeeded ? { ...order, step: 'placed' } : order };

@@ -1,6 +1,6 @@
 /**
- * Builds the stored form of an issued certificate, and plans its renewal. "Advice" is the renewal window that an ACME
- * authority suggests (RFC 9773). A `SitePem` is a parsed certificate chain with its key.
+ * Builds the stored form of a TLS certificate for an HTTP route, and plans its renewal. "Advice" is the renewal window
+ * that an ACME authority suggests (RFC 9773). A `SitePem` is a parsed certificate chain with its key.
  */
 import { DAY, HOUR, MINUTE, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
@@ -33,8 +33,8 @@ export function toIssuedCertificate(
 }
 
 /**
- * Keeps a user's own certificate after its route has switched to an issuer. No issuer has signed it, so it is due for
- * renewal at once.
+ * Converts a certificate that a user has supplied into the stored form, so that it keeps serving after its route has
+ * switched to automatic certificates. Its empty `issuer_id` makes it due for renewal at once.
  */
 export const adoptUserCertificate = (parsed: SitePem): IssuedCertificate =>
   toIssuedCertificate(parsed, { key: parsed.pem.slice(parsed.chain.length), issuer_id: '', profile: '' });
@@ -52,8 +52,8 @@ export function withRenewalId(issued: IssuedCertificate, { leaf }: SitePem, now:
 }
 
 /**
- * Returns the host's record with its new certificate. Clears the order, the last failure (`setback`) and the reason for
- * waiting (`obstacle`), and counts the issuance against the rate limit.
+ * Returns the record of a host name with its new certificate. Clears the ACME order, the last failure (`setback`) and
+ * the reason for waiting (`obstacle`). `withExpense` counts the issuance against the issuer's rate limit.
  */
 export const withIssued = (record: SiteCertificate, issued: IssuedCertificate, now: Millis): SiteCertificate => ({
   ...record,
@@ -64,6 +64,10 @@ export const withIssued = (record: SiteCertificate, issued: IssuedCertificate, n
   issuances: withExpense(record.issuances, issued.issuer_id, now),
 });
 
+/**
+ * Sets when to ask the authority for advice again: at the time that it suggests (`recheckAt`), but between a minute and
+ * a day from now.
+ */
 export const withNextAdviceTime = (
   issued: IssuedCertificate,
   recheckAt: Millis | undefined,

@@ -1,4 +1,7 @@
-/** Finds the issuer that should sign a host's certificate, from its routes and the cluster's ACME settings. */
+/**
+ * Finds the issuer that should sign the TLS certificate of a host name, from the HTTP routes for that name and the
+ * cluster's ACME settings. The issuer is an ACME server, or the cluster's own CA (`internal`).
+ */
 import { getIssuerDirectory } from '../../../model/route/certificate-report.js';
 import { listHostRoutes } from '../../../model/route/hosts.js';
 import type { AcmeSettings } from '../../../proto/gen/swarm/v1/AcmeSettings.js';

@@ -20,8 +20,8 @@ const COMMON_NAME_MAX = 64;
 export const generateKeyPem = async (): Promise<string> => privateKeyToPem((await generateKeys()).privateKey);
 
 /**
- * The internal root for sites is separate from that of the nodes, so that trusting it for websites has no effect on the
- * cluster.
+ * Creates the keys of an issuer: a root certificate for the internal CA, or an ACME account key. That root is separate
+ * from the root CA of the nodes, so trusting it for websites has no effect on the cluster.
  */
 export async function generateIssuerKeys(
   config: IssuerConfig,

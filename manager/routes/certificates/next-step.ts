@@ -1,10 +1,9 @@
 /**
- * Decides the next step toward a valid TLS certificate for one host. Pure.
+ * Decides the next step toward a valid TLS certificate for one host name. Pure.
  *
- * An issuer is an ACME account or the cluster's own CA. Before it orders, the leader makes a self-check of whether an
- * ACME validation would succeed. In the stored record, `proof` is the TXT record of a DNS-01 challenge, `obstacle`
- * tells users why the order waits, and `setback` is the last failure with its backoff. `setback.sight` is the digest of
- * the self-check before a failed validation: a different result allows an early retry.
+ * An issuer is an ACME account or the cluster's own CA. Before the leader places an ACME order, it makes a self-check
+ * of whether the validation would succeed. In the host's stored record, `proof` is the TXT record of a DNS-01
+ * challenge, `obstacle` tells users why the order waits, and `setback` is the last failure with its backoff.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { DAY, HOUR, parseTime, type Millis } from '../../../lib/clock.js';
@@ -35,15 +34,16 @@ export interface TimedSelfCheck {
 
 /** What this leader has observed about the host. It is only in memory, so another leader checks again. */
 export interface HostObservations {
-  /** Set while a certificate is due. */
+  /** Set while a certificate must be issued or renewed. */
   lastCheck: TimedSelfCheck | undefined;
-  /** While no certificate is due: when to look up the host's addresses again. */
+  /** While the certificate needs no renewal: when to look up the host's addresses again. */
   resolveAt: Millis;
 }
 
 export interface CertificateSituation {
-  /** Has no id if none is stored yet. */
+  /** The stored state of the host's certificate. Its id is "" if none is stored yet. */
   record: SiteCertificate;
+  /** Undefined if no route needs a certificate for this host. */
   config: IssuerConfig | undefined;
   /** The issuer that `config` names. */
   issuer: Issuer | undefined;
@@ -61,7 +61,8 @@ export interface IssuanceContext {
 
 /**
  * `rest`: nothing to do. `resolve`: look up the host's addresses in DNS. `sign`: sign with the cluster's own CA.
- * `look`: run the self-check. `begin`, `continue`: drive an ACME order. `ask_advice`: ask the authority when to renew.
+ * `register`: create or update the ACME account. `look`: run the self-check. `begin`, `continue`: drive an ACME order.
+ * `ask_advice`: ask the authority when to renew.
  */
 export type CertificateStep =
   | { do: 'rest' }
@@ -75,8 +76,8 @@ export type CertificateStep =
   | ({ do: 'ask_advice'; issued: IssuedCertificate } & IssuanceContext);
 
 /**
- * After this many failures, only a fully successful self-check ends the backoff early. Some names get new addresses all
- * day.
+ * After this many failures, only a fully successful self-check ends the backoff early. A mere change in its result is
+ * not enough any more, since some host names resolve to new addresses all day.
  */
 const EARLY_RETRIES_MAX = 10;
 
@@ -109,10 +110,11 @@ export function planCertificateStep({
   if (issued && matchesConfig(issued) && now < parseTime(issued.renew_at))
     return planWhenValid(context, issued, observations, now);
   if (isInternalIssuer(config)) return { do: 'sign', ...context };
-  // An ACME account stays bound to its external account, so a different external account needs a new key.
+  // An ACME account stays bound to its external account (`eab_id`), so a different external account needs a new key.
   if (config.eab_id !== '' && config.eab_id !== issuer.eab_id) return { do: 'create_issuer', config, issuer };
   if (now < getRetryTime(issuer.setback, config.digest)) return wait(getRetryTime(issuer.setback, config.digest));
-  // After a failure of the issuer, this one request finds out for all hosts whether the authority is back.
+  // Register if the account is new, its settings have changed, or its last request has failed. After a failure, this
+  // one request finds out for all hosts whether the authority is back.
   if (issuer.account_url === '' || issuer.settings !== config.digest || issuer.setback)
     return { do: 'register', ...context };
   if (order && (!matchesConfig(order) || now > parseTime(order.since) + DAY))
@@ -157,11 +159,16 @@ function planWhenValid(
 function planWhenDue(context: IssuanceContext, { lastCheck }: HostObservations, now: Millis): CertificateStep {
   const { record, config, issuer } = context;
   const { order, setback } = record;
+  /**
+   * `setback.sight` is set only after a failed validation. It is the digest of the self-check before that validation: a
+   * different result allows a retry before the backoff ends.
+   */
   const isValidationFailure = !!setback?.sight;
   const pollAt = order?.poll_at ? parseTime(order.poll_at) : 0;
   const waitUntil = Math.max(pollAt, isValidationFailure ? 0 : getRetryTime(setback, config.digest));
   if (now < waitUntil) return wait(waitUntil);
-  // An order by DNS-01 does not depend on the self-check.
+  // Continue without a self-check if the order uses DNS-01 (it has a `proof_name`), or if its validation has already
+  // begun.
   if (order && (order.proof_name !== '' || order.step === 'validating' || order.step === 'finalizing'))
     return { do: 'continue', ...context, order };
 
@@ -181,8 +188,8 @@ function planWhenDue(context: IssuanceContext, { lastCheck }: HostObservations, 
 function listDelays({ record, config, issuer }: IssuanceContext, { check, since }: TimedSelfCheck): IssuanceDelay[] {
   if (check.verdict === 'blocked') return [{ until: Infinity, why: '' }];
   const delays: IssuanceDelay[] = [];
-  // Some routers answer by themselves to requests from inside their network, so even a doubtful name is tried now and
-  // then.
+  // Even a doubtful host is tried now and then. The self-check may be wrong, because some routers answer requests from
+  // inside their own network themselves.
   if (check.verdict === 'doubtful')
     delays.push({ until: Math.max(since + HOUR, getLastValidationTime(record, issuer) + DAY), why: '' });
   if (record.order) return delays;

@@ -1,11 +1,10 @@
 /**
- * Advances an ACME order by one request. The authority knows how far the order is, so each step begins by reading it. A
- * request that changes something there is sent only after the step has been stored. In the stored record, `proof` is
- * the TXT record of a DNS-01 challenge, `setback` is the last failure, `obstacle` tells users why the order waits, and
- * `sight` is the digest of the leader's self-check (its own test of the challenge) before the order.
+ * Advances an ACME order for the TLS certificate of one host name by one request to the certificate authority. The
+ * authority knows how far the order is, so each step begins by reading the order from it. A request that changes
+ * something at the authority is sent only after the step has been stored in the host's certificate record.
  *
- * An order's steps are `placing`, `placed`, `publishing` (the TXT record, for DNS-01 only), `validating` and
- * `finalizing`. An empty `proof_name` means HTTP-01.
+ * An order's steps are `placing`, `placed`, `publishing`, `validating` and `finalizing`. Only a DNS-01 challenge has
+ * `publishing`, which writes its TXT record (the `proof`). An empty `proof_name` means an HTTP-01 challenge.
  */
 import { HOUR, MINUTE, parseTime, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -38,6 +37,10 @@ export interface OrderDependencies {
   signal: AbortSignal;
 }
 
+/**
+ * Returns the record with a new order. `check` is the leader's own test of the challenge, and the order keeps its
+ * digest in `sight`. `obstacle` tells users why the order waits.
+ */
 export function withNewOrder(
   { record, config, issuer }: IssuanceContext,
   key: string,
@@ -136,7 +139,8 @@ export class AcmeOrderRunner {
         return this.#withOrder({ step: 'finalizing', since: formatRfc3339(now) }, this.#refundValidation());
       return this.#awaitRequest(this.#authority.finalize(issuer, state.url, await createHostCsr(record.host, key)));
     }
-    // Let's Encrypt calls a challenge pending until its result is known, and each request may count as a validation.
+    // Does not request the validation again. Let's Encrypt reports a challenge as pending until its result is known,
+    // and each repeated request may count against the rate limit.
     if (this.#order.is_accepted) return undefined;
     if (step === 'validating')
       return this.#awaitRequest(this.#authority.validate(issuer, state.url), { is_accepted: true });
@@ -177,7 +181,10 @@ export class AcmeOrderRunner {
     return this.#order.step === 'validating' ? { validations: this.#context.record.validations.slice(0, -1) } : {};
   }
 
-  /** A refusal does not end the order: the same request of the previous leader may have arrived just before. */
+  /**
+   * Awaits a request to the authority, and stores when to poll next. A refusal does not end the order, because the
+   * previous leader may have sent the same request just before.
+   */
   async #awaitRequest(
     request: Promise<Millis | undefined>,
     orderFields?: Partial<CertificateOrder>,
@@ -215,6 +222,10 @@ export class AcmeOrderRunner {
     return { ...this.#context.record, ...recordFields, order: { ...this.#order, ...order } };
   }
 
+  /**
+   * Records the failure in the record's `setback`, which delays the next attempt. Drops the order unless `keepsOrder`
+   * is set.
+   */
   #withFailure(failure: Omit<IssuanceFailure, 'settings'>, keepsOrder = false): SiteCertificate {
     const { record, config } = this.#context;
     const setback = recordSetback(

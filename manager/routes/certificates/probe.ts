@@ -1,6 +1,7 @@
 /**
- * Does what an ACME authority will do for HTTP-01: resolves a name, and requests the response to a challenge from its
- * addresses.
+ * Checks a host name before a TLS certificate is ordered for it, in the way that an ACME authority will for HTTP-01:
+ * resolves the name, and requests the response to a challenge from its addresses. `thumbprint` identifies the key of
+ * the cluster's ACME account.
  */
 import { Resolver } from 'node:dns/promises';
 import { isIP, isIPv6 } from 'node:net';

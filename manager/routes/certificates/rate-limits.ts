@@ -1,7 +1,8 @@
 /**
- * Backoff after failures, and rate limits that keep the leader within those of Let's Encrypt. A `Setback` is the stored
- * last failure, with its count and retry time. An `Expense` is a stored use of a limit: a validation or an issued
- * certificate.
+ * Backoff and rate limits for ordering TLS certificates by ACME, which keep the leader within the limits of the
+ * certificate authority (Let's Encrypt). An `Issuer` is the stored state for one authority. A `Setback` is the stored
+ * last failure, with its count and retry time. An `Expense` is one stored event that counts toward a limit: a
+ * validation or an issued certificate.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';
 import { DAY, HOUR, MINUTE, parseTime, formatRfc3339, SECOND, type Millis } from '../../../lib/clock.js';
@@ -14,14 +15,18 @@ interface RateLimit {
   count: number;
   within: Millis;
 }
-/** The authority allows 5 failures an hour, and counts each a little later than we do. */
+/**
+ * The authority allows 5 failed validations an hour. Our limit is stricter, since the authority counts each failure a
+ * little later than we do.
+ */
 export const VALIDATION_LIMIT: RateLimit = { count: 4, within: 65 * MINUTE };
 const ISSUANCE_LIMIT: RateLimit = { count: 5, within: 7 * DAY };
 /**
- * A token bucket, as at the authority: all orders may be used at once, and they come back one by one. An issuer's
- * `orders_paid_at` is the time at which its bucket is full again.
+ * The limit for new ACME orders is a token bucket, as at the authority: all tokens may be used at once, and they come
+ * back one by one. An issuer's `orders_paid_at` is the time at which its bucket is full again.
  */
 const ORDER_LIMIT: RateLimit = { count: 300, within: 3 * HOUR };
+/** The time in which one token comes back. */
 const ORDER_COST = ORDER_LIMIT.within / ORDER_LIMIT.count;
 
 export interface IssuanceDelay {
@@ -46,7 +51,8 @@ export function findLongestRateLimitDelay(record: SiteCertificate, issuer: Issue
   const { issued, validations } = record;
   const issuances = listExpenseTimes(issuer, record.issuances);
   const isRenewal = issued?.issuer_id === issuer.id;
-  // Private authorities may give certificates for a day. The weekly limit must not let these expire.
+  // Private authorities may issue certificates that are valid for only a day. So that the weekly limit cannot let these
+  // expire, a renewal is allowed after a third of the lifetime.
   const regularRenewalAt = isRenewal ? (issuances.at(-1) ?? 0) + getLifetime(parseValidity(issued)) / 3 : Infinity;
   const delays: [IssuanceDelay, ...IssuanceDelay[]] = [
     {
@@ -83,7 +89,10 @@ export function withExpense(expenses: readonly Expense[], issuerId: string, now:
 /** Returns the delay between two checks of something that has not changed for the time `waited`. */
 export const computePollDelay = (waited: Millis): Millis => Math.min(Math.max(waited / 10, SECOND), MINUTE);
 
-/** Like `computeIssuerBackoff`, takes the number of consecutive failures. */
+/**
+ * Returns the backoff for one host name, after `count` consecutive failures. `computeIssuerBackoff` does the same for a
+ * whole authority.
+ */
 export const computeHostBackoff = (count: number): Millis => computeBackoffDelay(count, MINUTE, 4 * HOUR, 4);
 export const computeIssuerBackoff = (count: number): Millis => computeBackoffDelay(count, 10 * SECOND, 10 * MINUTE);
 
@@ -94,8 +103,8 @@ export interface IssuanceFailure {
   /** The time that the authority has asked to wait until. */
   retryAt?: Millis | undefined;
   /**
-   * The digest of the leader's own test of the challenge before the validation that has failed. A different result
-   * allows an early retry.
+   * Before a validation, the leader tests the challenge itself. This is the digest of what that test saw before the
+   * failed validation. If a later test sees something else, an early retry is allowed.
    */
   sight?: string;
   byDns?: boolean;
@@ -117,8 +126,8 @@ export const getRetryTime = (setback: Setback | null, settings: string): Millis 
   setback?.settings === settings ? parseTime(setback.retry_at) : 0;
 
 /**
- * An authority may accept requests about the account, and still fail at each order. That counts as one outage, so its
- * backoff continues.
+ * Returns the issuer's current failure, or else one that has ended recently. An authority may accept requests about the
+ * account, and still fail at each order. That counts as one outage, so the backoff continues.
  */
 export const findOngoingOutage = ({ setback, past_setback: past }: Issuer, now: Millis): Setback | null =>
   setback ?? (past && now < parseTime(past.retry_at) + 10 * MINUTE ? past : null);

@@ -1,6 +1,7 @@
 /**
- * The self-check: before the leader uses up one of the ACME authority's rate-limited validations, it checks whether the
- * host name leads to this cluster's proxies.
+ * The self-check before an ACME (Let's Encrypt) validation. Validations are rate-limited, so the leader first checks
+ * whether the host name leads to this cluster's reverse proxies: it resolves the name, and requests a test challenge
+ * from each address.
  */
 import { formatShortList } from '../../../lib/short-list.js';
 import { listPublicAddresses } from '../../../model/dns/addresses.js';
@@ -11,21 +12,22 @@ import type { Node } from '../../../proto/types.js';
 import { computeShortDigest } from '../outbound/digest.js';
 import type { ChallengeProbeResult, ChallengeProbe } from './probe.js';
 
-/** How many addresses of a name are probed, and how many proxies. */
+/** How many addresses of a host name are probed, and how many proxies. */
 const PROBED_ADDRESSES_MAX = 8;
 export const CLEAR_DIGEST = 'clear';
 
 export interface SelfCheck {
   /**
    * - `clear`: every address answers as a proxy of this cluster.
-   * - `unproven`: some do not answer the leader. Behind NAT, they still answer the authority.
+   * - `unproven`: some addresses do not answer the leader. If that is due to NAT, they still answer the certificate
+   *   authority.
    * - `doubtful`: a validation will fail, unless the authority has a different view of the network than the leader.
-   * - `blocked`: it will fail.
+   * - `blocked`: a validation will fail.
    */
   verdict: 'clear' | 'unproven' | 'doubtful' | 'blocked';
   /** Says to users what is wrong. Empty if nothing is. */
   obstacle: string;
-  /** A digest of the result. It changes when a validation that has failed may succeed. */
+  /** A digest of the result. When it changes, a validation that has failed is worth retrying. */
   digest: string;
   nodeAddresses: NodeAddress[];
   /** Where the TXT record for DNS-01 goes. Unset: the challenge is HTTP-01. */
@@ -34,9 +36,13 @@ export interface SelfCheck {
 
 export interface SelfCheckRequest {
   host: string;
+  /** The thumbprint of the ACME account's key, which a proxy's answer to a challenge must contain. */
   thumbprint: string;
   nodes: readonly Node[];
-  /** Whether to wait for all proxies. After a while, a broken proxy must not hold up the certificate. */
+  /**
+   * Whether all proxies must be ready. Callers turn this off after a while, so that one broken proxy does not hold up
+   * the certificate.
+   */
   awaitsAll: boolean;
 }
 
@@ -54,7 +60,7 @@ const isUp = ({ status }: Node): boolean => status.state !== 'down';
 const hasServingProxy = (node: Node): boolean => runsProxy(node) && node.description?.proxy?.state === 'serving';
 const hasRightAnswer = ({ answer }: AddressResult): boolean => answer.is === 'right';
 const findNodeByAddress = (address: string, nodes: readonly Node[]): Node | undefined => {
-  // A host that has joined again is also listed as the node that it was before.
+  // If a host has left and joined again, its former node has the same address. The node that is up is preferred.
   const matchingNodes = nodes.filter((node) =>
     [node.status.addr, node.description?.data_path_addr, ...listPublicAddresses(node)].includes(address),
   );
@@ -98,7 +104,8 @@ export async function runSelfCheck(
     );
   const results = await probeAll(addresses);
   const isDirect = results.length > 0 && results.every((probed) => probed.node && hasRightAnswer(probed));
-  // Behind a balancer or NAT, the authority's request may arrive at any proxy.
+  // Unless the host name leads directly to the nodes, the proxies are probed too: behind a load balancer or NAT, the
+  // authority's request may arrive at any of them.
   const proxyProblem = isDirect
     ? undefined
     : findProxyProblem(await probeAll(serving.map(({ status }) => status.addr)), request);

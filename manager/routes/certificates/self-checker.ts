@@ -1,8 +1,7 @@
 /**
- * Runs the self-checks, with which the leader predicts whether an ACME validation of a host would succeed. Keeps the
- * last result for each host, and schedules the next check. A check's verdict is `clear` (it would succeed), `unproven`
- * (the leader cannot tell), `doubtful` or `blocked` (it would fail). Its `digest` identifies the result, and a record's
- * `setback.sight` is the digest of the check before the last failed validation.
+ * Runs the self-checks, with which the leader predicts whether an ACME certificate authority could validate a host
+ * name. Keeps the last result for each host name, and schedules the next check. A check's verdict is `clear` (the
+ * validation would succeed), `unproven` (the leader cannot tell), `doubtful` or `blocked` (it would fail).
  */
 import { HOUR, MINUTE, type Clock, type Millis } from '../../../lib/clock.js';
 import { isWildcard } from '../../../model/route/hosts.js';
@@ -14,8 +13,14 @@ import { computePollDelay } from './rate-limits.js';
 import type { ChallengeProbe } from './probe.js';
 import { runSelfCheck, matchNodeAddresses, type SelfCheckRequest, type SelfCheck } from './self-check.js';
 
+/**
+ * For this long after a host name's first check, checks wait for the reverse proxies of all nodes to answer the
+ * challenge.
+ */
 const WAIT_FOR_ALL_PROXIES: Millis = 2 * MINUTE;
-/** However many names wait, they cause about 20 checks a second at most. */
+/**
+ * The least time between two scheduled checks. So even many waiting host names cause about 20 checks a second at most.
+ */
 const CHECK_SPACING: Millis = 50;
 
 export class SelfChecker {
@@ -24,6 +29,7 @@ export class SelfChecker {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #lastChecks = new Map<string, TimedSelfCheck>();
+  /** By host name: when to look up its addresses in DNS again. */
   readonly #resolveAt = new Map<string, Millis>();
   /** The latest time for which a check was scheduled. */
   #lastScheduledAt: Millis = 0;
@@ -67,10 +73,15 @@ export class SelfChecker {
   }
 
   /**
-   * DNS-01 is preferred, since the leader cannot see whether the authority reaches the proxies. After a failure, DNS-01
-   * and HTTP-01 alternate, so that a revoked DNS credential lets no certificate expire that HTTP-01 could renew.
+   * Chooses the ACME challenge, and returns its self-check. DNS-01 is preferred, since the leader cannot see whether
+   * the authority reaches the proxies. After a failure, DNS-01 and HTTP-01 alternate, so that HTTP-01 can still renew a
+   * certificate if the DNS credential was revoked.
+   *
+   * A check's `digest` identifies its result, and `setback.sight` is the digest of the check before the last failed
+   * validation. If they are equal, DNS-01 has just failed.
    */
   async #chooseChallenge(record: SiteCertificate, request: SelfCheckRequest, signal: AbortSignal): Promise<SelfCheck> {
+    /** Where the TXT record of a DNS-01 challenge would go, or the `obstacle` that prevents DNS-01. */
     const location = await this.#dnsChallenges.findLocation(record, signal);
     const checkHttp = (): Promise<SelfCheck> => runSelfCheck(this.#probe, request, signal);
     if ('obstacle' in location)
@@ -88,7 +99,10 @@ export class SelfChecker {
     return httpCheck.verdict === 'clear' || httpCheck.verdict === 'unproven' ? httpCheck : byDns;
   }
 
-  /** For a host whose certificate is valid. Returns its record with the nodes to which DNS leads now. */
+  /**
+   * Looks up a host name whose certificate is valid, and so needs no check. Returns its record, updated with the node
+   * addresses to which DNS leads now.
+   */
   async resolve(record: SiteCertificate, signal: AbortSignal): Promise<SiteCertificate> {
     const addresses = await this.#probe.resolve(record.host, signal);
     this.#lastChecks.delete(record.host);

@@ -1,6 +1,7 @@
 /**
- * Stores the result of one step of the certificate loop, and logs what has changed. `record` is a host's certificate
- * with its order, an issuer is an ACME account or the cluster's own CA, and a `setback` is a stored failure.
+ * Stores the result of one step of the leader's loop that obtains TLS certificates for the routes' host names, and logs
+ * what has changed. `record` holds one host name's certificate and its ACME order. An issuer is an ACME account or the
+ * cluster's own CA, and a `setback` is the stored record of failed attempts.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Log } from '../../../lib/log.js';
@@ -51,8 +52,8 @@ function toStoreChanges(view: StoreView, { record, issuer, removed }: Certificat
 }
 
 /**
- * Ids are deterministic, since a write with an unknown outcome may still be committed. With the same id, the store
- * rejects the second one.
+ * Derives a new object's id from its name. A write with an unknown outcome may still be committed after the loop has
+ * repeated it. Since both writes have the same id, the cluster store rejects the second one.
  */
 const deriveId = (name: string): string => computeShortDigest([name]);
 

@@ -1,3 +1,4 @@
+/** Creates the API client for the provider of a DNS zone, through which the leader maintains the zone's records. */
 import type { Clock } from '../../../lib/clock.js';
 import type { DnsConnector, DnsProvider, ProviderZone } from './provider.js';
 

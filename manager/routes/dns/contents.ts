@@ -1,6 +1,6 @@
 /**
- * The records of a DNS zone by name, split into this cluster's and those of others. A mark is the TXT record that lists
- * the addresses that a swarm owns at a name (marks.ts). Pure.
+ * Groups the records of a DNS zone by DNS name, and splits them into this cluster's records and those of others.
+ * Ownership is recorded in a "mark": a TXT record that lists the addresses that one cluster owns at a DNS name. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { isInZone } from '../../../model/dns/names.js';
@@ -8,15 +8,15 @@ import { isAddressRecord } from '../../../model/dns/records.js';
 import { parseMark, type OwnershipMark } from './marks.js';
 import type { DnsRecord } from './provider.js';
 
-/** The records that decide where one name leads. */
+/** The records that decide how one DNS name resolves. */
 export interface NameRecords {
   own: DnsRecord[];
   ownMarks: DnsRecord[];
   /** The addresses and the CNAME of others, and the marks of other swarms. */
   foreign: DnsRecord[];
   /**
-   * The records of another owner's wildcard, which answers for the name as long as the name has no records. Adding
-   * records would hide them.
+   * The records of another owner's wildcard, which answers for this name as long as the name has no records of its own.
+   * If this cluster added records, the wildcard would no longer apply.
    */
   hidden: DnsRecord[];
   /** The name, this one or a parent, that is delegated to other name servers. */

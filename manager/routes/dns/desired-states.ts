@@ -1,6 +1,7 @@
 /**
- * Computes the desired state of each name in a DNS zone, from the services' HTTP routes and the zone's settings. The
- * zone manages the `names` that it lists, and with `keeps: 'routes'` also the hosts of routes. Pure.
+ * Computes the desired state of each DNS name in a DNS zone that the cluster manages, from the services' HTTP routes
+ * and the zone's settings. The zone manages the `names` that it lists, and with `keeps: 'routes'` also the hosts of
+ * routes. Pure.
  */
 import { isInZone, mayUseZone, findDnsZone } from '../../../model/dns/names.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
@@ -8,9 +9,9 @@ import type { DnsZone } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
- * - `wanted`: the name should lead to the nodes.
- * - `forbidden`: a route asks for the name, but only users with the role `deploy` have set such a route, and the zone
- *   does not allow them this name.
+ * - `wanted`: the name should resolve to the nodes.
+ * - `forbidden`: a route asks for the name, but only users with the restricted role `deploy` have set such a route, and
+ *   the zone does not allow them this name.
  * - `unmanaged`: a route has the name, but this zone does not manage its records.
  */
 export type DesiredNameState = 'wanted' | 'forbidden' | 'unmanaged';

@@ -6,12 +6,12 @@
 import { buildTxtRecord, type DnsRecord } from './provider.js';
 
 const PREFIX = '_swarm-ts.';
-/** An asterisk may only begin a name. */
+/** Replaces "*." in the mark of a wildcard name, since an asterisk is only valid at the start of a DNS name. */
 const WILDCARD_PREFIX = '_swarm-ts-wildcard.';
 const VALUE_PATTERN = /^swarm=(\S+) addresses=(\S*)$/;
 
 export interface OwnershipMark {
-  /** The name whose addresses the mark lists. */
+  /** The DNS name whose addresses the mark lists. */
   name: string;
   /** The id of the cluster. */
   owner: string;

@@ -1,8 +1,12 @@
 /**
- * Decides for each name of a DNS zone which records to remove and add. A mark is the TXT record that lists the
- * addresses that this swarm owns at a name. A takeover is a user's consent to replace the records of others. A name is
- * `wanted` if it should lead to the nodes, `forbidden` if only users with the role `deploy` ask for it and may not have
- * it, and `unmanaged` if the zone's setting `keeps` leaves it out. Pure.
+ * Plans the DNS records that point the host names of HTTP routes at the nodes' proxies: for each DNS name in a zone,
+ * which records to remove and add at the provider. Pure.
+ *
+ * The swarm records which addresses it owns at a name in a TXT record, its ownership "mark". It replaces other people's
+ * records only if a user has agreed to that (`zone.takeovers`). A name's desired state is:
+ * - `wanted`: it should lead to the nodes.
+ * - `forbidden`: only users with the restricted role `deploy` ask for it, and the zone does not allow them that name.
+ * - `unmanaged`: the zone's setting `keeps`, which selects the names that the swarm maintains, leaves it out.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -36,8 +40,8 @@ const CLOUDFLARE_DEPTH_WARNING =
   "Cloudflare's free certificate covers only one level of subdomains, so HTTPS needs an advanced certificate there, or the proxy turned off";
 
 /**
- * Names that the swarm owns come first, and then those that it may take. So no flood of other names can push them past
- * the limit.
+ * Returns the DNS names to plan. The caller handles only a limited number, so the names that the swarm owns come first,
+ * and then the wanted ones. That way, a flood of other names cannot displace them.
  */
 export function listNamesToPlan({ desiredStates, contents }: ZonePlanInput): string[] {
   const listNamesInState = (desired: DesiredNameState): string[] =>
@@ -86,6 +90,10 @@ export function planName(input: ZonePlanInput, name: string): NamePlan {
   );
 }
 
+/**
+ * Plans a DNS name that no route uses, or that the swarm should not manage. The records of an unused name are removed
+ * after `dns_unused_ms`.
+ */
 function planUnwanted(
   input: ZonePlanInput,
   name: string,
@@ -94,7 +102,8 @@ function planUnwanted(
 ): NamePlan {
   const { zone, now } = input;
   const release = (remove: DnsRecord[]): NamePlan => ({ name, outcome: undefined, remove, add: [] });
-  // A change of the settings must not take a site offline.
+  // Only give up ownership, and leave the address records: a change of the zone's settings must not take a site
+  // offline.
   if (desired === 'unmanaged' || zone.spec.keeps === 'nothing' || nameRecords.own.length === 0)
     return release(nameRecords.ownMarks);
   const unused_since = zone.status.names.find((item) => item.name === name)?.unused_since || formatRfc3339(now);
@@ -108,7 +117,10 @@ function planUnwanted(
   return { name, outcome, ...change };
 }
 
-/** A name stays behind Cloudflare's proxy, or outside it, as its owner has chosen there. */
+/**
+ * Whether the name's records should go through Cloudflare's proxy. A name that has records keeps what was chosen for
+ * them at Cloudflare. A new name gets the zone's default.
+ */
 function isProxied(zone: DnsZone, { own, foreign, hidden }: NameRecords): boolean {
   const existing = [...own, ...foreign, ...hidden];
   return existing.length > 0 ? existing.some((item) => item.proxied) : zone.spec.proxied;

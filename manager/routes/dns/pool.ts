@@ -1,7 +1,7 @@
 /**
- * Decides the pool of a DNS zone: the node addresses that its names lead to. A failing address is withdrawn after a
- * grace period. Each such withdrawal is a "lapse", and repeated lapses keep the address out for longer, which damps
- * flapping. Pure: all state is in the store.
+ * Decides which node addresses the cluster publishes at an external DNS provider, for DNS failover. These addresses are
+ * the "pool" of a DNS zone. A failing address is withdrawn after a grace period. Each such withdrawal is a "lapse", and
+ * repeated lapses keep the address out for longer, which damps flapping. Pure: all state is in the store.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -21,8 +21,8 @@ const getLapseExpiry = ({ lapsed_at }: DnsAddress): Millis => parseOptionalTime(
 const NEW_ADDRESS = { is_published: false, failing_since: '', lapses: 0, lapsed_at: '', cached_until: '' };
 
 /**
- * An address is withdrawn only while a working one can take its traffic. If all look dead, the fault may be the
- * leader's.
+ * Returns the pool after applying the addresses' current health. An address is withdrawn only while a working one can
+ * take its traffic. If all look dead, the leader's own network may be at fault.
  */
 export function computeNextPool(previous: Pool, health: ReadonlyMap<string, AddressHealth>, now: Millis): DnsAddress[] {
   const isWorking = ({ address }: DnsAddress): boolean => health.get(address) === 'working';
@@ -35,7 +35,7 @@ export function computeNextPool(previous: Pool, health: ReadonlyMap<string, Addr
     .map((address) => pool.get(address) ?? { ...NEW_ADDRESS, address })
     .filter((entry) => isWorking(entry) && !entry.is_published);
   const eligible = unpublished.filter((entry) => computeRepublishTime(entry) <= now);
-  // An address that flaps is better than none.
+  // If no working address would be published otherwise, publish even those that are kept out for flapping.
   for (const entry of eligible.length > 0 || published.some(isWorking) ? eligible : unpublished) {
     const sameFamily = published.filter(({ address }) => address.includes(':') === entry.address.includes(':'));
     if (sameFamily.length >= limits.dns_addresses_max) continue;
@@ -66,7 +66,10 @@ function applyHealth(
   };
 }
 
-/** Returns when the pool may change although no node does. */
+/**
+ * Returns the next time at which the pool may change without any change of a node: when a grace period ends, or an
+ * address may be published again.
+ */
 export const getNextPoolCheckTime = (pool: Pool, now: Millis): Millis =>
   Math.min(
     ...pool

@@ -1,4 +1,7 @@
-/** The interface of a DNS provider. provider.suite.ts has the tests that each provider must pass. */
+/**
+ * The interface through which managers edit DNS records at a DNS hosting provider. provider.suite.ts has the tests that
+ * each provider must pass.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { canonicalizeAddress } from '../../../lib/ip.js';
 import type { DnsRecord } from '../../../proto/gen/swarm/v1/DnsRecord.js';
@@ -11,7 +14,7 @@ export interface RecordChange {
   add: readonly DnsRecord[];
 }
 
-/** A client for one zone. Both methods throw DnsFailure, or the reason of the signal. */
+/** A client for one DNS zone. Both methods throw DnsFailure, or the reason of the signal. */
 export interface DnsProvider {
   /** Returns all records of the types A, AAAA, CNAME, NS and TXT. */
   list(signal: AbortSignal): Promise<DnsRecord[]>;
@@ -25,7 +28,10 @@ export interface DnsProvider {
 export type ProviderZone = Pick<DnsZoneSpec, 'name' | 'access'>;
 export type DnsConnector = (zone: ProviderZone) => Promise<DnsProvider>;
 
-/** Every role can see the message, so it contains nothing of the zone's server or credential. */
+/**
+ * An error of a DNS provider. Users of every role can see its message, so it must not reveal the zone's server or
+ * credential.
+ */
 export class DnsFailure extends Error {
   /** `denied`: the credential is not accepted. `refused`: this change is rejected, but others may be accepted. */
   readonly kind: 'denied' | 'refused' | 'unavailable';

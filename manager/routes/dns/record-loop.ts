@@ -1,13 +1,11 @@
 /**
- * The leader's loop that keeps the names of each DNS zone pointed at the nodes whose proxies work. The keys of its work
- * queue are the ids of zones. A zone's "pool" is the node addresses that its names lead to. Each round reads the zone
- * from its provider, and sends the changes.
+ * The leader's loop that keeps DNS records, at a DNS provider, pointed at the nodes whose reverse proxies work. It
+ * manages the host names of the services' routes in each configured DNS zone. The keys of its work queue are the ids of
+ * zones. A zone's "pool" is the node addresses that its host names resolve to. In each "round", the loop reads the zone
+ * from its provider, sends the changes, and stores the zone's status.
  *
- * - Owns: the status of zones, and the records at their providers that have this cluster's mark (a TXT record that
- *   states ownership).
- * - Watches: zones, the routes of services, and nodes.
- * - Never: changes a record of others without a takeover (a user's consent); removes the last address of a desired
- *   name.
+ * It only changes records that a TXT record marks as this cluster's, unless a user has allowed it to take over a host
+ * name (`takeovers`). It never removes the last address of a host name that is still wanted.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { computeBackoffDelay } from '../../../lib/backoff.js';
@@ -123,7 +121,10 @@ export class DnsRecordLoop extends KeyedLoop<Options> {
     return state;
   }
 
-  /** Returns the delay until the next round. */
+  /**
+   * Returns the delay until the next round. `round.remaining` says whether changes are left over: `untried` ones, or
+   * ones that the provider has `refused`.
+   */
   async #runRound(zone: DnsZone, desiredStates: Map<string, DesiredNameState>, state: ProviderState): Promise<Millis> {
     const { store, clock, log, confirmLead } = this.options;
     await confirmLead();
@@ -158,7 +159,10 @@ export class DnsRecordLoop extends KeyedLoop<Options> {
   }
 }
 
-/** `before`: the zone at the start of the round. Takeovers that came since have not been tried. */
+/**
+ * Returns the zone with the result of a round. `before` is the zone at the start of the round. A takeover is kept if it
+ * has not succeeded yet, or was requested after that start.
+ */
 function withRoundResult(zone: DnsZone, before: DnsZone, { names, listed, cachedUntil }: DnsRoundResult): DnsZone {
   const isPending = (name: string): boolean =>
     names.some((item) => item.name === name && (item.state === 'waiting' || item.state === 'failed'));

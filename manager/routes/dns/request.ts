@@ -1,4 +1,7 @@
-/** Guards for every request to a DNS provider, and a helper for requests with JSON over HTTP. */
+/**
+ * Sends requests to the API of a DNS provider, which hosts a DNS zone whose records the cluster manages. Every request
+ * gets a time limit and an address check. There are also helpers for JSON over HTTP.
+ */
 import type { LookupFunction } from 'node:net';
 import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -48,6 +51,7 @@ export interface JsonReply {
   status: number;
   /** Undefined if the body is not JSON. */
   body: unknown;
+  /** The delay from the Retry-After header, or 0 if there is none. */
   retryAfter: Millis;
 }
 

@@ -37,7 +37,10 @@ interface Options {
   clock: Clock;
 }
 
-/** Handles the API requests for DNS zones. A credential is stored only after it has read and written its zone. */
+/**
+ * Handles the API requests for DNS zones, in which the cluster maintains the records for the host names of its HTTP
+ * routes. A DNS provider's credential is stored only after a test has read and written the zone with it.
+ */
 export class DnsZoneApi {
   readonly #options: Options;
   readonly #connect: DnsConnector;
@@ -89,7 +92,8 @@ export class DnsZoneApi {
     const before = resolveDnsZone(store.view, request.ref);
     const { access: old } = before.spec;
     const { provider, server, secret, ca_certificate } = requested.access;
-    // Otherwise, the stored credential could be sent to any server, and read there.
+    // A change of the provider, server or CA needs the credential again. Otherwise, a user could have the stored
+    // credential sent to any server, and read it there.
     if (secret === '' && (provider !== old.provider || server + ca_certificate !== ''))
       throw specError('another provider, server or authority needs the credential again: give --credential-file');
     const baseAccess = provider === old.provider && server === '' ? old : requested.access;
@@ -126,10 +130,12 @@ export class DnsZoneApi {
   }
 
   /**
-   * Takes over a name that has records of others. A first call returns the changes that the leader would make, and
-   * their digest (`plan`). A second call with that digest stores the user's consent (a "takeover"), after which the
-   * leader makes them. `hidden` are the records of another owner's wildcard that would no longer answer for the name.
-   * The outcome `kept` means that the swarm can maintain the name.
+   * Takes over a DNS name whose records were not created by this cluster (`foreign`). This takes two calls. The first
+   * returns the changes that the leader would make, and their digest (`plan`). The second passes that digest back, and
+   * stores the user's approval (a "takeover"). The leader then makes the changes.
+   *
+   * `hidden` are the records of another owner's wildcard that would no longer answer for the DNS name. The outcome
+   * `kept` means that the cluster can maintain the DNS name.
    */
   async take(request: TakeDnsNameRequest, { signal, author = '' }: ClusterCall): Promise<TakeDnsNameResponse> {
     const { store, clock } = this.#options;

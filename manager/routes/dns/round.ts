@@ -1,4 +1,8 @@
-/** One round of synchronizing a DNS zone: reads the zone from its provider, plans each name, and sends the changes. */
+/**
+ * One round of synchronizing a DNS zone with the host names of the swarm's routes: reads the zone from its provider,
+ * plans the record changes for each DNS name, and sends them. `owner` is the cluster id, which identifies the records
+ * in the zone that the swarm owns.
+ */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { mapInSteps, runInSlices } from '../../../lib/slices.js';
@@ -11,12 +15,17 @@ import type { DnsProvider, RecordChange } from './provider.js';
 import { DnsFailure } from './provider.js';
 
 export interface DnsRoundResult {
+  /** The status of each DNS name, for users. */
   names: DnsName[];
   /**
-   * The addresses that the swarm's records may still have although they were withdrawn, because a change was not made.
+   * The addresses in the swarm's records whose planned change was not made. These addresses may still be in DNS, even
+   * if they should have been withdrawn.
    */
   listed: Set<string>;
-  /** What is left to do: names that were not tried, or only those that were refused. */
+  /**
+   * What is left to do. `untried`: some names were not tried. `refused`: only names that the provider has refused are
+   * left. Undefined: nothing.
+   */
   remaining: 'untried' | 'refused' | undefined;
   /** Until when resolvers may have cached what was removed. */
   cachedUntil: Millis;
@@ -35,6 +44,10 @@ export async function runRound(
   const steps = mapInSteps(allNames.slice(0, limits.dns_names_max), (name) => planName(planInput, name));
   const plans = await runInSlices(steps, clock, signal);
   const failedBefore = new Set(status.names.filter(({ state }) => state === 'failed').map(({ name }) => name));
+  /**
+   * Names that failed in the last round come last, so that they do not use up the limit on refusals before the others
+   * are tried.
+   */
   const ordered = plans.toSorted((a, b) => Number(failedBefore.has(a.name)) - Number(failedBefore.has(b.name)));
   const unapplied = await applyNamePlans(ordered, (change) => provider.change(change, signal));
 

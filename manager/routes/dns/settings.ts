@@ -1,6 +1,6 @@
 /**
- * Validates the settings of a DNS zone as users give them, and returns them as they are stored. No error message shows
- * the server or the credential.
+ * Validates the settings of a DNS zone whose records the swarm maintains. Takes them as users give them, and returns
+ * them as they are stored. No error message shows the server or the credential.
  */
 import { isIPv6 } from 'node:net';
 import { limits } from '../../../lib/limits.js';
@@ -18,8 +18,9 @@ const TTL = { usual: 60, most: 3_600, leastAtCloudflare: 30 };
 const ALGORITHMS = ['sha1', 'sha224', 'sha256', 'sha384', 'sha512'].map((hash) => `hmac-${hash}`);
 
 /**
- * `keeps` says which names the swarm maintains in the zone: the hosts of all `routes`, only the listed `names`, or
- * `nothing`. `deploy_names` are the names that users with the role `deploy` may use.
+ * `keeps` says which DNS names the swarm maintains in the zone: the host names of all of the reverse proxy's `routes`,
+ * only the listed `names`, or `nothing`. `deploy_names` are the DNS names that users with the restricted role `deploy`
+ * may use.
  */
 export function normalizeZoneSpec(input: DnsZoneSpec): DnsZoneSpec {
   const name = normalizeHost(input.name.trim());

@@ -1,7 +1,7 @@
 /**
- * Encodes and parses DNS messages, as far as updates and transfers need them (RFC 1035). Unlike `dns-packet`, it tells
- * where a record begins, which a signature needs, and it leaves alone the data of the many types that a zone may
- * contain. Pure.
+ * Encodes and parses DNS messages, as far as updates and transfers need them (RFC 1035). Unlike the package
+ * `dns-packet`, it tells where a record begins, which is needed to verify a TSIG signature. It also leaves a record's
+ * data undecoded, since a zone may contain many record types. Pure.
  */
 import { DnsFailure } from './provider.js';
 

@@ -1,7 +1,9 @@
 /**
- * Asks the HTTP proxy of each node how many requests to these services it has `held` (they waited for a task, and were
- * then answered), how many it has `lost` (answered with 502, 503 or 504), and how many are `waiting` now.
- * `route-answers` is the node's call that returns its proxy's counters.
+ * Counts the HTTP requests to these services that were disrupted, by asking the reverse proxy of each node for its
+ * counters (the call `route-answers`).
+ * - `held`: requests that had to wait for a task, and were then answered.
+ * - `lost`: requests that were answered with 502, 503 or 504.
+ * - `waiting`: requests that wait for a task now.
  */
 import { runsProxy } from '../../../model/route/settings.js';
 import type { CountDisruptionsRequest } from '../../../proto/gen/swarm/v1/CountDisruptionsRequest.js';

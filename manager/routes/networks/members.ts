@@ -51,7 +51,10 @@ const getFirstIp = ([first = '']: readonly string[]): string => first.replace(/\
 const getSortKey = ({ addresses }: NetworkMember): bigint => parseIpAddress(getFirstIp(addresses))?.value ?? 0n;
 const compare = (a: bigint, b: bigint): number => (a === b ? 0 : a < b ? -1 : 1);
 
-/** Counts IPv4 addresses. The ranges of nodes count as used. */
+/**
+ * Counts IPv4 addresses. The whole range of each node counts as used, so the standalone containers inside it are not
+ * counted again.
+ */
 export function countAddressUsage(
   { spec, state }: Network,
   members: readonly NetworkMember[],

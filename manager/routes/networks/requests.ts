@@ -49,7 +49,8 @@ export class NetworkApi {
       network,
       members,
       ...countAddressUsage(network, members),
-      // Whole specifications of many services would not fit into one message.
+      // Only each service's name and endpoint, because the full specifications of many services would not fit into one
+      // message.
       services: listNetworkServices(view, network).map(({ id, spec: { name }, endpoint }) =>
         makeService({ id, spec: { name }, endpoint }),
       ),
@@ -81,9 +82,9 @@ export class NetworkApi {
   }
 
   /**
-   * Throws IN_USE, INGRESS_IN_USE. With `when_unused`, tasks may still be in the network. Then NetworkRemover deletes
-   * the network after its last task. That always holds for an extension, since new tasks leave it only once it is being
-   * removed.
+   * Throws IN_USE, INGRESS_IN_USE. With `when_unused`, tasks may still be in the network: it is then marked
+   * `pending_delete`, and NetworkRemover deletes it after its last task. An extension is always removed in this way,
+   * because new tasks keep getting addresses in it until it is marked.
    */
   async remove(request: RemoveNetworkRequest): Promise<void> {
     const { id } = resolveNetwork(this.#store.view, request.ref);

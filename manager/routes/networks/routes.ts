@@ -2,10 +2,10 @@
  * Lists the state of all HTTP routes and of the nodes' proxies, for `swarm route ls` and the web UI. A generator, so
  * that the caller can pause it. Pure.
  *
- * In the result, `closed` says why a route refuses all requests (its list of users cannot be read), and `closed_on`
- * names the nodes whose proxies refuse them because they are too old to enforce its rules. `internal_root` is the root
- * of the cluster's own CA for websites, the issuer without an ACME directory. `reserved` are removed routes that a
- * rollback may bring back.
+ * In the result, `closed` says why a route refuses all requests (its list of users for basic authentication cannot be
+ * read), and `closed_on` names the nodes whose proxies refuse them because they are too old to enforce its rules.
+ * `internal_root` is the root certificate of the cluster's own CA for websites, which is stored as an issuer with an
+ * empty ACME `directory`. `reserved` are removed routes that a rollback may bring back.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { compareNaturally } from '../../../lib/human.js';
@@ -70,6 +70,7 @@ function buildProxyReport(node: Node): ProxyReport {
   return { node_id: node.id, node_name: getNodeName(node), addr: node.status.addr, status, absence };
 }
 
+/** Returns why the node runs no proxy, or "" if it runs one. */
 function explainMissingProxy(node: Node): string {
   if (isProxyDisabled(node)) return `it has the label ${PROXY_LABEL}=false`;
   if (node.status.state === 'down') return 'it is down';

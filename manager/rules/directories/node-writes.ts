@@ -22,7 +22,8 @@ interface WriteIndex {
 
 /**
  * Indexes the node's write records. A bind-mounted single file counts as expendable (not worth protecting as data),
- * since it is nearly always a configuration file that lacks `:ro`.
+ * since it is nearly always a configuration file that lacks `:ro`. So does an unused host folder that is missing or
+ * empty.
  */
 function getIndex(node: Node): WriteIndex {
   const cached = indexCache.get(node);
@@ -57,8 +58,8 @@ export function listNodeWrites(
 }
 
 /**
- * Returns the highest epoch in any write record. A service's data epoch rises whenever it gets other directories, so it
- * orders the records.
+ * Returns the highest epoch in any write record. The epoch is a number that rises whenever a service gets other data
+ * directories, so it tells newer records from older ones.
  */
 export const findHighestEpoch = (view: StoreView): number =>
   [...view.nodes.values()].reduce((highest, node) => Math.max(highest, getIndex(node).epochMax), 0);

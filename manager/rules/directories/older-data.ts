@@ -1,9 +1,12 @@
 /**
- * Detects when a service would silently switch to older data: a directory (volume or host folder) that it wrote to
- * before the one it wrote to last. Applies the rule in model/directories/older-data.ts to the store. The evidence is
- * the nodes' write records (notes that a service has run there with a writable directory), which are ordered by the
- * service's data epoch, a number that rises whenever its directories change. Each finding has the `newer` write that
- * would be left behind, and the `older` write, if any, to the directory that is mounted. Pure.
+ * Detects when a change would silently switch a service back to older data. For example, a service used volume A, then
+ * volume B, and a rollback mounts A again: the writes to B would be left behind. Such a switch needs a user's consent
+ * (--accept-older-data). A "directory" is a volume or a host folder.
+ *
+ * The evidence is the nodes' write records: notes that a service has run there with a writable directory. They are
+ * ordered by the service's data epoch, a number that rises whenever its directories change. Each finding has the
+ * `newer` write that would be left behind, and the `older` write, if any, to the directory that is mounted. The rule
+ * itself is in model/directories/older-data.ts. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -210,8 +213,8 @@ function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeW
 }
 
 /**
- * Whether the switch needs a user's consent. A return to a converted folder always does, whatever the cluster's
- * defaults are.
+ * Whether the switch needs --accept-older-data. A return to a host folder that was converted into a volume always does.
+ * Other switches do only if the cluster has the default `older_data_refused`.
  */
 export function needsConsent(view: StoreView, olderData: OlderDataMount): boolean {
   const cluster = view.cluster();

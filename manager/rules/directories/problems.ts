@@ -75,6 +75,10 @@ interface OverlapFinding {
   existsAlready: boolean;
 }
 
+/**
+ * Returns all problems of the change. It is a generator so that the caller can pause the long computation between
+ * steps.
+ */
 export function* findDataProblems(moment: ViewAtTime, change: ProposedServices): PausableWork<DataProblem[]> {
   const sharingProblems = yield* findSharingProblems(moment.view, change);
   const after = { ...moment, view: withoutServices(moment.view, change.remove_services) };
@@ -82,6 +86,10 @@ export function* findDataProblems(moment: ViewAtTime, change: ProposedServices):
   return [...sharingProblems, ...olderDataProblems.flat()];
 }
 
+/**
+ * Reports mounts at which the service would get a directory with older data than it last wrote. The kind 'older_data'
+ * means that the user must confirm the switch (`needsConsent`).
+ */
 function findOlderDataProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProblem[] {
   const stored = view.services.byName(spec.name);
   if (stored && hasSameDirectories(stored.spec, spec))
@@ -224,9 +232,9 @@ const isAcrossStacks = ({ own, other }: OverlapFinding): boolean =>
   own.workload.stack !== undefined && other.workload.stack !== undefined && own.workload.stack !== other.workload.stack;
 
 /**
- * Whether a plan refuses the overlap. Its verdict `copy` means that both services look like the same server. If the
- * cluster has the default `one_server_per_volume`, plans refuse that for a local volume and services of different
- * stacks, although the scheduler would place the task.
+ * Whether a deploy plan refuses the overlap. Besides real conflicts, it refuses one more case, which the scheduler
+ * would allow: services of different stacks that look like the same server (the verdict `copy`) mount the same local
+ * volume. That applies only if the cluster has enabled the rule `one_server_per_volume`.
  */
 function isBlocking(view: StoreView, finding: OverlapFinding): boolean {
   const { overlap } = finding;

@@ -1,6 +1,6 @@
 /**
  * Decides whether mounts lead to a network file system, where tasks on different nodes can reach the same files. A node
- * reports such a host path as `shared`.
+ * reports such a host path as `shared`. A mount `isRemote` if it is a volume on a file server, such as an NFS export.
  */
 import { isHostFolder } from '../../../model/directories/directory.js';
 import type { MountOverlap, WorkloadMount } from '../../../model/directories/sharing.js';

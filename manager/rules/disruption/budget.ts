@@ -1,7 +1,8 @@
 /**
- * The disruption budget of quorum groups (clustered stores such as etcd): no member is stopped on purpose while another
- * member is unavailable. Every voluntary stop goes through `decideStop`: stops by the orchestrator, for a volume move
- * or a scheduled backup, and for a reboot. Pure.
+ * The disruption budget of quorum groups, like a Kubernetes PodDisruptionBudget. A quorum group is the tasks
+ * ("members") of a clustered database such as etcd. No member is stopped on purpose while another member is
+ * unavailable. Every voluntary stop goes through `decideStop`: stops by the orchestrator, for a volume move or a
+ * scheduled backup, and for a reboot. Pure.
  */
 import {
   findUnavailableMember,
@@ -26,10 +27,16 @@ export interface StopDecision {
   locks: Task[];
 }
 
-/** Decides whether the tasks may stop together. `stopping` holds the ids of tasks that the same transaction stops. */
+/**
+ * Decides whether the tasks may stop together. `clusterState` is a view of the cluster store, with the current time.
+ * `stopping` holds the ids of tasks that the same transaction stops.
+ */
 export function decideStop(moment: StoreMoment, tasks: readonly Task[], stopping?: ReadonlySet<string>): StopDecision {
   const { view, now } = moment;
-  /** Tasks that share this task's network namespace (its pod) stop with it. */
+  /**
+   * If a task owns a network namespace (it has no `owner_task`), the tasks that share the namespace, its "pod", stop
+   * with it.
+   */
   const withPodPeers = (task: Task): Task[] => [task, ...(task.owner_task ? [] : listPodPeerTasks(task, view))];
   const serving = tasks.flatMap(withPodPeers).filter((task) => servesAsMember(task, view) && !isForced(moment, task));
   const awaited = findUnavailableMember(view, serving, now, stopping);

@@ -20,7 +20,7 @@ import { listPodMembers } from '../tasks/pods.js';
 import { isOnLostNode } from '../tasks/task.js';
 import { gatherOrderInput } from '../volumes/task-order.js';
 
-/** One-off tasks of `swarm run` (`task.run`) have no clients. */
+/** Whether the task is up and can have clients. One-off tasks of `swarm run` (`task.run`) have none. */
 export const isServingClients = (task: Task, view: StoreView): boolean =>
   isDesiredToRun(task) && isTaskUp(task) && !task.run && !isOnLostNode(task, view);
 
@@ -36,8 +36,9 @@ export const hasClients = ({ spec }: Service): boolean =>
 
 /**
  * Returns the downtime of the service, if any. `service` has the specification of the replacement tasks. `stopping`
- * holds all tasks that the action stops, including those of other services. The last parameter overrides inputs that
- * the caller knows better.
+ * holds all tasks that the action stops, including those of other services. `isForced` means that the action does not
+ * wait until a clustered service can spare a member. The other fields of the last parameter override inputs that the
+ * caller knows better.
  */
 export function predictDowntime(
   view: StoreView,
@@ -51,6 +52,7 @@ export function predictDowntime(
   const affected = serving.filter(({ id }) => ids.has(id));
   const [firstAffected] = affected;
   if (!firstAffected || !hasClients(service)) return [];
+  /** `gatherOrderInput` collects what decides whether a new task starts before the old one stops. */
   const context: DowntimeContext = {
     ...gatherOrderInput(firstAffected, service, view, isReplacing(action) ? action : 'move'),
     ...(!isReplacing(action) && { exclusion: undefined }),
@@ -66,8 +68,9 @@ const isReplacing = (action: DowntimeAction): action is ReplacingAction =>
   action === 'update' || action === 'rollback' || action === 'move';
 
 /**
- * Counts the members of the service's quorum group (a clustered store such as etcd), and how many of them would be
- * unavailable. Members that are already down count only for actions that do not wait for them.
+ * Counts the members of the service's quorum group (the tasks of a clustered database such as etcd, which needs a
+ * majority), and how many of them would be unavailable. Members that are already down count only for actions that do
+ * not wait for them.
  */
 function countMembers(
   view: StoreView,
@@ -114,8 +117,8 @@ export function predictRestoreDowntimes(view: StoreView, services: readonly Serv
 }
 
 /**
- * Adds the downtimes of services that stop because they share the network namespace of a stopped service. Sorts the
- * result by name.
+ * Adds the downtimes of services that stop because they share the network namespace of a stopped service (they are
+ * members of its "pod"). Sorts the result by name.
  */
 export function addPodMemberDowntimes(view: StoreView, downtimes: readonly ServiceDowntime[]): ServiceDowntime[] {
   const memberDowntimes = downtimes.flatMap(({ service: owner, action, node, schedule }) =>

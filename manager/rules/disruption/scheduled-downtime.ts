@@ -22,8 +22,8 @@ export function predictScheduledDowntime(view: StoreView, service: Service, befo
 }
 
 /**
- * Forecasts the downtime from a backup that stops the service's tasks, if it has one. `exclusion` is the reason why no
- * other task can serve meanwhile.
+ * Forecasts the downtime that results if the service has a backup that stops its tasks. `exclusion` is the reason why
+ * no other task can serve meanwhile.
  */
 function predictForSpec(view: StoreView, service: Service): ServiceDowntime | undefined {
   const findBackup = ({ spec }: Service): StoppingBackup | undefined =>
@@ -33,8 +33,8 @@ function predictForSpec(view: StoreView, service: Service): ServiceDowntime | un
   const tasks = service.spec.mode.replicated?.replicas ?? Math.max(1, listServingTasks(view, service).length);
   const affectedTasks = backup.stopsAll ? tasks : Math.min(1, tasks);
   /**
-   * The services that form a clustered store (such as etcd) with this one. Its members stop together if the backup is
-   * that of the whole stack (`isOfSet`).
+   * The services that form one clustered data store (such as etcd) with this service. Their members stop together if
+   * their backups belong to a backup of the whole stack (`isOfSet`).
    */
   const groupServices = listGroupServices(view, service);
   const stoppedTogether = backup.isOfSet ? groupServices.filter((each) => findBackup(each)?.isOfSet) : [];

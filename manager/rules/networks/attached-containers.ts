@@ -23,8 +23,8 @@ import type { StoreView } from '../../store/types.js';
 const CLUSTER_MAC_PREFIX = /^02:(?:42|53):/i;
 
 /**
- * Returns a fault if no correct node could have reported the container. A node's engine only assigns addresses from the
- * node's own range in a network.
+ * Returns a violation if no correct node could have reported the container. A node's engine only assigns addresses from
+ * the node's own range in a network.
  */
 export function validateAttachedContainer(
   container: AttachedContainer,
@@ -102,7 +102,10 @@ export class AttachedContainerFilter {
   constructor(view: StoreView) {
     this.#view = view;
   }
-  /** Returns the containers to store for the node, and reserves their addresses against the nodes that follow. */
+  /**
+   * Returns the containers to store for the node, and marks their addresses as used, so that later calls reject them
+   * for other nodes.
+   */
   accept(node: Node, reported: AttachedContainer[]): AttachedContainer[] {
     if (reported.length === 0 && node.attached.length === 0) return reported;
     const useCounts = (this.#useCounts ??= this.#countNodeAddresses());

@@ -17,17 +17,18 @@ import { getAddressPools, type AddressPoolSettings } from '../../../model/networ
 import type { IpamConfig, Network, NetworkSpec, NetworkState } from '../../../proto/types.js';
 import { findIngressSubnet, findNextSubnet } from './subnets.js';
 
-// Lower identifiers are VLAN identifiers, so the managers never choose them (swarmkit begins here too). Users may.
+// Lower identifiers are VLAN identifiers, so the managers never choose them (swarmkit begins here too). Users may still
+// request them.
 const VNI_AUTO_MIN = 4096;
 export const VNI_MIN = 1;
 export const VNI_MAX = 2 ** 24 - 1; // the field has 24 bits (RFC 7348, section 5)
 /**
- * Prefix of unique local addresses (RFC 4193). The subnet is the network's VXLAN identifier, which makes it unique in
- * the cluster without a search.
+ * The prefix of our IPv6 subnets, which are unique local addresses (RFC 4193). The bits after it hold the network's
+ * VNI, so each subnet is unique in the cluster without a search.
  */
 const ULA_BASE = 0xfd005357n << 96n;
 
-/** The VNI and subnets that a network has or requests. */
+/** The VNI and subnets that a network has or requests. `name` is the network's name. A `vni` of 0 means none. */
 export interface NetworkClaim {
   vni: number;
   name: string;

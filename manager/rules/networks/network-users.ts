@@ -16,7 +16,9 @@ import { validateAttachedContainer } from './attached-containers.js';
 /** An error message lists at most this many names of each kind. */
 const LISTED_NAMES_MAX = 10;
 
-/** Returns the services that are in the network, or publish ports through it. */
+/**
+ * Returns the services that are in the network, or publish ports through it (the routing mesh of the ingress network).
+ */
 export function listNetworkServices(view: StoreView, { id, spec }: Network): Service[] {
   if (!spec.ingress) return [...view.services.byNetwork(id)].filter((service) => usesObject(service, 'network', id));
   return [...view.services.values()].filter((service) => usesMesh(service.spec));
@@ -84,8 +86,8 @@ export function checkNetworkUnused(view: StoreView, network: Network, tasks: rea
 }
 
 /**
- * Returns the task's name, with its node if that is down. Such a task stays in the network until its node is back or
- * removed.
+ * Returns the task's name, and its node's name if the node is down. Such a task stays in the network until its node is
+ * back or removed.
  */
 function formatRemainingTask(task: Task, view: StoreView): string {
   const node = view.nodes.get(task.node_id);

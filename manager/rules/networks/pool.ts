@@ -13,8 +13,9 @@ import type { IpamConfig } from '../../../proto/types.js';
 
 /** Limit on the addresses of an IPv6 subnet: more are never needed, and this many offsets fit into a `number`. */
 const OFFSETS_MAX = 2 ** 32;
-// In an attachable network, each node gets a range for standalone containers: 1/32 of the subnet. A range has at least
-// eight addresses, so that an engine can start several containers at once, and no more than an engine needs.
+// In an attachable network, each node gets a range of addresses for its standalone containers: 1/32 of the subnet (5
+// more prefix bits). A range is at least a /29, so that an engine can start several containers at once, and at most a
+// /26, since an engine needs no more.
 const RANGE_BITS = 5;
 const RANGE_PREFIX_MIN = 26;
 const RANGE_PREFIX_MAX = 29;
@@ -30,7 +31,8 @@ export class SubnetAddressPool {
   readonly #end: number;
   readonly #reserved: ReadonlySet<number>;
   /**
-   * Start of the zone from which nodes' ranges are allocated. Single addresses come from below it while any are free.
+   * The offset at which the upper part of the pool begins, from which nodes' ranges are allocated. Single addresses
+   * come from below it while any are free.
    */
   readonly #rangeZoneStart: number;
   readonly #rangePrefix: number;

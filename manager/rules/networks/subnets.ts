@@ -39,8 +39,8 @@ export function findNextSubnet(
     const start = Math.max(previousIndex, 0);
     const pool = blocks[start];
     if (!pool) return undefined;
-    // The very first subnet is used last. Docker's ingress network has it, so networks get the same subnets as in
-    // Docker.
+    // Without a previous subnet, start after the pool's first subnet. Docker gives that one to its ingress network, so
+    // skipping it gives networks the same subnets as in Docker.
     const after = getBlockEnd(previous && previousIndex >= 0 ? previous : { ...(preferred[0] ?? pool), prefix });
     let free = findFirstFree(pool, after, prefix, taken);
     for (const other of [...preferred, ...blocks.slice(start + 1), ...blocks.slice(0, start + 1)])
@@ -68,7 +68,7 @@ export function findIngressSubnet(cluster: AddressPoolSettings | undefined, inUs
 
 /**
  * Looks for a subnet that no host uses. If there is none, the widest routes are ignored first: they are the most likely
- * to have gaps, and one host's route must not keep the whole swarm from getting networks.
+ * to include unused addresses, and one host's route must not keep the whole swarm from getting networks.
  */
 function searchAvoidingRoutes(
   cluster: AddressPoolSettings | undefined,

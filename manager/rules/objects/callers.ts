@@ -9,12 +9,15 @@ import type { Caller } from '../../../proto/rpc/caller.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { getEffectiveRole } from './role.js';
 
-/** Who may make a call besides this host's users: only other managers, or also the workers with read access. */
+/**
+ * Who may make a call besides this host's users: only other managers, or also the workers that may read the cluster's
+ * state ("readers").
+ */
 export type CallerAudience = 'managers' | 'readers';
 
 /**
- * Returns an error if the caller is not in the audience, and undefined if it is. A manager calls on behalf of its
- * users.
+ * Returns an error if the caller is not in the audience, and undefined if it is. Only callers that are nodes are
+ * checked here. A manager calls on behalf of its users.
  */
 export function findCallerRejection(view: StoreView, caller: Caller, audience: CallerAudience): SwarmError | undefined {
   if (caller.kind !== 'node') return undefined;

@@ -29,8 +29,9 @@ export function findContainer(view: StoreView, ref: string): TaskContainer | und
     ? listRunningTasks(view, service.id)
     : [...view.tasks.values()].filter((task) => matchesRef(view, task, ref));
   if (service && found.length > 1) return undefined;
-  // Tasks in a slot share their name. A node that is down may have last reported one of them as running. A canary (a
-  // task that tries a new version beside the old one) is the second choice.
+  // Several tasks may match, since the tasks of a slot share their name. Prefer a running task that should also run,
+  // because a node that is down may have last reported an old task as running. Among those, prefer one that is not a
+  // canary (a task that tries a new version beside the old one).
   const running = found.filter(isRunning);
   const desired = running.filter(isDesiredToRun);
   const task = desired.findLast(({ canary }) => !canary) ?? desired.at(-1) ?? running.at(-1) ?? found.at(-1);
@@ -105,7 +106,10 @@ function matchesRef(view: StoreView, task: Task, ref: string): boolean {
   );
 }
 
-/** Returns a name such as "web.2". For a global service, the node's name replaces the number. */
+/**
+ * Returns a name such as "web.2". For a global service, the node's name replaces the number. A one-off task of `swarm
+ * run` (`task.run`) has no slot either, but keeps its own name.
+ */
 function formatTaskDisplayName(view: StoreView, task: Task): string {
   const node = task.slot > 0 || task.run ? undefined : view.nodes.get(task.node_id);
   return node ? `${task.service_name}.${getNodeName(node)}` : formatTaskName(task);

@@ -1,8 +1,9 @@
 /**
- * Decides which version of its files a writable project folder should have. A deploy sends each mounted folder of the
- * user's project as a fileset, identified by a digest. A writable folder is kept in a volume, so it has a single
- * desired version for all tasks: that of the stack's last deploy or rollback. Each deploy is stored as a revision. A
- * "migration" is a service that must complete before others of its stack start. Pure.
+ * Decides which version of its files a writable project folder should have. The "project" is the user's folder with the
+ * stack file. A deploy uploads each of its subfolders that a service mounts, as a "fileset" that is identified by a
+ * digest. A writable folder is kept in a volume, so all tasks share one version of it: that of the stack's last deploy
+ * or rollback. Each deploy is stored as a revision. A "migration" is a service that must complete before others of its
+ * stack start. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { readStackLabel } from '../../../model/labels.js';
@@ -46,8 +47,9 @@ function computeDesiredFolder(
   lastRevision: StackRevision,
   stored: FolderVersion,
 ): Omit<DesiredFolder, 'stack'> {
-  // A failed deploy has its folder reverted (`is_reverted`) to the former files. Retrying a migration resumes that
-  // deploy, and undoes the revert: on the old files, the migration would succeed without doing its work.
+  // After a failed deploy, the folder is reverted to its former files (`is_reverted`). A retry of a migration resumes
+  // that deploy, so the folder gets the new files again. On the old files, the migration would succeed without doing
+  // its work.
   const isResumed = ({ status }: Task): boolean => status.state !== 'complete' || status.timestamp > stored.since;
   if (stored.is_reverted && !listFolderMigrations(view, lastRevision, stored).some(isResumed))
     return { version: { ...stored, digest: stored.former_digest }, is_due: true };
@@ -60,10 +62,14 @@ function computeDesiredFolder(
   return { version: stored, is_due: hasRunStably };
 }
 
+/** Whether a version of the service that mounts these files has been recorded as working (the outcome `well`). */
 export const hasRunStablyWithFolder = (view: StoreView, { id }: Service, { digest }: FolderVersion): boolean =>
   listRevisionsWithFileset(view, id, digest).some(({ outcome }) => outcome === 'well');
 
-/** Returns the tasks of migrations that run on this version of a folder, are about to, or have succeeded. */
+/**
+ * Returns the tasks of migrations that run on this version of a folder, are about to, or have succeeded. One-off tasks
+ * of `swarm run` (`task.run`) do not count.
+ */
 export function listFolderMigrations(
   view: StoreView,
   { services }: StackRevision,

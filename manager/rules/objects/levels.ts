@@ -87,8 +87,8 @@ export interface StoredSpec {
 
 /**
  * Throws CALLER_TOO_OLD if a stored specification has features above the caller's level. An update replaces the whole
- * specification by the caller's copy, which lacks them. They are not merged back in, since a caller that cannot see
- * them cannot know what its change means for them.
+ * specification with the caller's copy, which would drop those features. The manager does not merge them back in, since
+ * an older client cannot know how its change affects features that it cannot see.
  */
 export function checkCallerLevel(features: FeatureDetector, level: number, { what, type, spec }: StoredSpec): void {
   const unknown = features.findUsedAbove(level, type, spec).filter(({ mayBeDropped }) => !mayBeDropped);

@@ -24,7 +24,7 @@ const EMPTY_DATA = Buffer.alloc(0);
 
 /**
  * Removes the data of secrets in every response, and of configs in watches and most lists: configs may be large, and
- * few readers need their data.
+ * few clients need their data.
  */
 export function withoutData<T extends Secret | Config>(secretOrConfig: T): T {
   return { ...secretOrConfig, spec: { ...secretOrConfig.spec, data: EMPTY_DATA } };
@@ -36,7 +36,7 @@ export const redactBackupTarget = (target: BackupTarget): BackupTarget => ({
   recovery_keys: [],
 });
 
-/** A grant records a user's certificate or sign-in. */
+/** Removes the hash from a grant: the record of a user's client certificate or sign-in. */
 export const redactGrant = (grant: Grant): Grant => ({ ...grant, hash: '' });
 
 export const redactAlertChannel = (channel: AlertChannel): AlertChannel => ({
@@ -50,8 +50,8 @@ export const redactDnsZone = (zone: DnsZone): DnsZone => ({
 });
 
 /**
- * Returns what a worker may see of the cluster object: only the root certificates. With a join token, a worker could
- * become a manager.
+ * Returns what a worker may see of the cluster object: only the root certificates. The object also holds the join
+ * tokens, with which a worker could become a manager.
  */
 export function redactClusterForWorker({ id, root_ca: { certificate, rotation } }: Cluster): Cluster {
   return makeCluster({ id, root_ca: { certificate, rotation: rotation && { certificate: rotation.certificate } } });
@@ -74,8 +74,8 @@ export function redactService(service: Service): Service {
 }
 
 /**
- * Removes the registry credentials, and truncates a long status. Earlier versions stored status texts of any length, so
- * a dozen such tasks could exceed the size limit of a message.
+ * Removes the registry credentials, and truncates a long status. Earlier versions of swarm-ts stored status texts of
+ * any length, so a dozen such tasks could exceed the size limit of a message.
  */
 export function redactTask(task: Task): Task {
   const { message, err } = task.status;
@@ -110,6 +110,7 @@ export const summarizeStackRevision = (revision: StackRevision): StackRevision =
   services: [],
 });
 
+/** `pull_options` holds the registry credentials. */
 const hasCredentials = (spec: TaskSpec): boolean => spec.container_spec.pull_options !== null;
 const redactTaskSpec = (spec: TaskSpec): TaskSpec => ({
   ...spec,

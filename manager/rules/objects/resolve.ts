@@ -106,8 +106,9 @@ export function resolveNode(view: StoreView, ref: string): Node {
 
 /**
  * Finds a task. A name refers to the current task of its slot: the newest task that is desired to run, else the newest.
- * Earlier tasks of the slot can be found by id, and so can one that an update has only prepared ahead of time. The name
- * of a task's container, its id, or at least 12 digits of that id also refer to the task.
+ * A name never refers to an earlier task of the slot, or to one that an update has only prepared for a later start.
+ * Those are found by id. The name of a task's container, its id, or at least 12 digits of that id also refer to the
+ * task.
  */
 export function resolveTask(view: StoreView, ref: string): Task {
   const exact = view.tasks.get(ref) ?? [...view.tasks.values()].find((task) => matchesContainer(task, ref));

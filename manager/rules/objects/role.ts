@@ -11,7 +11,7 @@ export function getEffectiveRole(node: Pick<Node, 'spec' | 'manager_status'>): N
   return node.spec.role === 'manager' || node.manager_status ? 'manager' : 'worker';
 }
 
-/** Throws LIMIT_REACHED if there can be no more managers. */
+/** Throws LIMIT_REACHED if the cluster already has the maximum number of managers. */
 export function checkManagersMax(view: StoreView): void {
   const managers = [...view.nodes.values()].filter((node) => getEffectiveRole(node) === 'manager').length;
   if (managers < limits.managers_max) return;

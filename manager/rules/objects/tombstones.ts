@@ -20,8 +20,8 @@ import { getClusterLevel } from './levels.js';
 type TombstoneContent = Partial<Pick<RemovedObject, 'service' | 'secret' | 'config' | 'network' | 'ran_well'>>;
 
 /**
- * Returns the write of the tombstone that must accompany the object's removal, if it needs one, and the cluster's
- * feature level (version) supports tombstones.
+ * Returns the write that creates the removed object's tombstone, to be committed with the removal. Returns nothing if
+ * the object needs no tombstone, or if the cluster's feature level (version) does not support tombstones.
  */
 export function buildTombstoneWrites(view: StoreView, content: TombstoneContent): StoreChange[] {
   const { id, spec } = must(content.service ?? content.secret ?? content.config ?? content.network, 'a removed object');

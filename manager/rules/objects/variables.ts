@@ -1,8 +1,8 @@
 /**
  * Reads and changes the stored variables of a stack: values that the cluster keeps for its stack file, in place of a
- * `.env` file. Each value is a hidden, versioned secret, and the stack's `VariableSet` lists the current values. Users
- * can read a "plain" value, while only tasks get a "sealed" one. A user can "import" an env file, which deploys then no
- * longer read. Each deploy is stored as a revision, whose `deployed_values` say which values it used. Pure.
+ * `.env` file. Each value is a hidden, versioned secret, and the stack's `VariableSet` record lists the current ones.
+ * Users can read a "plain" value, while only tasks get a "sealed" one. A user can "import" an env file, which deploys
+ * then no longer read. Each deploy is stored as a revision, whose `deployed_values` say which values it used. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { PLAIN_VARIABLE_LABEL } from '../../../model/labels.js';
@@ -125,8 +125,8 @@ export const listNeededValueIds = ({ services, deployed_values }: StackRevision)
 ];
 
 /**
- * Whether a rollback, rather than a user, removed the variable. `history` holds the revisions before the current
- * rollback.
+ * Whether a rollback, rather than a user, removed the variable. An empty `secret_id` means that the variable was not
+ * set. `history` holds the revisions before the current rollback.
  */
 function wasRemovedByRollback(history: readonly StackRevision[], name: string): boolean {
   const lastStored = history.findLastIndex(({ deployed_values }) =>
@@ -138,7 +138,8 @@ function wasRemovedByRollback(history: readonly StackRevision[], name: string): 
 /**
  * Returns the write that makes a rollback's values the current ones, since the next deploy would otherwise undo the
  * rollback. A value that is set but not yet deployed is kept: no revision has it, so it would be lost. A variable that
- * a user has removed returns only if a service refers to it.
+ * a user has removed returns only if a service refers to it. Writes nothing unless the revision is a rollback that has
+ * not begun its steps.
  */
 export function buildVariablesRollback(
   view: StoreView,
@@ -156,7 +157,8 @@ export function buildVariablesRollback(
     else if (secret_id === '') next.delete(name);
   }
   const referencedIds = services.flatMap(listValueIds);
-  // A service that the stack file no longer has may still have an older value than the others.
+  // A service that the stack file no longer has may still refer to an older value than the other services. Sort by age,
+  // so that the newest value of each variable wins.
   const oldestFirst = referencedIds
     .flatMap((id) => view.secrets.get(id) ?? [])
     .sort((a, b) => a.version.index - b.version.index);
@@ -167,7 +169,8 @@ export function buildVariablesRollback(
     ),
   ].filter(([name]) => {
     const current = values.get(name);
-    // No service refers to an empty value.
+    // Restore the value if the variable is missing, deployed, or empty. Empty values count because no service refers to
+    // them.
     return !current?.spec.data.length || deployed.has(current.id);
   });
   return buildVariablesWrite(view, stack, { values: new Map([...next, ...restored]), importedFiles });
@@ -175,7 +178,7 @@ export function buildVariablesRollback(
 
 /**
  * Returns the write that restores the variables from the backup of a whole stack (a backup set), because its values
- * match its data. Variables that the set lacks are kept.
+ * match its data. Variables that the backup lacks are kept.
  */
 export function buildVariablesRestore(
   view: StoreView,

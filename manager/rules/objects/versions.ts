@@ -9,7 +9,10 @@ import type { StoreKind } from '../../store/kinds.js';
 interface Versioned {
   id: string;
   version: { index: number };
-  /** The version at which the specification last changed, for objects that record it. Null if it has never changed. */
+  /**
+   * The version at which the specification last changed. Null if it has never changed, and undefined for kinds of
+   * objects that do not record it.
+   */
   spec_version?: { index: number } | null;
 }
 
@@ -28,8 +31,9 @@ const createOutOfDateError = ({ id, version: { index } }: Versioned, version: nu
   swarmError('OUT_OF_DATE', { kind, id, stored: index, expected: version });
 
 /**
- * A user's change of a service clears these versions. From then on, a change that is based on an older version is
- * refused.
+ * A service remembers the versions that it had before the managers changed its specification, for a scheduled run of a
+ * job or for autoscaling. Changes that are based on those versions are still accepted. A user's change resets both
+ * lists to this value, so that from then on older versions are refused.
  */
 export const CLEARED_VERSION_HISTORY = { versions_before_runs: [], versions_before_scaling: [] };
 

@@ -1,8 +1,9 @@
 /**
- * The placement requirement that protects data directories (volumes and host folders). It keeps a task from becoming a
- * second server on a directory, and from starting on older data than its service last wrote. A "workload" describes a
- * task's program and mounts, and a mount's `dataPath` is set if a known server keeps its data there. A node's "write
- * records" say which services have run there with which writable directories. Pure.
+ * The placement requirement that protects data directories (volumes and host folders). It keeps a task from running a
+ * second server (such as a second PostgreSQL) on the same directory, and from starting on older data than its service
+ * last wrote. A "workload" describes a task's program and mounts, and a mount's `dataPath` is set if a known server
+ * keeps its data there. A node's "write records" say which services have run there with which writable directories.
+ * Pure.
  */
 import { isHostFolder, isSameDirectory, type DataDirectory } from '../../../model/directories/directory.js';
 import { compareByTime, findLatestWrite } from '../../../model/directories/older-data.js';
@@ -118,8 +119,9 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   /**
-   * Returns the task's `data_epoch`, the number by which write records are ordered. It covers the node's write records
-   * that were checked here, so the node only rejects the task for records that the managers have not seen.
+   * Returns the task's `data_epoch`, the number by which write records are ordered. It is at least the epoch of each of
+   * the service's records that were checked here. So the node only rejects the task for newer records, which the
+   * managers have not seen.
    */
   computeEpoch(node: Node): number {
     const { service_id, service_name } = this.#task;
@@ -128,8 +130,9 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   /**
-   * Describes the older data that blocks the task, or returns "". A task with the directories of an earlier version is
-   * not blocked: `resolveSlotVersion` chose that version on purpose.
+   * Returns why the task is blocked because its directories hold older data than its service last wrote, or "". A task
+   * that has the directories of an earlier version of the service is not blocked: the orchestrator chose that version
+   * on purpose.
    */
   #describeOlderData(): string {
     if (this.#olderData !== undefined) return this.#olderData;
@@ -141,9 +144,9 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   /**
-   * Describes a host folder that the node has not reported on yet, or returns "". The folder may be a symlink to
-   * another server's folder. A node that has reported on that other folder can report on this one too, so the task
-   * waits.
+   * Returns why the task must wait for the node to report where one of its host folders leads, or "". The folder may be
+   * a symlink to the data folder of another service's server. The task waits only if the node has reported on such a
+   * folder, which shows that it can report on this one too.
    */
   #describeUnresolved(info: NodeInfo): string {
     const isUnknown = ({ path }: DataDirectory): boolean => getHostPathState(info.node, path).content === 'unknown';
@@ -171,7 +174,8 @@ export class DirectoryRequirement implements PlacementRequirement {
 
   #compareTask(other: Task, node: Node | undefined): DirectoryHolder[] {
     const { service_id, slot, node_id } = this.#task;
-    // The orchestrator orders the tasks of a slot, and those of a global service on one node.
+    // Tasks of the same slot, or of a global service (slot 0) on the same node, do not conflict: the orchestrator
+    // decides when one replaces the other.
     if (other.service_id === service_id && (slot === 0 ? other.node_id === node_id : other.slot === slot)) return [];
     const isLeaving =
       !isDesiredToRun(this.#view.tasks.get(other.id) ?? other) || !this.#view.services.get(other.service_id);

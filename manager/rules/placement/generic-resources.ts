@@ -1,4 +1,4 @@
-/** The resources of one kind that a node offers. */
+/** The generic resources of one kind, such as "gpu", that a node offers. */
 import type { GenericResource, NamedGenericResource, Resources } from '../../../proto/types.js';
 
 interface ResourceKind {
@@ -63,7 +63,10 @@ export class GenericResourceLedger {
   isFree({ kind, value }: NamedGenericResource): boolean {
     return (this.#kinds.get(kind)?.names?.includes(value) ?? false) && !this.#takenByName.get(kind)?.has(value);
   }
-  /** Returns the resources for a task that fits: those that it names, then the first free ones in the node's order. */
+  /**
+   * Chooses the resources for a task that fits on the node: first those that the task names, then the first free ones
+   * in the node's order.
+   */
   choose(reservations: Resources): GenericResource[] {
     const named = listNamedReservations(reservations);
     return [...countReservedByKind(reservations)].flatMap(([kind, count]): GenericResource[] => {

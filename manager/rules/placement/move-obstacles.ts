@@ -1,4 +1,7 @@
-/** Explains what would keep the move of a volume from succeeding, for use in advice to users. Pure. */
+/**
+ * Explains to users what would keep the move of a volume to another node from succeeding. A move stops the volume's
+ * tasks. If they belong to a quorum-based service such as etcd, it waits until the other members are available. Pure.
+ */
 import { SwarmError } from '../../../lib/errors.js';
 import type { UnavailableMember } from '../../../model/disruption/availability.js';
 import { describeMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
@@ -9,8 +12,8 @@ import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.js';
 
 /**
- * If the volumes' tasks are members of a clustered store, returns another member that is unavailable and will not
- * recover by itself. A move would have to wait for it.
+ * Returns another member of the tasks' quorum that is unavailable, and will not recover by itself. The "true copy" is
+ * the authoritative copy of a volume, and `clusterState` is the cluster store's content with the current time.
  */
 function findBrokenPeer(moment: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
   const { awaited } = decideStop(
@@ -30,8 +33,9 @@ export function findMoveObstacle(moment: StoreMoment, volumes: readonly Volume[]
 }
 
 /**
- * Decides how to move the volume, to the best node if `nodeId` is "". If the move is refused, this may add a warning to
- * the error. A drain shows the error and then suggests a deadline, so the error says when that would risk the quorum.
+ * Decides how to move the volume, to the best node if `nodeId` is "". If such a move is refused while a peer is broken,
+ * the error gets a warning. The reason: a drain shows this error and then suggests a deadline, which would stop the
+ * task and risk the quorum.
  */
 export function decideRequestedMove(moment: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
   try {

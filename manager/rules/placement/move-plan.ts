@@ -39,8 +39,8 @@ interface MovingSlot {
 }
 
 /**
- * Returns the plan for a move to the node, or to the best one if `nodeId` is "". Throws MOVE_NEEDLESS, MOVE_REFUSED,
- * VOLUME_CLOSED.
+ * Returns the plan for a move to the node, or to the best one if `nodeId` is "". Throws MOVE_NEEDLESS if the volume is
+ * already there, VOLUME_CLOSED if its data may not be copied off its node, and MOVE_REFUSED for any other obstacle.
  */
 export function planMove(view: StoreView, volume: Volume, nodeId: string): VolumeMovePlan {
   const { name } = volume;
@@ -103,8 +103,8 @@ function collectMoveGroup(view: StoreView, first: Volume): Omit<VolumeMovePlan, 
 }
 
 /**
- * Returns the other volumes of a removed service. When it is deployed again, it only finds its data if all its volumes
- * are still on one node.
+ * If the volume belonged to a service that was removed, returns that service's volumes on the same node. When the
+ * service is deployed again, it only finds its data if all its volumes are still on one node.
  */
 function listFormerSiblings(view: StoreView, { services, node_id, in_use }: Volume): Volume[] {
   if (in_use) return [];
@@ -140,7 +140,8 @@ function listMovingSlots(view: StoreView, service: Service, volume: Volume): Mov
   const task = buildNextTask(service, slot);
   if (!listStableVolumeNames(task).includes(volume.name)) return [];
   const active = serviceTasks.filter((each) => isDesiredToRun(each) && !isTerminal(each.status.state));
-  // A replica that has never found room beside the others must not keep them from moving.
+  // Count only replicas that have a node. A replica that never found room on the old node must not keep the others from
+  // moving.
   const placed = active.filter((each) => getDataNodeId(each) !== '');
   if (placed.length === 0 || !sharesVolumeName(spec, volume.name, task)) return [{ task, isActive: active.length > 0 }];
   return placed.map((each) => ({ task: { ...task, slot: each.slot }, isActive: true }));
@@ -210,7 +211,10 @@ function evaluateNode(
   return { refusals, load };
 }
 
-/** Returns the tasks that will follow other volumes to the node. */
+/**
+ * Returns the tasks that will follow other volumes to the node. Volumes that move together are counted once, through
+ * the first of them.
+ */
 function listIncomingSlots(
   view: StoreView,
   nodeId: string,

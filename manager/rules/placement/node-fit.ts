@@ -16,8 +16,8 @@ export function buildNodeInfoWithout(view: StoreView, node: Node, ids: readonly 
 }
 
 /**
- * Whether the node has room for the task, or would have it without `leaving`. The task's predecessor (`follows`) is
- * never counted.
+ * Whether the node has room for the task, once the task `leaving`, if given, has left it. The resources of the task's
+ * predecessor (`follows` is its id) count as free too.
  */
 export function fitsOnNode(view: StoreView, task: Task, nodeId: string, leaving?: Task): boolean {
   const node = view.nodes.get(nodeId);

@@ -5,9 +5,9 @@ import { GenericResourceLedger } from './generic-resources.js';
 import { TaskCounter } from './task-counter.js';
 
 /**
- * A node, and the resources that its tasks use. The caller adds and removes the tasks one by one. Invariant:
- * `#reserved*`, `#portUseCounts`, `generic`, `activeTasks` and the node's counts in `#taskCounter` are the sums over
- * these tasks.
+ * The scheduler's view of a node, and of the resources that its tasks use. The caller adds and removes the tasks one by
+ * one. Invariant: `#reserved*`, `#portUseCounts`, `generic`, `activeTasks` and the node's counts in `#taskCounter` are
+ * the sums over these tasks.
  */
 export class NodeInfo {
   activeTasks = 0;

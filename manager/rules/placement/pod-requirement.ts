@@ -1,7 +1,7 @@
 /**
- * The requirement that a node suits a whole pod: an owner's task, and the tasks of the member services that join its
- * network namespace. The scheduler places an owner's task by this rule, and the orchestrator replaces an owner's task
- * whose node violates it. Pure.
+ * The scheduler's requirement that a node suits a whole pod. A pod consists of a task of one service (the owner), and
+ * the tasks of the services that join its network namespace (the members). The scheduler places an owner's task by this
+ * rule, and the orchestrator replaces an owner's task whose node violates it. Pure.
  */
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import { makeResources } from '../../../proto/blank.js';
@@ -40,8 +40,9 @@ export function findPodRequirement(task: Task, view: StoreView): PodRequirement 
 }
 
 /**
- * Returns the node with the task's data, as long as that node accepts tasks of its service. Under `x-on-loss: empty`, a
- * task leaves its data only if that node cannot run it, and never for the sake of another service.
+ * Returns the node with the task's data, as long as that node accepts tasks of its service. A volume with `x-on-loss:
+ * empty` lets its task start elsewhere without its data. Even such a task does so only if that node cannot run it, and
+ * never for the sake of another service of the pod.
  */
 export function findAvailableDataNode(task: Task, view: StoreView): string | undefined {
   const service = view.services.get(task.service_id);
@@ -74,7 +75,8 @@ export class PodRequirement implements PlacementRequirement {
   }
   /**
    * Whether a member waits for something temporary that may change the result, such as the search for a volume's copies
-   * or a volume that is locked for a move or a backup. A wait with the reason `awaits_volume` does not count.
+   * or a volume that is locked for a move or a backup. A wait for the volume's data itself (`awaits_volume`) does not
+   * count.
    */
   get isUnsettled(): boolean {
     return this.#members.some(({ volumes: { delay } }) => delay && delay.error.reason_code !== 'awaits_volume');
@@ -131,6 +133,7 @@ function buildPodMember(slot: number, service: Service, view: StoreView): PodMem
   if (hasExitedForGood) return undefined;
   const version = resolveSlotVersion(tasks, service, view);
   const { name, labels, task_template: spec } = version.spec;
+  /** The task that the slot would get next. It is never stored, and only serves to compute the requirements. */
   const next = makeTask({
     service_id: service.id,
     service_name: name,

@@ -19,8 +19,9 @@ import { withOperation } from '../volumes/operation.js';
 import { describeNodeProblem } from '../volumes/waits.js';
 
 /**
- * Returns the service of the primary database. If `x-standby` was removed from it, the service is returned only until
- * its standby is gone, even if it has been renamed meanwhile.
+ * Returns the service of the primary database: the one that has `x-standby` in its stack file. After `x-standby` was
+ * removed, the service is still returned as long as the volume records a standby, even if the service has been renamed
+ * meanwhile.
  */
 export function findPrimaryService(view: StoreView, volume: Volume): Service | undefined {
   const services = listBoundServices(view, volume).filter((service) => !isJobService(service));
@@ -34,8 +35,8 @@ export const findLastPrimaryTask = (view: StoreView, volume: Volume): Task | und
   [...view.tasks.byService(findPrimaryService(view, volume)?.id ?? '')].at(-1);
 
 /**
- * Returns why the database's task could not start on a node that is up, even after the standby there has freed its
- * resources.
+ * Returns why the database's task could not start on the standby's node, even after the standby has freed its
+ * resources. Returns undefined if it could start, and also if the node is not up.
  */
 export function explainTakeoverObstacle(view: StoreView, volume: Volume, nodeId: string): string | undefined {
   const [node, task] = [view.nodes.get(nodeId), findLastPrimaryTask(view, volume)];
@@ -57,8 +58,9 @@ export function explainTakeoverObstacle(view: StoreView, volume: Volume, nodeId:
 }
 
 /**
- * Returns the volume with a forced failover operation, which the leader then begins. This needs the primary's data (the
- * "true copy") to be lost. Throws STANDBY_FAILED, and the errors of `ensureVolumeAllows`.
+ * Returns the volume with a forced failover operation, which the leader then begins. This is only allowed if the
+ * primary's data (the "true copy") is lost, and all nodes have reported which copies of the volume they have (the
+ * `survey`). Throws STANDBY_FAILED, and the errors of `ensureVolumeAllows`.
  */
 export function withForcedFailover(
   moment: StoreMoment,

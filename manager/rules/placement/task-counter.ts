@@ -2,8 +2,9 @@ import type { Millis } from '../../../lib/clock.js';
 import type { Task } from '../../../proto/types.js';
 
 /**
- * How long a failure counts against its node, and how many failures of a service's version make the node its last
- * choice.
+ * The scheduler avoids nodes on which a service's tasks keep failing. A task's failure counts against its node for
+ * FAILURE_WINDOW. After FAILURES_TOLERATED failures of one version of a service, the node is the last choice for that
+ * version.
  */
 const FAILURE_WINDOW: Millis = 5 * 60_000;
 const FAILURES_TOLERATED = 5;

@@ -27,8 +27,9 @@ import { requireWorkingRuntime } from './filters/runtime.js';
 import type { NodeInfo } from './node-info.js';
 
 /**
- * The placement filters in order of evaluation. The order is swarmkit's, except for the filters that swarmkit does not
- * have. A rejected node is counted for the first filter that rejects it.
+ * The scheduler's filters, in order of evaluation. Each turns a task into a requirement on its node, or into undefined
+ * if the task has no such requirement. The order is that of Docker's swarmkit, except for the filters that swarmkit
+ * does not have. A rejected node is counted for the first filter that rejects it.
  */
 const FILTERS: readonly PlacementFilter[] = [
   requireAvailableNode,
@@ -52,7 +53,7 @@ const FILTERS: readonly PlacementFilter[] = [
 
 const NO_NETWORKS: NetworkLookup = { get: () => undefined, values: () => [] };
 
-/** All requirements that a task has on its node. One instance serves all tasks of the same kind. */
+/** All requirements that a task has on its node. One instance serves all tasks with the same `key`. */
 export class TaskRequirements {
   /** Tasks with the same key have the same requirements. */
   readonly key: string;

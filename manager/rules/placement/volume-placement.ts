@@ -1,9 +1,10 @@
 /**
- * Decides how the records of a task's local volumes restrict its placement, and how its placement changes those
- * records. A record names the node with the "true copy" (the authoritative one). Other copies are stale (replaced),
- * split (diverged) or copied (by `volume cp`). A "hold" temporarily keeps all tasks off a volume, and a "mark" is a
- * random id that identifies the true copy on its node. A task is "bound" to a record if it follows the true copy. A
- * "forked" copy is a split one that arose because a task was allowed to start away from its data. Pure.
+ * Decides on which nodes a task may run because of its local volumes, and how assigning it to a node changes the stored
+ * records of those volumes. Pure.
+ *
+ * A volume may have copies on several nodes. Its record names the node with the authoritative one, the true copy. Other
+ * copies are 'stale' (replaced), 'split' (diverged) or 'copied' (by `volume cp`). While a record has a `hold`, all
+ * tasks must stay off the volume. A task with `run` set is a one-off task from `swarm run`.
  */
 import { MARKS_LEVEL } from '../../../model/features/table.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
@@ -69,7 +70,10 @@ export interface PlacementDelay {
   error: TaskError;
 }
 
-/** A volume to which the task is bound. With `isStrict`, the task must not run without the volume's data. */
+/**
+ * A volume whose true copy the task follows from node to node. With `isStrict`, the task must not run without the
+ * volume's data.
+ */
 interface VolumeBinding extends LocatedVolumeNeed {
   /** The node with the data, or undefined if there is no data yet. */
   home: string | undefined;
@@ -118,7 +122,8 @@ export class VolumePlacement {
   listPreferredNodes(): string[] {
     const { data_node_id: lastDataNodeId } = this.#task;
     if (this.#bindings.length === 0) return [lastDataNodeId];
-    // The last task of the slot has worked on a split copy. Its successor continues there until a user decides.
+    // A forked copy is a split copy that arose because a task was allowed to start away from its data. If the slot's
+    // last task has worked on one, its successor continues there until a user decides.
     const ranOnForkedCopy = this.#bindings.some(({ volume }) => isForkedCopy(findCopyOnNode(volume, lastDataNodeId)));
     const dataNodeIds = this.#bindings.flatMap((binding) =>
       binding.home && !this.#startsBesideWriter(binding) ? binding.home : [],
@@ -183,8 +188,8 @@ export class VolumePlacement {
   }
 
   /**
-   * Returns which volumes must already exist on the node, and the marks that the node must find in the volumes or write
-   * there. `writes` are the writes of the assignment.
+   * Returns which volumes must already exist on the node, and their marks. A mark is a random id that identifies the
+   * true copy; the node must find it in the volume or write it there. `writes` are the writes of the assignment.
    */
   getVolumeExpectations(
     nodeId: string,
@@ -214,8 +219,9 @@ export class VolumePlacement {
   }
 
   /**
-   * Whether the node with the data only lacks a bind mount's source. Under `x-on-loss: empty`, a task leaves its data
-   * if that node cannot run it, but a path that exists on another node is not a sufficient reason.
+   * Whether the node with the data could run the task, except that it lacks the source of a bind mount. With
+   * `x-on-loss: empty`, a task normally starts elsewhere without its data if that node cannot run it. A missing bind
+   * mount source is not reason enough for that.
    */
   #lacksPaths({ home = '' }: VolumeBinding): boolean {
     const node = this.#view.nodes.get(home);
@@ -268,7 +274,7 @@ export class VolumePlacement {
   }
   /**
    * Whether the task would start beside the task that it replaces. Only `x-on-loss: empty` allows that, on another
-   * copy.
+   * copy. A task with `follows` set waits for its predecessor to end.
    */
   #startsBesideWriter({ volume, name, isStrict }: VolumeBinding): boolean {
     const task = this.#task;
@@ -322,7 +328,7 @@ export class VolumePlacement {
       });
     }
     const node = this.#view.nodes.get(nodeId);
-    // The mark only has to be random, so the task's id will do.
+    // The mark only has to be random, so the task's id will do. Nodes of older versions do not support marks.
     const mark = node && getNodeLevel(node) >= MARKS_LEVEL ? this.#task.id : '';
     return withTrueCopy(
       { ...volume, has_data: home !== undefined },

@@ -1,7 +1,9 @@
 /**
- * Finds the version that a rollback returns to: the last one that ran stably (its outcome is `well`, and not `failed`
- * or `untried`). The revision history records this even after the tasks are deleted. Where the history has no answer,
- * as in a cluster of an older version, the stored tasks decide. Pure.
+ * Finds the version of a service that a rollback returns to: the last one that ran stably. A version's outcome
+ * (`TrackRecord`) is `well` if it ran stably, and otherwise `failed` or `untried`. The service's revision history
+ * records the outcome even after the tasks are deleted. Where the history has no answer, as in a cluster of an older
+ * release, the stored tasks decide. A `StoreMoment` is a view of the cluster store together with the current time.
+ * Pure.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import {
@@ -35,8 +37,8 @@ export function getPreviousVersionOutcome(moment: StoreMoment, service: Service)
 }
 
 /**
- * Returns the specification that a rollback of `next` restores. This is the current one, unless it has not run stably
- * and an earlier one has.
+ * For an update to the specification `next`, returns the specification that a rollback would restore. This is the
+ * current one, unless it has not run stably and an earlier one has.
  */
 export function chooseRollbackTarget(moment: StoreMoment, stored: Service, next: ServiceSpec): ServiceSpec {
   const { id, spec, update_status: status } = stored;
@@ -45,7 +47,7 @@ export function chooseRollbackTarget(moment: StoreMoment, stored: Service, next:
   if (outcome === 'well') return spec;
   const earlier = findGoodSpecInHistory(moment, stored) ?? findGoodSpecByTasks(moment, stored, outcome);
   if (!earlier) return spec;
-  // The earlier version may be from a time without replicas.
+  // Keeps the current number of replicas, since the earlier version may have been scaled to 0.
   const target = spec.mode.replicated ? { ...earlier, mode: spec.mode } : earlier;
   const rollsBackAutomatically = next.update_config?.failure_action === 'rollback';
   return rollsBackAutomatically && !canRollBackTo(moment, { id, spec: target }) ? spec : target;
@@ -57,7 +59,8 @@ function findGoodSpecInHistory(
 ): ServiceSpec | undefined {
   const good = findLastGoodServiceRevision(view.serviceRevisions.byService(id))?.spec;
   if (!good) return undefined;
-  // Only `previous_spec` includes forced restarts, so it is the one that matches the tasks that still run.
+  // Prefer `previous_spec` if it is the same version. Unlike the history, it includes forced restarts, so it matches
+  // the tasks that still run.
   return previous && isSameTaskTemplate(previous.task_template, good.task_template)
     ? previous
     : buildRollbackSpec(good, spec);

@@ -1,6 +1,7 @@
 /**
- * Computes the outcome of a service's current version for its revision history: `well` (it has run stably), `failed` or
- * `untried`. Pure.
+ * Computes the outcome of a service's current version (its specification): `well` (it has run stably), `failed` or
+ * `untried`. The outcome is stored in the service's history of versions, where rollbacks look for a good one.
+ * `clusterState` is a view of the cluster store, with the current time. Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { isJobService } from '../../../model/service/job-runs.js';
@@ -24,7 +25,10 @@ export function computeFinalOutcome(moment: StoreMoment, service: Service): Revi
   return outcome === 'well' && isUpdating(service) && hasOutdatedTasks(moment, service) ? 'untried' : outcome;
 }
 
-/** Judges a version that stays in use. If `again` is set, the outcome may change at that time without any event. */
+/**
+ * Judges a version that stays in use. If the result has `again`, the caller must judge again at that time, since the
+ * outcome may then change without any event.
+ */
 export function computeCurrentOutcome(
   moment: StoreMoment,
   service: Service,
@@ -40,7 +44,8 @@ export function computeCurrentOutcome(
   const again = provenTimes.reduce((next, at) => (at > now ? Math.min(next, at) : next), Infinity);
   const outcome = computeFinalOutcome(moment, service);
   if (again === Infinity) return { outcome };
-  // All tasks must prove that a version whose update was paused has recovered. Otherwise, one proven task is enough.
+  // Normally the version is `untried` until one task is proven. If its update was paused by a failure, `outcome` is
+  // returned as it is: it is `failed` until all tasks are proven.
   return isUpdatePaused(service) || provenTimes.some((at) => at <= now)
     ? { outcome, again }
     : { outcome: 'untried', again };

@@ -1,6 +1,6 @@
 /**
  * Pure functions that compute how an update or a rollback changes a service: its specification, its rollback target
- * (`previous_spec`) and its update status.
+ * (`previous_spec`) and its update status. `viewAndTime` is the cluster store's state together with the current time.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -24,7 +24,8 @@ type SpecChange = Pick<Service, 'spec' | 'previous_spec' | 'update_status'>;
 /**
  * Computes a rollback that a user requested. The orchestrator handles it like a rollback after a failed update
  * (swarmkit, "manually requested rollback"). The two specifications are swapped, so that a second rollback undoes the
- * first. But a failed specification never becomes the rollback target.
+ * first. But a failed specification never becomes the rollback target. A scheduled job keeps its current `force_update`
+ * counter.
  */
 export function computeRollback(
   moment: StoreMoment,
@@ -48,7 +49,8 @@ export function computeRollbackTo(
   isAutomatic = false,
 ): SpecChange & Pick<Service, 'auto_update_status'> {
   const spec = withLatestCredentials(moment.view, stored, earlier);
-  // A second rollback must not put the version of aborted canaries (trial tasks that await promotion) into all slots.
+  // The current specification is dropped if it has failed, or if only its canaries (trial tasks that await promotion)
+  // have run it. Otherwise a second rollback would put that version into all slots.
   const previous_spec =
     getVersionOutcome(moment, stored) === 'failed' || isAwaitingPromotion(stored) ? null : stored.spec;
   const message = isAutomatic ? 'automatic rollback of its stack' : 'manually requested rollback';
@@ -88,8 +90,8 @@ export function computeUpdate(moment: StoreMoment, stored: Service, requested: S
     const previous_spec = stored.previous_spec && withCurrentPolicies(spec, stored.previous_spec);
     return { spec, previous_spec, update_status: isUpdating(stored) ? stored.update_status : update_status };
   }
-  // The first deploy after an upgrade records that the user has not chosen an update order (`order_unset`). That must
-  // not replace the rollback target.
+  // The first deploy after an upgrade of swarm-ts records that the user has not chosen between stop-first and
+  // start-first (`order_unset`). That must not replace the rollback target.
   if (differsOnlyInOrderUnset(stored.spec, spec))
     return {
       spec,
@@ -98,8 +100,8 @@ export function computeUpdate(moment: StoreMoment, stored: Service, requested: S
     };
   const unversioned = isUpdating(stored) ? findUnversionedChanges(stored.spec, spec) : undefined;
   if (unversioned) {
-    // The update in progress continues. Otherwise nothing would monitor the tasks that it created, or report a
-    // rollback.
+    // Only fields that create no new version have changed, so the update in progress continues. Otherwise nothing would
+    // monitor the tasks that it created, or report a rollback.
     const { previous_spec: previous } = stored;
     const earlier = previous && unversioned.volumes ? withCurrentPolicies(spec, previous) : previous;
     const previous_spec = earlier && {
@@ -125,8 +127,8 @@ function differsOnlyInOrderUnset(before: ServiceSpec, after: ServiceSpec): boole
 }
 
 /**
- * Returns the `auto_update_status` after a user's change. A problem is cleared if the image or credentials have
- * changed.
+ * Returns the status of automatic image updates after a user's change. A problem is cleared if the image or credentials
+ * have changed.
  */
 export function computeAutoUpdateStatus({ spec, auto_update_status: status }: Service, next: ServiceSpec) {
   const getImageAndAuth = ({ task_template: { container_spec: container } }: ServiceSpec): string =>

@@ -1,7 +1,7 @@
 /**
- * Maintains the revision history of a service: which revisions are added, updated and pruned. Each revision records an
- * outcome (whether that version ran stably) and a confinement (which parts of the service come from a user with the
- * restricted role `deploy`). Pure.
+ * Maintains the revisions of a service (its stored versions, to which a rollback can return): which are added, updated
+ * and pruned. Each revision records an outcome (whether that version ran stably) and a confinement (which parts of the
+ * service come from a user with the restricted role `deploy`). Pure.
  */
 import { limits } from '../../../lib/limits.js';
 import { computeNextConfinement } from '../../../model/access/confinement-update.js';
@@ -42,8 +42,8 @@ export const supportsRevisions = (view: StoreView): boolean => getClusterLevel(v
 
 /**
  * Returns the write of `desired`, and the write of its revision if the version is new. They must be committed in one
- * transaction. All code that may change a service's version must use this function. `stored` is undefined for a new
- * service. Throws OLDER_DATA and ROUTE_RESERVED.
+ * transaction. All code that may change a service's version must use this function. `snapshot` is a view of the cluster
+ * store with the current time. `stored` is undefined for a new service. Throws OLDER_DATA and ROUTE_RESERVED.
  */
 export function buildRevisionedWrites(
   moment: StoreMoment,
@@ -84,9 +84,10 @@ export function buildRevisionedWrites(
 }
 
 /**
- * Raises the service's data epoch if its directories change, or if the user accepts older data. The epoch is a rising
- * number that orders the nodes' records of which volumes and host folders the service has written to. A new epoch tells
- * the scheduler that the directories were checked against all writes so far.
+ * Raises the service's data epoch if the volumes and host folders that it mounts (its directories) change, or if the
+ * user accepts older data. Each node records which directories a service has written to, and the epoch is the rising
+ * number that orders these records. A new epoch tells the scheduler that the directories were checked against all
+ * writes so far.
  */
 function withDataEpoch(
   moment: StoreMoment,
@@ -123,8 +124,9 @@ type RevisionChange = StoreChange & { kind: 'service_revision' };
 
 /**
  * Returns the write that records the outcome and the confinement in the current revision, or undefined if neither has
- * changed. For a service without history, the write creates the first revision, with the cause `found`. The outcome
- * `well` (has run stably) is final.
+ * changed. For a service without history, the write creates the first revision, with the cause `found` (the service
+ * existed before its history). The outcome `well` (has run stably) is final, and `untried` (not known yet) never
+ * replaces another outcome.
  */
 export function buildOutcomeWrite(
   service: Service,

@@ -134,7 +134,10 @@ export function buildRevisionRollback(
   }
 }
 
-/** Whether a service whose run was skipped must run when its specification changes from `before` to `spec`. */
+/**
+ * Whether a job or migration that was not run again (`run_skipped`), because it had already completed, must run when
+ * its specification changes from `before` to `spec`.
+ */
 const shouldRunAgain = (spec: ServiceSpec, before: ServiceSpec): boolean =>
   isJob(spec)
     ? isNewRun(spec, before)
@@ -158,7 +161,7 @@ function buildWrites(
   const auto_update_status = computeAutoUpdateStatus(stored, change.spec);
   const { run_skipped = stored.run_skipped && !shouldRunAgain(change.spec, stored.spec) } = change;
   const spec = stored.run_skipped && !run_skipped ? toNewRun(change.spec, stored.spec) : change.spec;
-  /** The routes from before a deploy, which are only kept while the routes do not change again. */
+  /** The service's HTTP routes from before a deploy. They are forgotten when its routes change again. */
   const former_routes = isSameMessage(spec.routes, stored.spec.routes) ? stored.former_routes : null;
   const next = makeService({
     ...stored,

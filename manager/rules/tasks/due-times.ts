@@ -1,6 +1,6 @@
 /**
- * Computes which scheduled runs of a job or an automatic update are due. A schedule is "settled" up to a stored time:
- * all runs up to that time have been handled. Pure.
+ * Computes when the cron schedule of a job or of an automatic image update is due. The leader stores in
+ * `status.settled` the time up to which it has handled the schedule. Pure.
  */
 import { HOUR, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
@@ -14,8 +14,8 @@ const LATENESS_MAX: Millis = HOUR;
 export const SCHEDULE_RECHECK_INTERVAL: Millis = 600_000;
 
 /**
- * Returns the time up to which the schedule is settled. Returns undefined if no leader has processed this schedule yet,
- * or only a leader whose clock was more than an hour ahead.
+ * Returns the time up to which the schedule has been handled. Returns undefined if no leader has processed this
+ * schedule yet, or only a leader whose clock was more than an hour ahead.
  */
 export function findSettledTime(
   status: Pick<ScheduleStatus, 'schedule' | 'settled'> | null,
@@ -27,7 +27,7 @@ export function findSettledTime(
 }
 
 /**
- * Returns what the schedule requires after the time `settled`:
+ * Returns what the schedule requires after the time `handledUntil`:
  * - `lookAgain`: no run is due; check again at this time.
  * - `due`: the latest scheduled time that has passed.
  * If both are undefined, runs were due, but it is too late to start any of them.
@@ -44,7 +44,7 @@ const RETRY_DELAY_MIN: Millis = 60_000;
 const RETRY_DELAY_MAX: Millis = 600_000;
 
 /**
- * Returns when to retry an automatic update that was due at `settled` and could not begin. The delay grows with each
+ * Returns when to retry an automatic update that was due at `dueAt` and could not begin. The delay grows with each
  * retry. Returns "" if the retry would be too late, or not before the next scheduled time.
  */
 export function computeUpdateRetryTime(schedule: string, settled: Millis, now: Millis): string {

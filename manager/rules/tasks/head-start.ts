@@ -1,7 +1,8 @@
 /**
- * A node may run quick checks (health checks ahead of their interval) on a new task, so that the task serves before the
- * container engine's first health check confirms it. The time between the two is the task's "head start". Some versions
- * only break after a while, so the head start does not count as uptime. Pure.
+ * Docker Engine runs a container's first health check only after the check's interval. To let a new task serve sooner,
+ * its node may run the same check earlier ("quick checks"). The task is `unconfirmed` until the engine's own check
+ * passes too, and that time is the task's "head start". Some versions of a service only break after a while, so the
+ * head start does not count as uptime. Pure.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -9,8 +10,8 @@ import type { Task } from '../../../proto/types.js';
 import { exitedOnItsOwn, hasTerminated } from './task.js';
 
 /**
- * Whether the task's version has taken over its slot. A task that failed during its head start does not count, because
- * without quick checks it would never have been reported as running.
+ * Whether the task has ever counted as running in its slot. A task that failed during its head start does not count,
+ * because without quick checks it would never have been reported as running.
  */
 export const hasTakenOverSlot = (task: Task): boolean =>
   task.running_since !== '' && !(task.status.unconfirmed && exitedOnItsOwn(task));

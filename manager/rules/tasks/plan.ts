@@ -12,7 +12,7 @@ import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task, TaskSpec, TaskState, TaskStatus } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
-/** A view of the store together with the current time: the input of every decision. */
+/** A view of the cluster store together with the current time: the input of every decision. */
 export interface StoreMoment {
   view: StoreView;
   now: Millis;
@@ -114,7 +114,10 @@ export class ReconcilePlan implements ReconcileContext {
   stopFirstCount = 0;
   /** Ids of the tasks that this plan stops. */
   readonly stoppingTaskIds = new Set<string>();
-  /** Ids of the tasks whose stop waits for another member of their quorum group (such as an etcd cluster). */
+  /**
+   * Ids of the tasks whose stop waits for another member of their quorum group: tasks, such as those of an etcd
+   * cluster, that may stop only one at a time.
+   */
   readonly deferredStopTaskIds = new Set<string>();
   /** Task template of the service, or undefined if the service was removed. */
   readonly #template: TaskSpec | undefined;
@@ -147,7 +150,10 @@ export class ReconcilePlan implements ReconcileContext {
   getTrialPeriod(compute: () => Millis): Millis {
     return (this.#trialPeriod ??= compute());
   }
-  /** Returns how many tasks serve in a version that is better proven than the current one. Caches `compute`. */
+  /**
+   * Returns how many serving tasks run another version of the service that is better known to work than the current
+   * one. Caches `compute`.
+   */
   countSaferTasks(compute: () => number): number {
     return (this.#saferTaskCount ??= compute());
   }
@@ -226,7 +232,7 @@ export class ReconcilePlan implements ReconcileContext {
   setRoutePorts(task: Task, route_ports: number[]): void {
     this.#update(task, { route_ports });
   }
-  /** Counts a job's task toward a later run of the job. */
+  /** Counts a job's task toward a later execution (`iteration`) of the job. */
   moveToRun(task: Task, iteration: number): void {
     this.#update(task, { job_iteration: { index: iteration } });
   }

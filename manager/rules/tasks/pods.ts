@@ -38,9 +38,9 @@ export function listPodPeerTasks(task: Task, view: StoreView): Task[] {
 
 /**
  * Returns the owner's task whose network namespace a member's task can join now: the task on the same node if the
- * member has a node, and otherwise the task in the same slot. A job or a one-off run falls back to any task of the
- * owner. `spec` is the specification of the member's service. Slot 0 is that of a global service, and an `unconfirmed`
- * task has not passed its engine's health check yet.
+ * member has a node, and otherwise the task in the same slot. A job or a one-off task of `swarm run` (`task.run`) falls
+ * back to any task of the owner. `spec` is the specification of the member's service. Slot 0 is that of a global
+ * service, and an `unconfirmed` task has not passed its engine's health check yet.
  */
 export function findOwnerTask(task: Task, spec: ServiceSpec, view: StoreView): Task | undefined {
   const owner = view.services.byName(task.spec.network_owner);
@@ -64,7 +64,7 @@ export const requiresHealthyOwner = ({ depends_on }: ServiceSpec, ownerName: str
 
 /**
  * Whether others can join the task's network namespace. They cannot if it is unhealthy and being stopped (`withdrawn`),
- * is on a down node (`unheard`), only tries a new version (`canary`), or is a member itself.
+ * is on a node that is down (`unheard`), only tries a new version (`canary`), or is a member itself.
  */
 function canShareNetwork(task: Task, view: StoreView): boolean {
   const { state, withdrawn, unheard } = task.status;

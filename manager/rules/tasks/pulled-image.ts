@@ -9,7 +9,8 @@ import type { StoreView } from '../../store/kinds.js';
 
 /**
  * Returns the task's pull record: the stored proof that the registry has shown the image to the service's credentials.
- * Only a task with such a record may get its image from another node.
+ * Only a task with such a record may get its image from another node. A one-off task of `swarm run` uses the record of
+ * the service that it was started from (`run.service_id`).
  */
 export const findTaskPullRecord = (
   { services }: Pick<StoreView, 'services'>,

@@ -38,8 +38,9 @@ function computeRestartDelay(task: Task, service: Service): Millis {
 
 /**
  * Whether the replacement of a failed task is only created after the restart delay. Usually it is created at once, so
- * that its node prepares it during the delay. But after a task that could not be prepared, that would request a missing
- * image in a tight loop. `start_after` is set if the task was itself a delayed restart.
+ * that its node prepares it during the delay. But if the failed task could not even be prepared (`rejected`), for
+ * example for lack of its image, immediate replacements would ask for the image in a tight loop. `start_after` is set
+ * if the task was itself a delayed restart.
  */
 export const isReplacedAfterDelay = (task: Task): boolean =>
   task.status.state === 'rejected' && task.start_after !== '';
@@ -49,7 +50,7 @@ export const isReplacedAfterDelay = (task: Task): boolean =>
  * created before or after it.
  */
 export function computeRestartTime(task: Task, service: Service, now: Millis): Millis {
-  const hasDelayPassed = isReplacedAfterDelay(task) && !isDesiredToRun(task); // shut down only after the delay
+  const hasDelayPassed = isReplacedAfterDelay(task) && !isDesiredToRun(task); // such a task is shut down when its delay ends
   return computeWaitEnd(parseTime(task.updated_at), hasDelayPassed ? 0 : computeRestartDelay(task, service), now);
 }
 
@@ -61,7 +62,7 @@ export function countConsecutiveCrashes(task: Task | undefined, service: Service
 
 /**
  * Whether the task failed before it ran, or soon after. This includes a task that was lost with its node or engine
- * (`unheard`), since the task may have caused that failure.
+ * (`status.unheard` marks such an end), since the task may have caused that failure.
  */
 export function hasCrashed(task: Task): boolean {
   const { state, unheard } = task.status;
@@ -70,7 +71,7 @@ export function hasCrashed(task: Task): boolean {
 }
 
 /**
- * Whether the restart condition calls for replacing the exited task, provided that attempts are left. A `final` status
+ * Whether the restart condition calls for replacing the exited task, provided that attempts are left. `status.final`
  * means that a replacement would be rejected in the same way.
  */
 function matchesRestartCondition({ status, spec, job_iteration }: Task): boolean {

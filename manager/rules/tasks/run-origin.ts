@@ -3,14 +3,17 @@ import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { resolveService, resolveTask } from '../objects/resolve.js';
 
-/** The service from which a one-off run (`swarm run`) is created. */
+/** The service whose settings `swarm run` uses for a one-off task. */
 export interface RunOrigin {
   service: Service;
-  /** The task whose data the user wants to work on. If unset, the run chooses one. */
+  /** The task whose volumes the user wants to work on. If unset, the manager chooses one. */
   task?: Task;
 }
 
-/** Resolves `ref` to a service or, if no service matches, to a task and its service. Throws NOT_FOUND. */
+/**
+ * Resolves `ref` to a service or, if no service matches, to a task and its service. A task is only looked up if `ref`
+ * begins with a service's name and a dot, as in "web.1". Throws NOT_FOUND.
+ */
 export function resolveRunOrigin(view: StoreView, ref: string): RunOrigin {
   try {
     return { service: resolveService(view, ref) };

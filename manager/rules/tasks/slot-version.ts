@@ -1,9 +1,12 @@
 /**
- * Decides which version of a service a slot (a replica's position) runs. Usually that is the current version. But while
- * an update is paused, waits for other services or tries canaries (tasks of the new version beside the old ones), the
- * earlier version stays in use: its lost tasks are replaced, and it can be moved and scaled. A version is represented
- * as a copy of the service with that version's specification. Past versions are stored as revisions, whose outcome is
- * `well` if they have run stably. Pure.
+ * Decides which version of a service a slot (a replica's position) runs. Pure.
+ *
+ * Usually that is the current version. But the earlier version stays in use while an update is paused, is deferred
+ * until other services are ready, or tries canaries (tasks of the new version beside the old ones). Its lost tasks are
+ * then replaced, and it can be moved and scaled.
+ *
+ * A version is represented as a copy of the service with that version's specification. Past versions are stored as
+ * revisions, whose outcome is `well` if they have run stably.
  */
 import { STACK_LABEL } from '../../../model/labels.js';
 import { getPublishedPorts } from '../../../model/network/needs.js';
@@ -159,8 +162,9 @@ function areReferencesStored(task_template: Task['spec'], view: StoreView): bool
 }
 
 /**
- * Returns the running task, or else the most recently updated task that has served. A successor with `ran_well` (an
- * earlier task of its version has run stably in the slot) stands in for its predecessor, which may already be deleted.
+ * Returns the running task, or else the most recently updated task that has served. A task with `ran_well` counts too:
+ * that flag says that an earlier task of the same version has run stably in the slot, and that task may already be
+ * deleted.
  */
 export function findLastServingTask(tasks: readonly Task[], view: StoreView): Task | undefined {
   const running = tasks.findLast((task) => isRunningAsDesired(task, view));

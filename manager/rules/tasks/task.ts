@@ -102,8 +102,8 @@ export function isStranded(task: Task, service: Service, view: StoreView, hasOpe
 
 /**
  * Returns until when a task waits for its down node although other nodes could run it, or undefined if it does not
- * wait. A daemon, engine or host restarts quickly, whereas on another node the task would start with an empty volume,
- * or a job would do its work twice.
+ * wait. Waiting is worthwhile, since a daemon, engine or host usually restarts quickly. On another node, the task would
+ * start with an empty volume, or a job would do its work twice.
  */
 export function computeNodeWaitDeadline(
   task: Task,
@@ -160,8 +160,8 @@ export const isTaskOutdated = (task: Task, service: Service, view: StoreView): b
 
 /**
  * Creates a task for a slot (replicated) or a node (global). It begins as `new` if it needs addresses from the
- * allocator or a network namespace to join, and otherwise as `pending`. (In a plan that waits for other services, it
- * always begins as `new`: see dependencies.ts.)
+ * allocator or a network namespace to join, and otherwise as `pending`. While the service waits for its `depends_on`,
+ * the task is stored as `new` in any case (see dependencies.ts).
  */
 export function createTask(
   { view, newId, now }: ReconcileContext,

@@ -3,8 +3,9 @@
  * has run stably), `failed` or `untried`. Rollbacks return to the last version that is `well`. A later crash loop does
  * not turn a good version into a bad one.
  *
- * A task inherits `ran_well` and `crashes` from its predecessors in the slot. A new task may serve before its engine's
- * first health check: it is then `unconfirmed`, and that time is its "head start".
+ * A task inherits `ran_well` and `crashes` from its predecessors in the slot. A new task may get traffic before the
+ * engine's first health check has passed. It is then `unconfirmed`, and that time is its "head start". A job's "run" is
+ * the tasks of one execution of the job. `StoreMoment` is a view of the cluster store, with the current time.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -103,8 +104,8 @@ export function toPreviousVersion(service: Service): Service | undefined {
 }
 
 /**
- * Returns the `auto_update_status` after a rollback to `before`. It contains the failed image, so that the next check
- * for newer images skips it.
+ * Returns the `auto_update_status` (the state of the service's scheduled checks for a newer image) after a rollback to
+ * `before`. It contains the failed image, so that the next check skips it.
  */
 export function buildStatusAfterRollback({ spec, auto_update_status: status }: Service, before: ServiceSpec) {
   const { image } = spec.task_template.container_spec;
@@ -112,9 +113,9 @@ export function buildStatusAfterRollback({ spec, auto_update_status: status }: S
 }
 
 /**
- * Returns the `auto_update_status` after the rollback of an image that no node could pull. The pull is retried, since
- * the image itself is untested and the registry may recover soon, unless the registry is rate limiting. `err` is the
- * error of a rejected task, and `settled` is the scheduled time of that check for newer images.
+ * Returns the `auto_update_status` after the rollback of an image that no node could pull. A retry is scheduled, since
+ * the image itself is untested and the registry may recover soon. There is no retry if the registry is rate limiting.
+ * `err` is the error of a rejected task, and `status.settled` is the scheduled time of the check that found the image.
  */
 export function buildStatusAfterFailedPull({ auto_update_status: status }: Service, err: string, now: Millis) {
   if (!status) return null;

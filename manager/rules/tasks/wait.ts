@@ -5,7 +5,10 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Task } from '../../../proto/types.js';
 
-/** Returns when a wait of `ms` that began at `since` is over. */
+/**
+ * Returns when a wait of `ms` that began at `since` is over. If `since` lies more than `ms` in the future, the wait is
+ * over now.
+ */
 export function computeWaitEnd(since: Millis, ms: Millis, now: Millis): Millis {
   return since - now > ms ? now : since + ms;
 }

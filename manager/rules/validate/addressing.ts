@@ -1,3 +1,7 @@
+/**
+ * Validates the cluster's address pools, from which overlay networks get their subnets, and its VXLAN port
+ * (`data_path_port`, where 0 means the default).
+ */
 import type { Cluster, Node } from '../../../proto/types.js';
 import { isBlockWithin, blocksOverlap, parseBlock, type IpBlock } from '../../../lib/ip.js';
 import { formatShortList } from '../../../lib/short-list.js';

@@ -1,6 +1,6 @@
 /**
- * The checks of a service's specification that need the store, such as whether its secrets and networks exist, and
- * whether its ports are free.
+ * The checks of a service's specification that need the cluster store, such as whether its secrets and networks exist,
+ * and whether its ports are free.
  */
 import { FOREIGN_TEMPLATES } from '../../../model/features/table.js';
 import { ensureFeatureLevel } from '../../../model/route/available.js';
@@ -25,8 +25,9 @@ export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =
   withRouteSecretIds(view, withNetworkIds(view, spec));
 
 /**
- * Throws unless the service's specification is compatible with the stored objects. Some templates in it also need a
- * minimum feature level (version) of the cluster.
+ * Throws unless the service's specification is compatible with the stored objects. A "foreign template" is a `{{ name
+ * }}` that is meant for another program, and needs a minimum feature level (version) of the cluster. Variables are
+ * values that the cluster stores for a stack. A pod is a group of services whose tasks share a network namespace.
  */
 export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {
   const { spec } = service;

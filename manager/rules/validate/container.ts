@@ -1,3 +1,4 @@
+/** Validates the container part of a service's specification. Each check throws at the first invalid setting. */
 import { isIP } from 'node:net';
 import { limits } from '../../../lib/limits.js';
 import { isDigest, isRelativePath } from '../../../model/project/manifest.js';
@@ -84,7 +85,11 @@ function checkHealthcheck(health: HealthConfig | null): void {
   if (health.retries < 0) throw specError('ContainerSpec: Retries in HealthConfig cannot be negative');
 }
 
-/** Checks the mounts of project files (files that a deploy uploads). Nodes build file paths from these values. */
+/**
+ * Checks the mounts of project files: files from the user's folder with the stack file, which a deploy uploads. They go
+ * either to a `target` path in the container, or into a `volume`. Nodes build file paths from these values, so the
+ * values must not be able to escape a folder.
+ */
 function checkProjectMounts({ project_mounts: projectMounts, mounts }: ContainerSpec): void {
   if (projectMounts.length > limits.project_mounts_max)
     throw specError(

@@ -19,7 +19,7 @@ export function checkEndpoint({ endpoint_spec: endpoint, sticky }: ServiceSpec):
     const what = `the size of the names and addresses of published ports (${textBytes} bytes)`;
     throw swarmError('LIMIT_REACHED', { what, limit: limits.service_port_words_max });
   }
-  /** The addresses at which each port and protocol is published. */
+  /** The addresses at which each port and protocol is published. "" means all addresses. */
   const published = new Map<string, string[]>();
   for (const port of endpoint.ports) {
     checkPort(port, endpoint.mode);

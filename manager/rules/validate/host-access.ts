@@ -1,3 +1,4 @@
+/** Validates the options that give a container access to its host: namespaces, devices and shared memory. */
 import type { ContainerSpec } from '../../../proto/types.js';
 import { fieldError, specError } from './errors.js';
 
@@ -10,8 +11,8 @@ const NAMESPACE_MODES = {
 } as const satisfies Partial<Record<keyof ContainerSpec, readonly string[]>>;
 
 /**
- * Checks the options of `docker run` that Docker's services lack. The scheduler and the agent check whether a node's
- * administrator allows them.
+ * Throws if one of these options is malformed. They are options of `docker run` that Docker's services lack. Whether a
+ * node's administrator allows them is checked later, by the scheduler and the agent.
  */
 export function checkHostAccess(container: ContainerSpec): void {
   for (const [field, allowed] of Object.entries(NAMESPACE_MODES) as [

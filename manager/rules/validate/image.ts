@@ -1,7 +1,7 @@
 import { isImageCopyName } from '../../../model/image/pulled.js';
 import { specError } from './errors.js';
 
-// distribution/reference: [domain[:port]/]path[:tag][@digest]
+// An image reference, in the grammar of Docker's distribution/reference: [domain[:port]/]path[:tag][@digest]
 const IMAGE_PATTERN =
   /^(?:(?:[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\[[0-9a-fA-F:]+\])(?::\d+)?\/)?[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*(?:\/[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*)*(?::\w[\w.-]{0,127})?(?:@[A-Za-z][A-Za-z0-9]*:[0-9a-fA-F]{32,})?$/;
 

@@ -1,3 +1,4 @@
+/** Validates the mode of a service specification: its number of tasks, autoscaling, and the settings of jobs. */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
@@ -9,8 +10,9 @@ import { fieldError, specError } from './errors.js';
 /** Above 100, because one task may use many CPUs. */
 const CPU_PERCENT_MAX = 10_000;
 /**
- * The highest CPU target for tasks with a CPU limit. Such tasks never exceed their limit, and often use a little less,
- * but the autoscaler only adds tasks when usage is a tenth above the target.
+ * The highest autoscaling target for tasks with a CPU limit, in percent of that limit. The autoscaler only adds tasks
+ * when usage is a tenth above the target. Such tasks never exceed their limit, and often stay a little below it, so a
+ * higher target might never trigger.
  */
 const LIMITED_PERCENT_MAX = 80;
 /** Values from here on are negative numbers that were stored as unsigned integers. */

@@ -5,9 +5,9 @@ interface Named {
 }
 
 /**
- * Throws NAME_CONFLICT if one of `others` has the same name, ignoring case, as in Docker. DNS ignores case too, so each
- * object would get the other's connections. The store's own check is case-sensitive: managers of earlier versions apply
- * the same log, and must reach the same result.
+ * Throws NAME_CONFLICT if one of `others` has the same name, ignoring case, as in Docker. DNS ignores case too, so two
+ * such objects would get each other's connections. The cluster store's own uniqueness check cannot do this. It must
+ * stay case-sensitive, since managers of earlier versions apply the same raft log, and must reach the same result.
  */
 export function checkNameFree(kind: 'service' | 'network', others: Iterable<Named>, name: string): void {
   const lowerCaseName = name.toLowerCase();

@@ -150,6 +150,7 @@ export function checkNetworkFree(
   const ingress = spec.ingress && !spec.extension ? findIngress(networks) : undefined;
   if (ingress) throw swarmError('INGRESS_EXISTS', { id: ingress.id });
   if (isNetworkEncrypted({ spec })) checkWireguardPort(view);
+  /** A "claim" is the VXLAN identifier (`vni`, 0 for none) and the subnets that a network has or requests. */
   const requested = getRequestedClaim({ spec });
   if (requested.vni === 0 && requested.subnets.length === 0) return;
   const others = networks
@@ -165,8 +166,8 @@ export function checkNetworkFree(
         `Pool overlaps with other one on this address space: subnet ${text} and network ${clash.name} (${clash.subnet})`,
       );
     /**
-     * An extension (a network that adds addresses to the ingress network) must differ from it in more than the first
-     * byte, since nodes identify each other by the other three.
+     * An extension is a network that adds addresses to the ingress network. Its subnet must differ from the ingress
+     * subnets in more than the first byte, since nodes identify each other by the other three bytes.
      */
     const lookalike = spec.extension
       ? findSubnetOverlap(block, networks.filter((one) => one.spec.ingress).map(computeLookalikeClaim))

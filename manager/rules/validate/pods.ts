@@ -13,8 +13,8 @@ import { fieldError, isServiceName, specError } from './errors.js';
 import { requestsStandby } from './standby.js';
 
 /**
- * Checks the specification without the store. The engine rejects these settings, since they belong to the owner's
- * namespace.
+ * Checks a service that joins an owner's network namespace, without looking at other services. It must have no network
+ * settings of its own: they belong to the owner's namespace, so the engine would reject them.
  */
 export function checkNetworkOwner(spec: ServiceSpec): void {
   const { network_owner: owner, networks, container_spec: container } = spec.task_template;
@@ -36,7 +36,10 @@ export function checkNetworkOwner(spec: ServiceSpec): void {
     );
 }
 
-/** Throws if the service would be in a pod in which some service has an option that pods cannot have. */
+/**
+ * Throws if the service would be in a pod in which some service has an option that pods cannot have: a database
+ * standby, canaries or autoscaling.
+ */
 export function checkPod(view: StoreView, { id, spec }: { id: string; spec: ServiceSpec }): void {
   const peers = listPodPeers({ ...makeService({ id }), spec }, view).map((peer) => peer.spec);
   if (peers.length === 0) return;

@@ -7,10 +7,13 @@ import type { StoreView } from '../../store/types.js';
 import { listReservedPorts } from '../networks/reserved-ports.js';
 
 /**
- * Checks the service's published ports against the store. Throws PORT_RESERVED for a port that the cluster uses itself,
- * PORT_IN_USE for a port of another service, and INGRESS_MISSING if the ingress network is missing or being removed. A
- * reserved port or a departing ingress network that the service already uses is accepted, so that other changes remain
- * possible. `keepsPorts` returns whether another service's ports count as taken.
+ * Checks a service's published ports against the cluster store. "Mesh" ports are those published on every node, through
+ * the routing mesh and its ingress network.
+ *
+ * Throws PORT_RESERVED for a port that the cluster uses itself, PORT_IN_USE for a port of another service, and
+ * INGRESS_MISSING if the ingress network is missing or being removed. A reserved port or a departing ingress network
+ * that the service already uses is accepted, so that other changes remain possible. `keepsPorts` returns whether
+ * another service's ports count as taken.
  */
 export function checkPorts(
   view: StoreView,

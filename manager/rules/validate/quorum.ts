@@ -2,7 +2,10 @@ import { GROUP_NAME_DESCRIPTION, isGroupName } from '../../../model/disruption/m
 import type { ServiceSpec } from '../../../proto/types.js';
 import { fieldError, specError } from './errors.js';
 
-/** Checks `x-quorum`, which groups the members of a clustered store so that they are stopped one at a time. */
+/**
+ * Validates a service's `x-quorum` setting. It groups the services that form a clustered data store, such as etcd, so
+ * that their tasks are stopped one at a time and the data store keeps its quorum.
+ */
 export function checkQuorum({ quorum, mode }: ServiceSpec): void {
   if (!quorum?.group) return;
   if (!isGroupName(quorum.group)) throw fieldError('quorum group', quorum.group, GROUP_NAME_DESCRIPTION);

@@ -1,6 +1,6 @@
 /**
  * Validates a service's readiness check (`x-ready`), whose failure keeps traffic away from a task without replacing it.
- * A check without a port may take one from the published ports or the reverse proxy's routes.
+ * If the check names no port, the candidates are the service's published ports and the ports of its HTTP routes.
  */
 import { getPublishedPorts } from '../../../model/network/needs.js';
 import { listRoutePorts } from '../../../model/route/ports.js';

@@ -73,7 +73,8 @@ function checkFile(kind: string, name: string, file: FileTarget): void {
 
 /**
  * Throws unless each reference matches a stored secret or config, by both id and name. After a rollback, a service may
- * refer to one that a user has removed. That reference is accepted, or every change of the service would be rejected.
+ * refer to one that a user has removed. That reference is accepted (`isPayloadRemoved`; a "payload" is a secret or
+ * config). Otherwise every change of the service would be rejected.
  */
 export function checkReferencesExist(view: StoreView, { id, spec }: Pick<Service, 'id' | 'spec'>): void {
   const { configs } = spec.task_template.container_spec;

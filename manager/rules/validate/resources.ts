@@ -1,3 +1,4 @@
+/** Validates the resource limits and reservations of a service. An amount of 0 means that none is set. */
 import type { ResourceRequirements, Resources } from '../../../proto/types.js';
 import { fieldError, specError } from './errors.js';
 

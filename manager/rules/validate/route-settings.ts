@@ -1,6 +1,6 @@
 /**
- * Validates the cluster's settings for the reverse proxy and for ACME. No message contains the key of the external
- * account.
+ * Validates the cluster's settings for the reverse proxy and for ACME. `eab_id` and `eab_key` are ACME's external
+ * account binding. The key is a secret, so no error message contains it.
  */
 import { X509Certificate } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
@@ -21,9 +21,10 @@ export function checkRouteSettings({ proxy, acme }: RouteSettings): void {
 }
 
 /**
- * Returns the settings after an update. Omitted settings are kept, since Docker's clients send none, and so is an
- * omitted key, since no client can read it. Settings without any value are not stored, so that older clients can change
- * the cluster again. Throws if an external account has only an id or only a key.
+ * Returns the settings after an update. Omitted settings keep their stored value, since Docker's clients never send
+ * them. An omitted `eab_key` is kept too, since no client can read it to send it back. Settings without any value
+ * become null, so that clients which do not know them can update the cluster again. Throws if an external account has
+ * only an id or only a key.
  */
 export function mergeRouteSettings(requested: RouteSettings, stored: RouteSettings): RouteSettings {
   const [proxy, mergedAcme] = [requested.proxy ?? stored.proxy, requested.acme ?? stored.acme];
@@ -69,7 +70,7 @@ function isPlainHttps(text: string): boolean {
 function checkCaCertificates(pem: string): void {
   if (pem.length > limits.root_bytes_max)
     throw swarmError('LIMIT_REACHED', { what: 'the size of acme-ca', limit: limits.root_bytes_max });
-  // Users of the swarm can read this setting.
+  // Refuse a private key, since all users of the swarm can read this setting.
   if (pem.includes('PRIVATE KEY')) throw specError('invalid acme-ca: it has a private key. Give only certificates');
   const certificates = splitCertificates(pem);
   if (certificates.length === 0 || !certificates.every(isCertificate))

@@ -1,6 +1,6 @@
 /**
- * Validates the HTTP routes of services. Conflicting claims on hosts, paths and ports are rejected by
- * manager/store/routes.ts.
+ * Validates the HTTP routes of services: the host names and URL paths that the reverse proxy sends to them. Conflicting
+ * claims on hosts, paths and ports are rejected by manager/store/routes.ts.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -28,7 +28,10 @@ export function checkRoutes(spec: ServiceSpec): void {
   if (fault) throwIfProblem(fault.route, fault.why);
 }
 
-/** Resolves the secrets that routes name without an id, as routes from a label do. Unknown names stay without an id. */
+/**
+ * Fills in the ids of the secrets that routes refer to only by name, as routes that are defined in a label do. The id
+ * stays empty if there is no such secret.
+ */
 export function withRouteSecretIds(view: StoreView, spec: ServiceSpec): ServiceSpec {
   if (spec.routes.flatMap(listRouteSecrets).every(({ secret_id }) => secret_id !== '')) return spec;
   const withId = ({ secret_id, secret_name }: SecretIdentity) => ({
@@ -66,14 +69,15 @@ export function checkClusterRoutes(view: StoreView, { specs, removed = [] }: Rou
   const listHostRoutes = (host: string): Route[] => byHost.get(host)?.map(({ route }) => route) ?? [];
   for (const spec of changed) {
     for (const route of spec.routes) throwIfProblem(route, findRedirectLoop(route, listHostRoutes));
-    // A secret that is not stored yet is checked when the deploy has created it.
+    // `users` is the secret with the route's basic authentication users. A secret that is not stored yet is checked
+    // when the deploy has created it.
     for (const route of spec.routes.filter(({ users }) => users && view.secrets.get(users.secret_id)))
       throwIfProblem(route, findUsersProblem(route, view.secrets));
     const before = indexByHost(getStoredRoutes(spec));
     for (const [host, route] of indexByHost(spec.routes)) {
       const old = before.get(host);
-      // A service that already has the host may change its certificate. Otherwise, services that share a host could
-      // never change it.
+      // Only a host name that is new to the service must have the same TLS settings as other services' routes for it.
+      // Otherwise, services that share a host name could never change its certificate.
       if (!old) throwIfProblem(route, findTlsConflict(route, byHost.get(host) ?? []));
       if (old?.secret_id !== route.secret_id) throwIfProblem(route, findCertificateProblem(route, view, now));
     }

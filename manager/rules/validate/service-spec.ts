@@ -62,7 +62,7 @@ export function validateSpecWithoutReferences(spec: ServiceSpec): void {
   checkSize(spec);
 }
 
-/** Maximum number of bytes in an encoded message for each character of its JSON. */
+/** An upper bound: the protobuf encoding has at most this many bytes for each character of the JSON form. */
 const BYTES_PER_CHARACTER = 3;
 
 function checkSize(spec: ServiceSpec): void {
@@ -91,7 +91,10 @@ function checkPlacement(placement: Placement | null): void {
   for (const constraint of placement.constraints) parseConstraint(constraint);
 }
 
-/** Throws if the schedule is invalid, or if newer images could never arrive or would cause harm. */
+/**
+ * Checks auto-update, which looks for a newer image on a schedule. Throws if the schedule is invalid, if a newer image
+ * could never arrive, or if each new image would run a job again.
+ */
 function checkAutoUpdate(spec: ServiceSpec): void {
   if (spec.auto_update === '') return;
   computeNextScheduledTime(spec.auto_update, 0);

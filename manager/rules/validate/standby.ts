@@ -46,8 +46,8 @@ export function checkStandby(spec: ServiceSpec): void {
 }
 
 /**
- * A writable bind mount ties the service to its node, unless a label declares that any node's folder will do. The
- * standby could then never take over.
+ * Returns why a writable bind mount rules out a standby, or undefined. Such a mount ties the service to its node, so
+ * the standby could never take over. A label can declare that the folder of any node will do.
  */
 function findHostFolderProblem(spec: ServiceSpec): string | undefined {
   const [folder] = listUnsharedFolders(spec);
@@ -59,8 +59,9 @@ function findHostFolderProblem(spec: ServiceSpec): string | undefined {
 }
 
 /**
- * Throws if a standby needs `exec` to stay on. The managers configure the primary by running commands in its container.
- * Without them, a primary would wait forever for a lost standby.
+ * Called before `exec` is turned off for the cluster. Throws if a volume has a standby, because the managers configure
+ * its primary by running commands in the container. Without those commands, a primary would wait forever for a lost
+ * standby.
  */
 export function checkExecForStandby(view: StoreView): void {
   const volume = [...view.volumes.values()].find(

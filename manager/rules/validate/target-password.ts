@@ -1,7 +1,8 @@
 /**
- * Rejects changes after which one backup target password would protect both the backups of the managers' state and the
- * volumes of workers. Workers get the password of their volumes' target, and must not be able to read the managers'
- * backups. A target's `password_known_to` is 'managers', 'workers', or 'unrecorded' in a cluster of an older version.
+ * Rejects changes after which the password of one backup target (a storage location for restic repositories) would
+ * protect both the backups of the managers' state and the volumes of workers. Workers get the password of their
+ * volumes' target, and must not be able to read the managers' backups. A target's `password_known_to` is 'managers',
+ * 'workers', or 'unrecorded' in a cluster of an older version.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { PASSWORDS_LEVEL } from '../../../model/features/table.js';
@@ -21,8 +22,9 @@ import { getClusterLevel } from '../objects/levels.js';
 import { specError } from './errors.js';
 
 /**
- * Throws if the backup policy of a volume or a stack may not use the target. If services already use it, deploys
- * continue, and `swarm status` reports the problem instead.
+ * Throws if the backup policy of a volume or a stack may not use the target. `findReservingTarget` finds a target that
+ * stores the managers' backups under the same password. If services already use the target, deploys continue, and
+ * `swarm status` reports the problem instead.
  */
 export function checkTargetUsableForVolumes(view: StoreView, target: BackupTarget, subject: string): void {
   const reservingTarget = findReservingTarget(view, target);
@@ -33,12 +35,15 @@ export function checkTargetUsableForVolumes(view: StoreView, target: BackupTarge
 
 /**
  * Returns a new or changed target, with the record of who knows its password. `isSentToWorker` is true if a worker has
- * just tested the target. Throws TARGET_SHARED.
+ * just tested the target. A `managers_schedule` means that the target stores the managers' backups. Until all managers
+ * support the field (`PASSWORDS_LEVEL`), it stays 'unrecorded'. Throws TARGET_SHARED.
  */
 export function withPasswordChecked(view: StoreView, requested: BackupTarget, isSentToWorker = false): BackupTarget {
   const old = view.backupTargets.get(requested.id);
   const startsManagerBackups = requested.spec.managers_schedule !== '' && !old?.spec.managers_schedule;
-  // A new password only re-encrypts the key of a repository. Whoever had the old password may have kept that key.
+  // Whether those who knew the old password still count as knowing it. That is so even after a change of the password,
+  // if the target has the managers' backups: a new password only re-encrypts the key of a repository, and whoever had
+  // the old one may have kept that key.
   const keepsExposure = old && (hasSamePassword(old.spec, requested.spec) || holdsManagersBackups(old));
   const recorded = {
     ...requested,

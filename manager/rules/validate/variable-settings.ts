@@ -55,7 +55,11 @@ export function parseVariableSettings(settings: readonly VariableSetting[]): Var
   }));
 }
 
-/** Returns the stack's variables after the request. Throws LIMIT_REACHED. */
+/**
+ * Returns the stack's variables after the request. With the visibility 'as_before', an existing variable stays plain or
+ * sealed, and a new or generated one is sealed. `generate` creates a random password, unless the variable already has a
+ * value. Throws LIMIT_REACHED.
+ */
 export function applyVariableSettings(
   view: StoreView,
   { stack, set, remove, imported_file }: Omit<SetStackVariablesRequest, 'dry_run'>,
@@ -98,7 +102,7 @@ export function applyVariableSettings(
 
 /**
  * Returns the digest of an imported value that is being replaced. A sealed (secret) value gets a constant instead,
- * since its digest would let readers guess the password offline.
+ * since its digest would let users who can read it guess the password offline.
  */
 function computeImportDigest({ isPlain, importDigest, data }: VariableValue, staysPlain: boolean): string {
   return isPlain && staysPlain ? importDigest || digestValue(data) : SEALED_IMPORT;

@@ -1,7 +1,8 @@
 /**
  * Ensures that a service only uses stored variables of its own stack. A stored variable is a value that the cluster
- * keeps for a stack, as a hidden secret. A secret or config may contain a placeholder for one, which the node fills in
- * if the service refers to the variable with `in_files`.
+ * keeps for a stack, in an internal secret whose name contains the stack's and the variable's name. The content of an
+ * ordinary secret or config may have a placeholder for such a variable. The node fills it in only if the service lists
+ * that variable with `in_files`.
  */
 import { readStackLabel } from '../../../model/labels.js';
 import { listRouteSecrets } from '../../../model/route/secrets.js';

@@ -1,7 +1,8 @@
 /**
  * Validates a service's volume policies: what happens when a volume's node is lost, and how it is backed up. `on_loss`
- * is 'wait' for the node, 'restore' from a backup, or start 'empty' elsewhere. `stack_backup` is the policy for backing
- * up the whole stack.
+ * is 'wait' for the node, 'restore' from a backup, or start 'empty' elsewhere. `stack_backup` (`x-backup` in a stack
+ * file) is the policy for backing up the whole stack. A backup's `target` is the place that stores it, and its `method`
+ * says how the data is read.
  */
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -108,6 +109,10 @@ function findSettingsProblem({
   }
 }
 
+/**
+ * Finds settings (keys of the policy) that the backup method needs and that are missing, or that are set although the
+ * method does not use them.
+ */
 function findMethodKeysProblem(backup: BackupPolicy): string | undefined {
   const isSet = (key: MethodSpecificKey): boolean =>
     [backup[key]].flat().some((value) => value !== 0 && value !== '' && value !== false);
@@ -120,6 +125,10 @@ function findMethodKeysProblem(backup: BackupPolicy): string | undefined {
   return unused.length > 0 ? `the method "${backup.method}" has no use for ${quoteKeys(unused)}` : undefined;
 }
 
+/**
+ * Checks that the commands of a backup or restore can run. They run in a task of `backup.service`, or of this service
+ * if that is "".
+ */
 function findCommandsProblem(spec: ServiceSpec, backup: BackupPolicy): string | undefined {
   const { service, ready } = backup;
   const method = getBackupMethod(backup);

@@ -48,8 +48,8 @@ export function withBaseBackup(volume: Volume, base: BaseBackup | undefined): Vo
 }
 
 /**
- * A chain normally ends when the volume's `generation` rises, since that means other data. A move raises it without
- * changing the data, so the chain continues.
+ * Keeps the chain after the volume was moved to another node. A chain normally ends when the volume's `generation`
+ * rises, since that means different data. But a move raises the generation without changing the data.
  */
 export const withSameChain = (before: Volume, moved: Volume): Volume =>
   before.backup_status.archive?.generation === before.generation
@@ -72,7 +72,8 @@ export const withoutLeftNode = ({ left_nodes }: ArchiveStatus, nodeId: string): 
 });
 
 /**
- * Returns when to attempt the chain's first base backup next. Unlike a scheduled backup, it is retried indefinitely.
+ * Returns when to attempt the chain's first base backup next. Returns Infinity if the chain has one, or if the volume
+ * cannot be backed up now. Unlike a scheduled backup, it is retried indefinitely.
  */
 export function computeBaseBackupDueTime({ view, now }: StoreMoment, volume: Volume): Millis {
   const { has_base, began_at } = getArchiveStatus(volume);

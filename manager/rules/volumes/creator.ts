@@ -1,4 +1,7 @@
-/** Decides which stack a volume belongs to (its "creator"), and which services' settings count for it. Pure. */
+/**
+ * Decides which stack a volume belongs to (its "creator"), and which services may mount it. A `VolumeConsumer` is a
+ * service that mounts the volume. Pure.
+ */
 import { isForeignVolume, hasStackPrefix } from '../../../model/access/volume-owners.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { resolveStableVolumeName } from '../../../model/volume/names.js';
@@ -28,9 +31,9 @@ export function findCreatorStack(consumers: readonly VolumeConsumer[], name: str
 }
 
 /**
- * Whether the service may mount the volume. One that a restricted user has deployed (it has a `confinement`) may not
- * mount the volumes of other stacks. If nodes would reject its tasks, the service must not reach the data through
- * backups and restore tests either, nor delete backups.
+ * Whether the service may mount the volume. A service that a restricted user has deployed (it has a `confinement`) may
+ * not mount the volumes of other stacks, and nodes reject its tasks. Such a service must not reach the data through
+ * backups or restore tests either, nor delete backups.
  */
 export const mayMount = (consumer: VolumeConsumer, { name, creator }: Pick<Volume, 'name' | 'creator'>): boolean =>
   !listMounts(consumer, name).some(({ source }) =>

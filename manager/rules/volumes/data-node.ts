@@ -1,4 +1,7 @@
-/** Finds the node with a slot's data, for the slot's next task. Pure. */
+/**
+ * Finds the node that has the local volumes of a slot (one replica of a service), so that the slot's next task can run
+ * there. Pure.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -17,7 +20,8 @@ import { startsBesideOld } from './task-order.js';
  */
 export function findSlotDataNode(tasks: readonly Task[], service: Service, view: StoreView): string {
   if (startsBesideOld(tasks, service, view)) return '';
-  // If a slot has been failing for a long time, only tasks that never ran may be left.
+  // If a slot has been failing for a long time, only tasks that never ran may be left. Their `data_node_id` still names
+  // the node with the data.
   return (
     findLastTaskWithData(tasks, service)?.node_id ??
     tasks.findLast((task) => usesCurrentVolume(task, service))?.data_node_id ??
@@ -25,10 +29,13 @@ export function findSlotDataNode(tasks: readonly Task[], service: Service, view:
   );
 }
 
-/** Returns the slot's task that last ran with one of the service's current local volumes. */
+/**
+ * Returns the slot's task that last ran with one of the service's current local volumes. Prefers tasks that have not
+ * crashed (failed soon after their start).
+ */
 export function findLastTaskWithData(tasks: readonly Task[], service: Service): Task | undefined {
   const ran = tasks.filter((task) => task.running_since !== '' && usesCurrentVolume(task, service));
-  return ran.findLast((task) => !hasCrashed(task)) ?? ran.at(-1); // a task that crashed has left no data
+  return ran.findLast((task) => !hasCrashed(task)) ?? ran.at(-1); // a crashed task has left no data
 }
 
 function usesCurrentVolume(task: Task, service: Service): boolean {

@@ -43,7 +43,8 @@ export const formatStoredVolumeRef = (view: StoreView, volume: Volume): string =
   formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view));
 
 /**
- * Returns the other record of the same name that holds the last backup of this data, as after a user has chosen a copy.
+ * Returns the other record with the same volume name under which this data was last backed up, if any. That happens,
+ * for example, after a user has chosen between two copies.
  */
 export function findFormerRecord(
   view: StoreView,
@@ -79,7 +80,8 @@ export const hasStarted = ({ running_since, status: { state } }: Task): boolean 
 
 /**
  * Whether the task may have written to the true copy, rather than to an earlier copy on the same node. The mark (a
- * random id stored beside the files) tells them apart.
+ * random id stored beside the files) tells them apart. A volume without a mark ("") cannot tell, so any task that
+ * started on its node counts.
  */
 export function hasUsedTrueCopy(task: Task, { name, node_id, mark }: Volume): boolean {
   if (task.node_id === '' || task.node_id !== node_id || !hasStarted(task)) return false;

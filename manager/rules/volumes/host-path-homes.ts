@@ -1,4 +1,7 @@
-/** Finds the nodes on which services have the data of their bind-mounted host folders. Pure. */
+/**
+ * Finds the nodes on which services have the data of their bind mounts. `path` is always the source of a bind mount, a
+ * path on the host. Pure.
+ */
 import { listHostBinds, mustFollowData, type HostBind } from '../../../model/host-paths/binds.js';
 import { findHostPathEntry } from '../../../model/host-paths/entries.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
@@ -33,8 +36,9 @@ export function findCurrentNode(view: StoreView, service: Service, path: string)
 }
 
 /**
- * Returns the nodes on which the service has written to the path, or is about to. There are several only if it had
- * several replicas. Tasks take precedence over the nodes' records, which the leader writes a moment later.
+ * Returns the nodes on which the service has written to the host path, or is about to. There are several only if it had
+ * several replicas. It looks at the tasks first, and then at the host paths that are recorded for each node, since the
+ * leader updates those records slightly later.
  */
 export function listPathDataNodes(view: StoreView, service: Service, path: string): Node[] {
   const last = view.nodes.get(findLastWriter(view, service, path)?.node_id ?? '');

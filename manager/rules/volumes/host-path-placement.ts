@@ -1,8 +1,10 @@
 /**
- * Decides how a task's bind mounts restrict its placement: each source path must exist on the node, and a task follows
- * the data that was written to a path. A path is `shared` if it is on a network file system, a bind `creates` its path
- * if that is missing, and "sharers" are other services that mount the same path. manager/data/host-paths/README.md has
- * the full rules. Pure.
+ * Decides how a task's bind mounts restrict its placement: each source path must exist on the node's host, and a task
+ * must run where the data is that was written to such a path. Pure.
+ *
+ * Nodes report the state of these host paths. A path is `shared` if it is on a network file system. A bind `creates`
+ * its path if the path is missing. "Sharers" are other services that mount the same path.
+ * manager/data/host-paths/README.md has the full rules.
  */
 import { formatShortList } from '../../../lib/short-list.js';
 import { HOST_PATHS_LEVEL } from '../../../model/features/table.js';
@@ -46,7 +48,10 @@ export interface PathRejection {
   cause: 'missing' | 'elsewhere' | 'unmounted';
 }
 
-/** Returns undefined if the task has no bind mounts, or the cluster does not track host paths. */
+/**
+ * Returns undefined if the task has no bind mounts, or the cluster does not track host paths. A one-off task
+ * (`task.run`) follows the data of the service from which it was started.
+ */
 export function findHostPathPlacement(task: Task, view: StoreView): HostPathPlacement | undefined {
   const binds = listHostBinds(task);
   if (binds.length === 0 || !tracksHostPaths(view.cluster())) return undefined;
@@ -85,7 +90,7 @@ export class HostPathPlacement {
   readonly requirements: readonly PathRequirement[];
   readonly #view: StoreView;
   readonly #service: Service | undefined;
-  /** The binds whose data the task follows. */
+  /** The bind mounts for which the task must run where their data is. */
   readonly #followed: readonly HostBind[];
 
   constructor(view: StoreView, task: MountingTask, service: Service | undefined, binds: readonly HostBind[]) {
@@ -155,6 +160,11 @@ export class HostPathPlacement {
     return sets.map((nodes) => new Set(nodes.map(({ id }) => id)));
   }
 
+  /**
+   * Finds the nodes with a path's data. A task that only reads needs a copy of what other services write. For a task
+   * that writes, the first match wins: the service's own data, then the data of other services that write there, then
+   * any data at the path.
+   */
   #findDataRequirement({ path, writes }: HostBind, service: Service): Pick<PathRequirement, 'needs' | 'homes'> {
     const view = this.#view;
     const filterFitting = (nodes: readonly Node[]): Node[] => nodes.filter((node) => fitsPlacement(node, service));
@@ -210,8 +220,9 @@ export class HostPathPlacement {
       if (isMissingOrEmpty(pathState) && !pathState.shared && this.#isMountedOnOtherNode(path)) return 'unmounted';
       return isMissing ? 'missing' : undefined;
     }
-    // A writer's constraint identifies the copy that a user has made. A reader has no such hint, so it avoids any
-    // folder that a task has written to, which may be a leftover.
+    // A task that writes needs only a copy when its constraints exclude the data's nodes, so the user has chosen the
+    // node with the copy. A task that only reads has no such hint. It avoids any folder that a task has written to,
+    // since that may be an outdated leftover.
     const isLeftover = !writes && (findHostPathEntry(node, path)?.written ?? false);
     const isCopy = needs === 'copy' && !isMissingOrEmpty(pathState) && !isLeftover;
     if (!isCopy && !homes.some((home) => mayReachSameData(getHostPathState(home, path), pathState))) return 'elsewhere';

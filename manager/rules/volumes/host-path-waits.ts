@@ -24,8 +24,8 @@ import { describeNodeProblem } from './waits.js';
 const formatNodeNames = (nodes: readonly Node[]): string => formatShortList(nodes.map(getNodeName).sort());
 
 /**
- * Returns the error for a task that fits on no node, or undefined if its paths are not the cause. `listOtherRejections`
- * returns the reasons against a node that have nothing to do with paths.
+ * Returns the error for a task that fits on no node, or undefined if its host paths are not the cause.
+ * `listOtherRejections` returns the reasons against a node that have nothing to do with paths.
  */
 export function explainPathWait(
   task: Task,
@@ -114,7 +114,11 @@ interface MissingPath extends PathRejection {
   othersOn: (node: Node) => string[];
 }
 
-/** Describes why the nodes lack the path or its data. Never advises creating a folder if some node has it. */
+/**
+ * Describes why the nodes lack the path or its data. The `cause` is `unmounted` if a file system is not mounted there,
+ * and `elsewhere` if other nodes have the data. A task with slot 0 belongs to a global service, so no other node is
+ * suggested for it. Never advises creating a folder if some node has it.
+ */
 function describeMissingPath(
   task: Task,
   view: StoreView,

@@ -1,6 +1,6 @@
 /**
- * Prevents restoring a single member of a clustered store (such as etcd) by itself: it would forget writes and votes
- * that its peers rely on. Pure.
+ * Prevents restoring the volume of just one member of a replicated database, such as etcd: that member would forget
+ * writes and votes that its peers rely on. "Store" in this file means such a database, not the cluster store. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
@@ -14,15 +14,18 @@ import {
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Returns the clustered store to whose member the volume belongs, if restoring that member alone is refused. */
+/**
+ * If the volume belongs to a member of a replicated database that must not be restored alone, returns that membership.
+ */
 export function findProtectedMembership(view: StoreView, volume: Volume): StoreMembership | undefined {
   const membership = findMembership(volume, view.services);
   return membership && isMemberRestoreRefused(membership, view.cluster()) ? membership : undefined;
 }
 
 /**
- * A user may restore the members of a stopped store one by one, unless they need the same dump, which only a backup set
- * (the backup of a whole stack) provides. Throws RESTORE_LONE_MEMBER, or RESTORE_IMPOSSIBLE for an automatic restore.
+ * Throws if this volume must not be restored alone: RESTORE_IMPOSSIBLE for an automatic restore, otherwise
+ * RESTORE_LONE_MEMBER. A user may restore the members one by one while all of them are stopped, unless they all need
+ * the same dump (`same_dump`), which only a backup of the whole stack provides.
  */
 export function checkLoneRestore(view: StoreView, volume: Volume, { isAutomatic }: { isAutomatic: boolean }): void {
   const membership = findProtectedMembership(view, volume);

@@ -1,7 +1,8 @@
 /**
  * Derives from the volume records which data a task needs. The scheduler and the orchestrator apply the same rules. A
  * record names the node with the "true copy" (the authoritative copy of a local volume), and a "hold" temporarily stops
- * the volume's tasks for a move, backup or restore. Pure.
+ * the volume's tasks for a move, backup or restore. A volume is "relocating" during a move or a restore. A task of a
+ * job has a `job_iteration`. Pure.
  */
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -49,8 +50,8 @@ export function listVolumeNeeds(task: MountingTask, service: Service, view: Stor
 export const isVolumeLocated = (need: VolumeNeed): need is LocatedVolumeNeed => need.volume?.survey === 'done';
 
 /**
- * Whether the task must wait for the true copy. Only `x-on-loss: empty` lets it start without that, and 'inherit' means
- * the cluster's setting.
+ * Whether the task must wait for the true copy. Only the volume option `x-on-loss: empty` lets it start elsewhere with
+ * an empty volume, and 'inherit' means the cluster's setting.
  */
 function requiresTrueCopy(
   { name, volume }: VolumeBinding,
@@ -95,8 +96,8 @@ export function hasDataNode(volume: Volume, view: StoreView): boolean {
 }
 
 /**
- * Whether a copy that a user has put on the node may become the true copy. It may if a drain or constraints keep the
- * task away from the current true copy, as after "volume cp" and a new constraint.
+ * Whether a copy that a user has put on the node (its state is 'copied') may become the true copy. It may if a drain or
+ * constraints keep the task away from the current true copy, as after "volume cp" and a new constraint.
  */
 export function mayTakeCopy(volume: Volume, nodeId: string, service: Service, view: StoreView): boolean {
   const dataNode = view.nodes.get(volume.node_id);
@@ -111,7 +112,10 @@ export function mayTakeCopy(volume: Volume, nodeId: string, service: Service, vi
   return dataNode.spec.availability === 'drain' || !fitsPlacement(dataNode, service);
 }
 
-/** Whether the task may keep running during a hold. A backup need not stop a one-off run that only reads. */
+/**
+ * Whether the task may keep running during a hold. A backup need not stop a one-off task of `swarm run` (`task.run`)
+ * that only reads.
+ */
 export const staysDuringHold = (task: Task, volume: Volume): boolean =>
   task.run !== null && !isRelocating(volume) && !writesToVolume(task, volume.name);
 
@@ -130,6 +134,7 @@ export const findHeldVolume = (view: StoreView, name: string, nodeId: string): V
 export function isOnWrongCopy(task: Task, { volume }: LocatedVolumeNeed): boolean {
   if (task.node_id === '' || task.node_id === volume.node_id) return false;
   if (findCopyOnNode(volume, task.node_id)) return hasReplacedCopyOnNode(volume, task.node_id);
-  // A job may have started before it was bound to the record.
+  // The record knows no copy on the task's node. A job's task that has already started is tolerated, since it may have
+  // started before the job was required to use the true copy.
   return task.job_iteration === null || !hasStarted(task);
 }

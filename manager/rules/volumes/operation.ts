@@ -30,7 +30,10 @@ export function listOperationVolumes(view: StoreView, { id, operation }: Volume)
     .filter((volume) => volume.operation?.id === operation.id);
 }
 
-/** Returns the mark (the id stored beside a copy's files) for the copy that the current attempt fills. */
+/**
+ * Returns the mark for the copy of the volume that the operation's current attempt fills. A mark is an id that is
+ * stored beside a copy's files, and tells the copies apart.
+ */
 export const getAttemptMark = ({ id, attempts }: VolumeOperation): string => `${id}-${attempts}`;
 
 /**
@@ -46,7 +49,8 @@ export function withPreemption({ view, now }: StoreMoment, volume: Volume, reque
 
 /**
  * Returns the volume with a new operation, which the leader then begins. With `alone`, the volume is restored even if
- * it belongs to one member of a clustered store. Throws the errors of `ensureVolumeAllows` and `checkLoneRestore`.
+ * it belongs to one member of a clustered data store, such as etcd. Throws the errors of `ensureVolumeAllows` and
+ * `checkLoneRestore`.
  */
 export function withOperation(
   moment: StoreMoment,
@@ -65,14 +69,16 @@ export function withOperation(
   };
 }
 
-/** Returns the write that lets a move in progress stop its tasks, even if their clustered store loses its quorum. */
+/**
+ * Returns the write that lets a move in progress stop its tasks, even if their clustered data store loses its quorum.
+ */
 export const buildForcedMove = ({ operation, ...volume }: Volume): StoreChange =>
   buildVolumeUpdate({ ...volume, operation: operation && { ...operation, ignores_quorum: true } });
 
 /** Returns the volume without its hold, so that its tasks may run. The hold's duration is added to the operation. */
 export function withHoldReleased(volume: Volume, now: Millis): Volume {
   const { hold, operation } = volume;
-  // A new volume is held too, but no task waits for it.
+  // A new volume that no service uses yet is held too. No task was stopped then, so no duration is added.
   const isUnused = !volume.in_use && volume.services.length === 0;
   if (!hold || !operation || isUnused) return { ...volume, hold: null };
   const paused = operation.paused + millisToNanos(Math.max(0, now - parseTime(hold.since)));
@@ -87,7 +93,8 @@ export function withOperationEnded(
 ): Volume {
   const { operation, history, ...rest } = withHoldReleased(volume, now);
   if (!operation) return volume;
-  // The message may come from a node. If the store rejected it as too large, the hold would never end.
+  // The message may come from a node. Truncate it: if the cluster store rejected this write as too large, the operation
+  // and its hold would never end.
   const message = truncateToBytes(result.message, limits.status_text_bytes_max);
   const warnings = (result.warnings ?? [])
     .slice(0, limits.volume_warnings_max)

@@ -1,6 +1,6 @@
 /**
- * Computes the policy of a local volume (its backups, its standby, and what happens when its node is lost) from the
- * policies of the services that mount it, and of their stacks. Pure.
+ * Computes the policy of a local volume (its backups, its PostgreSQL standby, and what happens when its node is lost)
+ * from the policies of the services that mount it, and of their stacks. Pure.
  */
 import { STACK_LABEL } from '../../../model/labels.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
@@ -24,8 +24,8 @@ export interface VolumeConsumer {
 const ON_LOSS_BY_SAFETY: readonly OnLoss[] = ['wait', 'restore', 'empty'];
 
 /**
- * Returns the combined policy of all services that use the volume. A job's policy has the lowest priority, since no
- * commands can run in its tasks.
+ * Returns the combined policy of all services that use the volume. A job's policy has the lowest priority, since the
+ * commands of a backup cannot run in a job's tasks.
  */
 export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: string): VolumePolicy {
   const ordered = consumers.toSorted((a, b) => Number(isJob(a.service.spec)) - Number(isJob(b.service.spec)));

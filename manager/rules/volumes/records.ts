@@ -1,9 +1,9 @@
 /**
- * Reconciles the records of one volume name with the services and tasks that mount it. Each record stands for one body
- * of data, and names the node with its "true copy" (the authoritative one). A service is "bound" to a record if its
- * tasks must go to that copy. A service with several tasks is unbound, and each of its nodes gets a record of its own.
- * A "split" copy has diverged from the true copy. A `survey` asks the nodes which of them have the volume, and
- * `generation` counts how often the record has got other data. Pure.
+ * Reconciles the cluster's records of one volume name with the services and tasks that mount it. Local volumes of the
+ * same name may hold different data on different nodes, so each body of data has its own record, which names the node
+ * with its "true copy" (the authoritative one). A service is "bound" to a record if its tasks must run on that node. A
+ * service with several tasks is unbound, and each of its nodes gets a record of its own. A "split" copy has diverged
+ * from the true copy. `survey: 'due'` makes the leader ask the nodes which of them have the volume. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
@@ -299,7 +299,7 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
     // During an update, only old tasks may still have the volume.
     const sample = listStableVolumeNames(nextTask).includes(name) ? nextTask : serviceTasks.findLast(isDesiredToRun);
     if (!sample) return [];
-    // A copy that has only the project's files can be recreated, so its tasks leave no trace in the records.
+    // A copy that has only files uploaded by a deploy can be recreated, so its tasks leave no trace in the records.
     const hasData = ({ status, node_id }: Task): boolean =>
       status.written_volumes.includes(name) || stored.some((volume) => volume.node_id === node_id);
     const isFromProject = isReproducibleVolume(sample, service.spec, name);
@@ -406,8 +406,8 @@ function computePurposes({ name, purposes }: Volume, users: readonly MountingSer
 function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Volume[]): boolean {
   const { node_id, in_use, has_data, copies, backup_status } = volume;
   if (!volumeAllows(view, volume, 'change of records')) return true;
-  // A command that has tried to restore an unknown volume from a backup reads the result here. The next survey deletes
-  // the record.
+  // A `generation` of 0 means that the record never had data. It is kept so that a command that has tried to restore an
+  // unknown volume can read the result in its `history`. The next survey deletes the record.
   if (volume.generation === 0 && volume.history.length > 0) return true;
   const isTakenOver = node_id !== '' && all.some((other) => other.node_id === node_id && hasBoundServices(other));
   if (!hasBoundServices(volume) && isTakenOver) return false;

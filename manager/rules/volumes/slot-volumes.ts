@@ -1,7 +1,10 @@
 /**
- * Applies the volume records to tasks that already have a node. The scheduler handles the other tasks. A record names
- * the node with the "true copy", the authoritative copy of a local volume. A task's need for it `isStrict` if the task
- * must not start without that copy. Pure.
+ * Decides what a task's local volumes mean for a task that already has a node: whether it must stop, wait for its node,
+ * or be kept in a scale-down. The scheduler handles tasks without a node. Pure.
+ *
+ * A volume may have copies on several nodes. Its record in the cluster store names the node with the authoritative one,
+ * the true copy. `listVolumeNeeds` returns the volumes that a task follows, with `isStrict` set if the task must not
+ * start without the true copy.
  */
 import { toWorkload, findMountOverlaps, isConflict } from '../../../model/directories/sharing.js';
 import type { DisruptionReason } from '../../../model/disruption/order.js';
@@ -23,7 +26,8 @@ import { isStandbyInSync } from '../../../model/volume/standby.js';
 
 /**
  * Returns why a volume requires stopping the task at once: the task is on the wrong copy, or the volume has a hold (a
- * pause for a move, backup or restore). Returns undefined if the task may run.
+ * pause for a move, backup or restore). A hold does not stop the task of a job (`job_iteration`). Returns undefined if
+ * the task may run.
  */
 export function findVolumeStopReason(task: Task, service: Service, view: StoreView): TaskError | undefined {
   if (task.node_id === '' || hasTerminated(task)) return undefined;
@@ -92,8 +96,8 @@ export function rankByData(slot: number, tasks: readonly Task[], service: Servic
   if (!task || task.spec.container_spec.mounts.length === 0) return Infinity;
   const { name } = service.spec;
   /**
-   * The service's volumes. It is in `spread_services` if it has followed the true copy before, and now runs several
-   * tasks.
+   * The records of the service's volumes. `spread_services` lists services that used to follow the true copy, and now
+   * run several tasks.
    */
   const records = listStableVolumeNames(task)
     .flatMap((each) => [...view.volumes.byName(each)])
@@ -108,8 +112,8 @@ export function rankByData(slot: number, tasks: readonly Task[], service: Servic
 }
 
 /**
- * Whether a volume of the task or its pod is being moved, or has a standby in sync to switch over to. The task then
- * moves with the volume.
+ * Whether a volume of the task or of a task that shares its network namespace (its pod) is being moved, or has a
+ * standby in sync to switch over to. The task then moves with the volume.
  */
 export const movesWithVolume = (task: Task, view: StoreView): boolean =>
   [task, ...listPodPeerTasks(task, view)]

@@ -1,6 +1,6 @@
 /**
- * Decides whether a task's replacement starts before the task stops (start-first). Gathers from the store what
- * model/disruption/order.ts needs for that. Pure.
+ * Decides whether a task's replacement starts before the task stops (Docker's update order `start-first`), or after it
+ * (`stop-first`). Gathers from the cluster store what model/disruption/order.ts needs for that. Pure.
  */
 import {
   decideTaskOrder,
@@ -19,9 +19,9 @@ import { mayHaveContainer } from '../tasks/task.js';
 import { findWriteConflict } from './slot-volumes.js';
 
 /**
- * Returns the input of `decideTaskOrder`. `service` has the specification of the replacement of `old`. `exclusion` is a
- * reason why the two tasks cannot run at once. `isUnwritten` says whether a volume still has only the files that a
- * deploy has uploaded.
+ * Returns the input of `decideTaskOrder`. `old` is the task that is replaced, and `service` has the specification of
+ * its replacement. `exclusion` is a reason why the two tasks cannot run at once. `isUnwritten` says whether a volume
+ * still has only the files that a deploy has uploaded.
  */
 export function gatherOrderInput(
   old: Task,

@@ -1,6 +1,7 @@
 /**
- * Builds the errors of tasks that wait for a local volume, with the commands that end the wait. The "true copy" is the
- * volume's authoritative copy, and a "hold" stops its tasks for a move, backup or restore. Pure.
+ * Builds the errors of tasks that wait for a local volume, with the commands that end the wait. A volume may have
+ * copies on several nodes, and tasks may only use the authoritative one, the "true copy". A "hold" stops a volume's
+ * tasks during a move, backup or restore. Pure.
  */
 import { capitalize } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
@@ -91,7 +92,10 @@ function createWaitError(view: StoreView, volume: Volume, rejections: readonly s
 const describeActivation = (view: StoreView, { node_id }: Volume): string =>
   `use "swarm node update --availability active ${shellQuote(formatNodeName(view, node_id))}"`;
 
-/** Describes what `x-on-loss: restore` will do, or why it does nothing. */
+/**
+ * Describes the automatic restore from a backup that a volume with `x-on-loss: restore` gets when its node is lost, or
+ * why it gets none.
+ */
 function describeAutoRestore(view: StoreView, volume: Volume, node: Node | undefined): string {
   const {
     policy,
@@ -114,9 +118,9 @@ export function describeNodeProblem(node: Node | undefined, rejections: readonly
 }
 
 /**
- * Returns the error that keeps the task off all nodes while the location of its data is uncertain: some nodes have not
- * said yet whether they have the volume (`unanswered`), or its node no longer has it (`missing`). The latter only
- * counts with `isStrict`, which means that the task must not start without the data.
+ * Returns the error that keeps the task off all nodes while the location of its data is uncertain. Either some nodes
+ * have not said yet whether they have the volume (`unanswered`), or the volume's node no longer has it (`missing`).
+ * `missing` only counts with `isStrict`, which means that the task must not start without the data.
  */
 export function findUncertainLocationError(view: StoreView, volume: Volume, isStrict: boolean): TaskError | undefined {
   const uncertainty = listVolumeDoubts(volume, view).find(

@@ -1,5 +1,6 @@
 /**
- * The auto-updater: checks on each service's schedule whether its tag refers to a newer image, and updates the service.
+ * The auto-updater: checks on each service's schedule whether its image tag refers to a newer image, and updates the
+ * service.
  *
  * - Owns: `auto_update_status` of services. Its `settled` is the time up to which scheduled checks are done.
  * - Watches: services with `auto_update`, and the ends of their updates.
@@ -88,15 +89,20 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     if (service.stopped) return this.#writeStatus(service, {}, now);
     const due = scheduled.lookAgain === undefined ? scheduled.due : checkedUpTo;
     if (due === undefined) return this.#writeStatus(service, { problem: MISSED_CHECK_MESSAGE }, now);
-    // Other updates were in progress when the retry was due.
+    // The retry is too late, because other updates were in progress when it was due. Give it up, and keep the earlier
+    // problem in the status.
     if (isTooLate(due, now)) return this.#writeStatus(service, { problem }, due);
-    // The end of the blocking update enqueues all services, so the check may run sooner.
+    // Waits while another automatic update is in progress. The end of that update enqueues all services, so this check
+    // may run before the delay is over.
     if ([...store.view.services.values()].some((other) => blocksOtherUpdates(other, now)))
       return this.enqueueAfter(id, SCHEDULE_RECHECK_INTERVAL);
     await this.#checkAndUpdate(service, due, scheduled.lookAgain === undefined ? due : retryTime);
   }
 
-  /** A registry's response that was cached for another service is reused if it is from `freshSince` or later. */
+  /**
+   * Asks the registry for a newer image, and applies it. A registry's response that was cached for another service is
+   * reused if it is from `freshSince` or later.
+   */
   async #checkAndUpdate(service: Service, due: Millis, freshSince: Millis): Promise<void> {
     const { name, auto_update: schedule, task_template: task } = service.spec;
     const tag = getServiceTag(service);

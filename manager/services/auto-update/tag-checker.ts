@@ -63,7 +63,10 @@ export class TagChecker {
     this.#options = options;
   }
 
-  /** Reuses a cached result from `freshSince` or later. For `knownDigests`, the caller does not need the platforms. */
+  /**
+   * Returns what the tag points to now. Reuses a cached result from the time `freshSince` or later. If the digest is
+   * one of `knownDigests`, the result is `known`: the caller then needs no platforms, which can save a request.
+   */
   async check(
     tag: ImageTag,
     freshSince: Millis,

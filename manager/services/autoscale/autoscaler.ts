@@ -152,7 +152,11 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     });
   }
 
-  /** Does nothing if a user has scaled the service meanwhile. */
+  /**
+   * Sets the number of replicas, unless a user has scaled the service meanwhile. `cpu_percent` is the load that has
+   * caused the change, or 0 if the replica limits have. `versions_before_scaling` records the version that is replaced,
+   * so that the autoscaler's changes can be told from a user's.
+   */
   async #scale(service: Service, to: number, cpu_percent: number): Promise<void> {
     const { store, clock, log } = this.options;
     const { id, spec } = service;
@@ -183,6 +187,10 @@ function shouldMeasure(task: Task, view: StoreView, now: Millis): boolean {
   return task.running_since !== '' && computeWaitEnd(parseTime(task.running_since), WARM_UP_TIME, now) <= now;
 }
 
+/**
+ * Returns the number of measured tasks, and the sum of their CPU usage (`used`), each in percent of the task's CPU
+ * limit.
+ */
 function computeLoad(tasks: readonly Task[], cpuByTask: CpuUsageByTask): ServiceCpuLoad {
   const load = { used: 0, measured: 0 };
   for (const { id, spec } of tasks) {

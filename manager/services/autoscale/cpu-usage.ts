@@ -22,8 +22,10 @@ const SAMPLES_LEVEL = 3;
 export type CpuUsageByTask = ReadonlyMap<string, number>;
 
 interface Options {
+  /** The samples that the nodes have sent in the last minutes. */
   recent: Pick<RecentUsage, 'findTaskUsage'>;
   view: StoreView;
+  /** Opens a connection to a node's engine. */
   dial: TaskContainerAccess['dial'];
   clock: Clock;
   log: Log;

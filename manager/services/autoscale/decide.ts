@@ -43,8 +43,8 @@ export class ReplicaStabilizer {
 
   /**
    * Records the number of replicas that the load needs now, and returns the number to use. Scaling up applies at once.
-   * The number falls only after fewer replicas have been enough for STABILIZATION_WINDOW. A number that a user or an
-   * earlier leader has chosen counts as needed.
+   * The number falls only after fewer replicas have been enough for STABILIZATION_WINDOW. If `current` was not this
+   * method's last result (a user or an earlier leader has chosen it), it counts as recently needed too.
    */
   stabilize(recommended: number, current: number, now: Millis): number {
     const replicas = current === this.#lastResult ? recommended : Math.max(recommended, current);

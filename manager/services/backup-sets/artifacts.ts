@@ -1,7 +1,7 @@
 /**
- * Copies the artifacts of a backup set (the backup of a whole stack) between the set's tar file and this manager's
- * disk. Artifacts are filesets (the project files that a deploy has uploaded), and the layers of images that come from
- * no registry. The set's manifest lists its services and images. `cache` is this manager's image cache, and
+ * A "backup set" is the backup of a whole stack. This file copies its artifacts between its tar file and this manager's
+ * disk: filesets (the files that a deploy has uploaded for tasks to mount), and the layers of images that come from no
+ * registry. The backup's manifest lists its services and images. `cache` is this manager's image cache, and
  * `cache.supply` transfers layers between it and the nodes' engines.
  */
 import type { TarEntry } from '../../../engine/archives/tar-entries.js';
@@ -52,7 +52,10 @@ export const listUnpulledImages = (services: readonly Service[]): string[] => [
   ...new Set(services.flatMap(({ spec }) => getUnpulledImages(spec)).map(withTag)),
 ];
 
-/** Unlike data, an image can be built again. So an image that this manager cannot read causes only a warning. */
+/**
+ * Fetches the services' images that come from no registry into the cache, and returns their configurations. An image
+ * that this manager cannot read causes only a warning, since unlike data, it can be built again.
+ */
 export async function collectImages(
   { options: { cache, nodeId }, signal }: StackOperationRun,
   services: readonly Service[],
@@ -74,7 +77,7 @@ export async function collectImages(
   return { images, warnings };
 }
 
-/** Throws FILESET_MISSING, LAYER_MISSING. */
+/** Adds the filesets and layers to the tar file. Throws FILESET_MISSING, LAYER_MISSING. */
 export async function packArtifacts(
   { options: { cache, filesets } }: StackOperationRun,
   manifest: SetManifest,
@@ -97,7 +100,10 @@ export async function packArtifacts(
   }
 }
 
-/** Only the manifest is authenticated. So a file is stored only if it has the digest that the manifest names. */
+/**
+ * Stores the filesets and layers of the tar file on this manager. Only the manifest is authenticated, so a file is
+ * stored only if it has the digest that the manifest names.
+ */
 export async function unpackArtifacts(
   run: StackOperationRun,
   manifest: SetManifest,
@@ -119,8 +125,9 @@ export async function unpackArtifacts(
 }
 
 /**
- * Returns the images that a restore must not overwrite. Unlike the name of a built image, the name of a pushed image
- * may by now refer to a newer image that services run.
+ * Returns the images that a restore must not overwrite: those that current services use, and that a user has pushed to
+ * the cluster. Such a name may by now refer to a newer image. The name of an image that a deploy has built always
+ * refers to the same content.
  */
 export const listImagesToKeep = (view: StoreView, images: SetImages): string[] =>
   listUnpulledImages([...view.services.values()]).filter(

@@ -1,11 +1,11 @@
 /**
- * Creates a backup set, which is the backup of a whole stack as of one moment. The stored operation goes through the
- * phases `preparing`, `copying` (the volumes are backed up) and `storing` (the set's own snapshot is written). That
- * snapshot comes last, so an incomplete set is never listed.
+ * Creates a backup set, which is the backup of a whole stack as of one point in time ("Set" in names means this). It is
+ * stored with restic in a backup target: S3, SFTP or a folder.
  *
- * Snapshots are stored with restic in a backup target (S3, SFTP or a folder). A set is `suspect` if a volume's data has
- * shrunk or was replaced: it is stored, but does not count as a good backup. `run.advance` commits one transaction that
- * updates the operation.
+ * The work is recorded as an operation in the cluster's state, with the phases `preparing`, `copying` (the volumes are
+ * backed up) and `storing` (the set's own snapshot is written). That snapshot comes last, so an incomplete set is never
+ * listed. `execution.advance` commits one transaction that updates the operation. A set is `suspect` if a volume's data
+ * has shrunk or was replaced: it is stored, but does not count as a good backup.
  */
 import { createTextFile, writeTar } from '../../../engine/archives/write-tar.js';
 import { must } from '../../../lib/assert.js';
@@ -60,8 +60,8 @@ export async function backUpStack(run: StackOperationRun): Promise<string> {
     if (run.isInPhase('preparing')) await startVolumeBackups(run);
     const results = await run.waitForVolumeResults();
     /**
-     * A volume that began as a copy of the project's files joins the set only once a task's first write to it is
-     * recorded.
+     * Some volumes begin as a copy of files that a deploy uploaded. Such a volume is backed up only once a task has
+     * written to it, so those first writes are recorded now.
      */
     const nodeWarnings = await recordFirstWrites(run, listStackServices(run.view, run.stack));
     const reason = findInconsistency(run, results);
@@ -86,7 +86,10 @@ async function startVolumeBackups(run: StackOperationRun): Promise<void> {
   const { view, stack, record } = run;
   const { id, automatic, accept } = run.operation;
   const policy = requireStackPolicy(view, stack);
-  /** `ancestors` and `fork_times` say from which clusters' sets the stack's data was once restored. */
+  /**
+   * `ancestors` are the clusters from whose backup sets the stack's data was once restored. `fork_times` has, for each
+   * of them, the time of the set that was restored.
+   */
   const set = makeBackupSet({
     id,
     stack,
@@ -95,8 +98,8 @@ async function startVolumeBackups(run: StackOperationRun): Promise<void> {
     ancestors: record.ancestors,
     fork_times: record.fork_times,
   });
-  // List the sets in the target, since a store that was restored from a backup of the managers does not know the latest
-  // sets.
+  // Read the list of sets from the target. The cluster's own state may lack the latest sets, if it was restored from a
+  // backup of the managers.
   const keptSets = await listRepositorySets(run.caller, getSetRepository(view, set)).catch((error: unknown) => {
     if (hasCode(error, 'REPOSITORY_MISSING') && isNewRepository(record.status, getSetRepository(view, set))) return [];
     throw error;
@@ -147,7 +150,8 @@ function findInconsistency(run: StackOperationRun, [result]: readonly VolumeOper
   const { volumes } = run.operation;
   const added = listSetVolumes(view, stack).find((volume) => !volumes.some(({ id }) => id === volume.id));
   if (added) return `the volume ${added.name} has got its first data meanwhile`;
-  // A dump contains the data from the time when it started.
+  // Check whether the stack's services were changed after the time that the data represents, so that their code may not
+  // match it. For a database dump, that is when the dump began. Otherwise it is `result.moment`.
   const hasDump = volumes.some(({ policy }) => policy.backup?.method === 'dump');
   return result && findCodeChange(view, stack, hasDump ? result.requested_at : result.moment);
 }

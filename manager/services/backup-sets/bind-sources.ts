@@ -12,8 +12,8 @@ import { isNodeUp } from '../../data/backups/nodes.js';
 import { findHostPaths } from '../../data/host-paths/find.js';
 
 /**
- * Throws STACK_RESTORE_IMPOSSIBLE if a source is missing. If a node that is up has not answered, the restore is
- * allowed.
+ * Throws STACK_RESTORE_IMPOSSIBLE if no node that is up has a source. If such a node has not answered, it may have the
+ * source, so the restore is allowed.
  */
 export async function checkBindSources(
   options: Parameters<typeof findHostPaths>[0],

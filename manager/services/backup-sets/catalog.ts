@@ -19,7 +19,10 @@ import type { RepositoryCaller } from '../../data/backups/repository.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Repositories are addressed by cluster and volume id. A stack's sets use a special id in place of a volume's. */
+/**
+ * Returns the restic repository that holds a backup set. Repositories are addressed by cluster id and volume id, so a
+ * stack's backup sets use a pseudo volume id that is derived from the stack's name.
+ */
 export const getSetRepository = (view: StoreView, { target, cluster_id, stack }: BackupSet): ResticRepository => ({
   target: resolveBackupTarget(view, target).spec,
   clusterId: cluster_id,
@@ -109,8 +112,8 @@ export async function listBackupSets(
 }
 
 /**
- * Returns the targets to search: the requested one, that of the stack's policy, or else all that may have sets, since
- * they have a recovery key to encrypt them. Throws NOT_FOUND, MISSING_FIELD.
+ * Returns the targets to search: the requested one, that of the stack's backup policy, or else all that have a recovery
+ * key (the key that encrypts the secrets in backup sets). Throws NOT_FOUND, MISSING_FIELD.
  */
 export function selectTargets(view: StoreView, { stack, target }: ListBackupSetsRequest): BackupTarget[] {
   const targetName = target || findStackBackupPolicy(view.services.byStack(stack))?.target;

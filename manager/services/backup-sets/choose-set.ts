@@ -1,8 +1,10 @@
 /**
- * Chooses the backup set (the backup of a whole stack) that a restore request refers to. A backup target can have sets
- * of one stack from several clusters, for example after a move to a new cluster, or after a drill (a test restore in
- * another cluster). A set's `ancestors` are the clusters from which its data was restored. An ancestor that kept making
- * sets afterwards is a fork. A set is suspect if its data had shrunk or was replaced. Pure.
+ * Chooses the backup set (the backup of a whole stack) that a restore request refers to. A backup storage (`target`)
+ * can have backup sets of one stack from several clusters, for example after a move to a new cluster, or after a drill
+ * (a test restore in another cluster).
+ *
+ * A backup set's `ancestors` are the clusters from which its data was restored. If an ancestor kept making backup sets
+ * afterwards, the history has forked. A backup set is `suspect` if its data had shrunk or was replaced. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -14,7 +16,10 @@ import { descendsFrom, findForks, listLatestPerCluster, describeSetOrigin } from
 
 type SetQuery = Pick<RestoreStackRequest, 'stack' | 'target' | 'cluster_id' | 'set' | 'at'>;
 
-/** `sets` are the stack's sets, oldest first. Throws BACKUP_NONE, SET_AMBIGUOUS, AMBIGUOUS. */
+/**
+ * `backupSets` are those of the stack, oldest first. `query.set` and `query.cluster_id` are prefixes of ids, `query.at`
+ * is the latest acceptable time, and "" means any. Throws BACKUP_NONE, SET_AMBIGUOUS, AMBIGUOUS.
+ */
 export function chooseSet(
   sets: readonly BackupSet[],
   query: SetQuery,
@@ -49,8 +54,8 @@ export function chooseSet(
 /**
  * Returns the latest set of each cluster that the user may mean. The newest set is not a safe default: it may come from
  * a drill, or from a stack that somebody has just deployed empty. A cluster supersedes another only if it was restored
- * from that cluster's very last set. `allSets` includes suspect sets and sets after the requested time, since they also
- * prove a fork.
+ * from that cluster's very last set. `allBackupSets` includes suspect sets and sets after the requested time, since
+ * they also prove a fork.
  */
 function listCandidateSets(
   usable: readonly BackupSet[],
@@ -78,8 +83,8 @@ function describeChoice(set: BackupSet, ownClusterId: string): string {
 }
 
 /**
- * Warns if the set may come from a drill. A user may pick such a set from a list. And if production made no set after
- * the drill, the drill looks like a move to a new cluster.
+ * Warns if the set may come from a drill. That can happen in two ways: the user has picked such a set from a list, or
+ * production made no set after the drill, so that the drill looks like a move to a new cluster.
  */
 function listOriginWarnings(set: BackupSet, sets: readonly BackupSet[], ownClusterId: string): string[] {
   const describeOrigin = (ancestor: string): string =>

@@ -67,15 +67,15 @@ export function checkSetVolumes(view: StoreView, stack: string, volumes: readonl
 }
 
 /**
- * Describes a change after `since` because of which the stack's current code may not match data from that time. Returns
- * undefined if there is none.
+ * Describes a change of the stack's code after the time `since`, because of which the current code may not fit data
+ * from that time. Returns undefined if there is none.
  */
 export function findCodeChange(view: StoreView, stack: string, since: string): string | undefined {
   const changed = listStackServices(view, stack).find((service) => hasChangedSince(view, service, since));
   if (changed) return `${changed.spec.name} was deployed meanwhile`;
   /**
-   * A volume that deploys fill with the project's files, and whose files have changed since then. One with `is_data`
-   * gets no such files.
+   * Code may also be in a volume that deploys fill with files from the stack file's folder (the project). A volume with
+   * `is_data` gets no such files.
    */
   const folder = listDesiredFolderVersions(view, stack).find((version) => !version.is_data && version.since > since);
   return folder && `the project's files in ${folder.volume} have changed meanwhile`;

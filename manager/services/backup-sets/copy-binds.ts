@@ -1,6 +1,6 @@
 /**
  * Decides which bind mounts an isolated copy of a stack (`stack restore --as` or `--test`) may keep. The copy must not
- * reach the original, and a read-only mount does not prevent a task from writing to a socket. Pure.
+ * be able to contact the original stack through a Unix socket, and a read-only mount would not prevent that. Pure.
  */
 import { isUserPath, isWithin } from '../../../model/host-paths/binds.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -33,7 +33,8 @@ export function findWithholdReason(
   if (kind === 'socket') return 'a socket or a named pipe there may lead to the original';
   if (kind === 'unknown') return 'not all nodes could search it for sockets';
   if (kind === 'file') return undefined;
-  // A server that is stopped or restarting has no socket that the search could find, so writable mounts count too.
+  // Also refuse a path that another service mounts writable. That service may be a server that is stopped or
+  // restarting, and so has no socket that the search could find.
   const isWritableOverlap = ({ source: path, read_only }: Mount): boolean =>
     !read_only && isUserPath(path) && kinds.get(path) !== 'file' && (isWithin(path, source) || isWithin(source, path));
   const server = services.find(

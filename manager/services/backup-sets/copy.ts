@@ -39,7 +39,8 @@ const omitKeys = (labels: Labels, isDropped: (key: string) => boolean): Labels =
   Object.fromEntries(Object.entries(labels).filter(([key]) => !isDropped(key)));
 
 /**
- * `name` is the copy's stack name. `binds` says what the nodes have at the source of each bind mount, such as a socket.
+ * `name` is the copy's stack name. `allowsEgress` lets the copy connect to hosts outside its networks. `binds` says
+ * what the nodes have at the source of each bind mount, such as a socket.
  */
 export function toCopyManifest(
   manifest: SetManifest,
@@ -88,7 +89,10 @@ class ManifestCopier {
     };
   }
 
-  /** External objects get a separate prefix, so that "shop_db" and "db" remain distinct. */
+  /**
+   * Returns an object's name in the copy. Objects from outside the stack get the prefix "ext-", so that the stack's
+   * "shop_db" and an external "db" remain distinct.
+   */
   readonly #rename = (name: string): string => {
     const prefix = `${this.#original.set.stack}_`;
     if (name === '') return '';
@@ -121,7 +125,10 @@ class ManifestCopier {
     };
   }
 
-  /** A scheduled job gets `run_skipped`, so that it does not run once when it loses its schedule. */
+  /**
+   * The copy of a scheduled job loses its schedule, and a job without a schedule would run at once. `run_skipped`
+   * prevents that.
+   */
   #copyService({ spec, ...service }: Service): Service {
     const isInSet = (name: string): boolean => this.#original.services.some((other) => other.spec.name === name);
     const copyPolicy = ({ source, shared_by_tasks }: VolumePolicy): VolumePolicy => ({
@@ -184,8 +191,9 @@ class ManifestCopier {
   }
 
   /**
-   * A writable host folder, or a volume with a driver, would contain the original's data. A socket would break the
-   * isolation.
+   * Returns the mount for the copy, or none. Volumes lose their driver and bind mounts become read-only, since the copy
+   * could otherwise write to the original's data. Some bind mounts, such as sockets, are dropped, since they would
+   * break the isolation.
    */
   #copyMount({ name }: ServiceSpec, mount: Mount): Mount[] {
     const { type, source, read_only, volume_options: options } = mount;

@@ -59,7 +59,8 @@ export async function deleteStackBackups(
     ownRepositories.push(...result.found);
     keptNotes.push(...result.kept);
   }
-  // Sets are deleted first, so that an interruption leaves no set whose volumes are missing.
+  // The repository of the backup sets sorts first, and so is deleted first. An interruption then leaves no backup set
+  // whose volume backups are missing.
   const chosen = ownRepositories
     .filter(({ shown }) => confirmed.length === 0 || confirmed.includes(shown.address))
     .sort((a, b) => a.shown.volume.localeCompare(b.shown.volume));
@@ -134,8 +135,8 @@ async function searchTarget(
 const createInUseError = (stack: string, why: string): Error => swarmError('BACKUPS_IN_USE', { stack, why });
 
 /**
- * Throws if the stack or its volumes are still in use. Running operations block this deletion by the same rule as they
- * block the removal of a volume's authoritative data ('removal of the true copy').
+ * Throws if the stack or its volumes are still in use. A running backup, restore or move blocks this deletion whenever
+ * it would block deleting the volume's data, so this asks about that action ('removal of the true copy').
  */
 function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[]): void {
   if (hasStack(view, stack))
@@ -150,8 +151,8 @@ function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[
 }
 
 /**
- * Returns a node that may still archive WAL of the volume, which continues for some seconds after the database has
- * stopped.
+ * Returns a node that may still archive the volume's write-ahead log (WAL), or undefined. Archiving continues for some
+ * seconds after the database has stopped.
  */
 function findReceiverNode(volume: Volume | undefined): string | undefined {
   const { node_id = '', left_nodes = [] } = volume?.backup_status.archive ?? {};

@@ -1,7 +1,8 @@
 /**
- * Checks the plan for restoring a stack from a backup set, before any service stops. Two rules protect data directories
- * (volumes or host folders in which a database keeps its files): no second database server may start on a directory,
- * and no service may switch to a directory with older data without the user's consent.
+ * Checks the plan for restoring a stack from a backup set (the backup of a whole stack), before any service stops. Two
+ * rules protect data directories (volumes or host folders in which a database keeps its files): no second database
+ * server may start on a directory, and no service may switch to a directory with older data unless the user has agreed
+ * to that (`accept_older_data`).
  */
 import { swarmError } from '../../../lib/errors.js';
 import { runInSlices } from '../../../lib/slices.js';
@@ -23,7 +24,7 @@ export async function checkRestoreDirectories(
   signal: AbortSignal,
 ): Promise<string[]> {
   const specs = services.map(({ spec }) => spec);
-  /** The store, with what the nodes report now about the host paths of these services. */
+  /** A view of the cluster store, with what the nodes report now about the host paths of these services. */
   const view = await withFreshPaths(options, options.store.view, specs, signal);
   const remove_services = listStackServices(view, stack).map(({ spec }) => spec.name);
   const sharingProblems = await runInSlices(
@@ -42,8 +43,8 @@ export async function checkRestoreDirectories(
   const olderData = specs.flatMap((spec) =>
     findSwitchToOlderData(viewAfterRestore, view.services.byName(spec.name), spec),
   );
-  // Restoring a set implies consent to the set's older data, but not to older data in a directory that is not in the
-  // set.
+  // A user who restores a backup set accepts the older data in it. Older data in a directory that the backup set does
+  // not contain needs a separate confirmation.
   const needingConsent = olderData.filter(
     (dataSwitch) =>
       needsConsent(view, dataSwitch) && !volumes.some(({ record }) => record.name === dataSwitch.directory.volume),

@@ -1,7 +1,7 @@
 /**
- * Runs a stack's operation (a backup, a restore or a restore test) from its stored phase to its end. A restore test
- * restores a temporary copy of the stack, and removes it in the phase `removing`. `run.advance` commits one transaction
- * that updates the operation.
+ * Runs an operation on a whole stack (a backup, a restore or a restore test) from its stored phase to its end. A
+ * restore test restores a temporary copy of the stack, and removes it in the phase `removing`. `run` is this attempt at
+ * the operation, and `run.advance` commits one transaction that updates the stored operation.
  */
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -13,7 +13,10 @@ import { removeTestCopy } from './remove-copy.js';
 import { restoreStack } from './restore.js';
 import { StackOperationRun, type BackupSetOptions, type StackOperationJob } from './stack-run.js';
 
-/** If a write fails, the operation stays in its phase, and the loop or the next leader calls this function again. */
+/**
+ * If a write to the cluster store fails, the operation stays in its phase. The leader, or the next leader, then calls
+ * this function again.
+ */
 export async function executeStackOperation(options: BackupSetOptions, assignment: StackOperationJob): Promise<void> {
   const { store, log } = options;
   const run = new StackOperationRun(options, assignment);
@@ -70,7 +73,10 @@ async function runProcedure(run: StackOperationRun): Promise<StackOperationResul
   }
 }
 
-/** Describes the state in which a failed or cancelled restore leaves the stack. */
+/**
+ * Describes the state in which a failed or cancelled restore leaves the stack. In the phase `starting`, the operation's
+ * `message` says what the data was restored from.
+ */
 function describeAftermath({ stack, operation: { kind, phase, message } }: StackOperationRun): string {
   if (kind !== 'restore') return '';
   if (phase === 'starting') return `. See "swarm stack ps ${shellQuote(stack)}". The data was ${message}`;

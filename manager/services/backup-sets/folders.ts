@@ -1,8 +1,8 @@
 /**
- * Handles project folders in backup sets (backups of whole stacks). A project folder is a volume that a deploy fills
- * with the project's files. Until a task writes to it, it has no volume record, and a set contains only those files.
- * The store learns of a first write with a delay, so a backup or restore first asks the nodes. A volume record lists
- * the `services` that are bound to it. If it lists none, it is the copy that one replica has on its node.
+ * Handles project folders in the backup and restore of a whole stack (a "backup set"). A project folder is a volume
+ * that a deploy fills with files from the user's Compose project. Until a task writes to it, the managers have no
+ * record of the volume, and a backup set contains only those files. The managers learn of a first write with a delay,
+ * so a backup or restore first asks the nodes.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -91,9 +91,9 @@ export async function recordFirstWrites(run: StackOperationRun, services: readon
 }
 
 /**
- * Returns the folders that had only the project's files when the set was made, but have data now. The restore sets that
- * data aside, and the next task fills the folder with the project's files again. `restored` are the volumes that are
- * restored from a backup. Throws VOLUME_BUSY, STACK_RESTORE_IMPOSSIBLE.
+ * Returns the folders that had only the project's files when the backup set was made, but have data now. The restore
+ * sets that data aside, and the next task fills the folder with the project's files again. `restored` are the volumes
+ * that are restored from a backup. Throws VOLUME_BUSY, STACK_RESTORE_IMPOSSIBLE.
  */
 export function planFolderResets(
   view: StoreView,
@@ -111,6 +111,10 @@ export function planFolderResets(
     .filter(
       ({ id, has_data, has_driver }) => has_data && !has_driver && !restored.some(({ record }) => record.id === id),
     );
+  /**
+   * A volume record lists the `services` that must run on the volume's node. If it lists none, the volume is the copy
+   * that one replica has on its node.
+   */
   const boundToServices = writtenFolders.filter(({ services: users }) => users.length > 0);
   // A service needs all its volumes on one node.
   const findSiblingNode = ({ services: users }: Volume): string | undefined =>

@@ -1,6 +1,7 @@
 /**
- * Stores the progress of copying images into a backup set (the backup of a whole stack) in the running operation, for
- * display. Images may take much longer than the set's volumes.
+ * Reports the progress of copying images into a backup set (the backup of a whole stack), which may take much longer
+ * than backing up the stack's volumes. The progress is written to the stored record of the running backup operation, so
+ * that clients can display it.
  */
 import type { Cancel } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';

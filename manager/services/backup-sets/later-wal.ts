@@ -1,6 +1,7 @@
 /**
- * Warns if a lost cluster has archived PostgreSQL WAL after the time of the backup set (the backup of a whole stack)
- * that is being restored. That WAL may hold a whole day of commits.
+ * Warns when a backup set (the backup of a whole stack) from another, lost cluster is restored, and that cluster has
+ * archived PostgreSQL WAL after the set was made. The restore does not replay that WAL, although it may hold a whole
+ * day of commits.
  */
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
@@ -13,8 +14,8 @@ import type { StoreView } from '../../store/kinds.js';
 import type { RestoredVolumePlacement } from './plan-volumes.js';
 
 /**
- * Sets of this cluster get no warning, since going back in time is then the purpose of the restore. Throws the errors
- * of the target.
+ * Backup sets of this cluster get no warning, since going back in time is then the purpose of the restore. Throws the
+ * errors of the backup target (the storage, such as an S3 bucket).
  */
 export async function listLaterWalWarnings(
   view: StoreView,

@@ -1,7 +1,7 @@
 /**
- * Tracks how the backup sets (backups of a whole stack) of several clusters descend from each other. A set's
- * `ancestors` are the clusters from which its data was restored, and `fork_times` has the time of the restored set for
- * each of them. Pure.
+ * Tracks how the backup sets (backups of a whole stack) of several clusters descend from each other. When one cluster
+ * restores a backup set of another, that other cluster becomes one of the `ancestors` of its future backup sets.
+ * `fork_times` has, for each ancestor, the time of the backup set that was restored. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
@@ -10,8 +10,8 @@ import type { BackupSet } from '../../../proto/types.js';
 type Lineage = Pick<BackupSet, 'ancestors' | 'fork_times'>;
 
 /**
- * Returns the lineage for the future sets of a stack that was restored from `set`. A copy under another name has no
- * ancestors.
+ * Returns the lineage for the future backup sets of a stack that was restored from `backupSet`. A stack that was
+ * restored under another name has no ancestors.
  */
 export function computeLineage(set: BackupSet, stack: string, ownClusterId: string): Lineage {
   if (stack !== set.stack) return { ancestors: [], fork_times: {} };
@@ -23,20 +23,20 @@ export function computeLineage(set: BackupSet, stack: string, ownClusterId: stri
 }
 
 /**
- * Whether `set` is known to descend from `other`, or from a later set of that cluster. Both times come from that
- * cluster's clock.
+ * Whether `backupSet` is known to descend from `other`, or from a later backup set of the cluster that made `other`.
+ * Both times come from that cluster's clock.
  */
 export const descendsFrom = (set: BackupSet, other: BackupSet): boolean =>
   parseTime(other.time) <= parseTime(set.fork_times[other.cluster_id] ?? '');
 
-/** `sets` must be sorted oldest first. */
+/** Returns each cluster's latest backup set. `backupSets` must be sorted oldest first. */
 export const listLatestPerCluster = (sets: readonly BackupSet[]): BackupSet[] => [
   ...new Map(sets.map((set) => [set.cluster_id, set])).values(),
 ];
 
 /**
- * Returns the latest set of each ancestor cluster that may have kept running after the restore, as production does
- * after a test restore elsewhere.
+ * Returns the latest backup set of each ancestor cluster that may have kept running after the restore, as production
+ * does after a test restore elsewhere.
  */
 export const findForks = (set: BackupSet, sets: readonly BackupSet[]): BackupSet[] =>
   listLatestPerCluster(sets).filter((last) => set.ancestors.includes(last.cluster_id) && !descendsFrom(set, last));

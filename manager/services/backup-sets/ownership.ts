@@ -1,6 +1,6 @@
 /**
- * Decides whether the backups of a volume belong to a removed stack, and are deleted with its backup sets (the backups
- * of the whole stack). If that is unclear, they are kept. Pure.
+ * When a user deletes the backup sets (backups of the whole stack) of a removed stack, this decides for each backed-up
+ * volume whether its backups belong to that stack, and are deleted too. If that is unclear, they are kept. Pure.
  */
 import { isRemoval } from '../../../model/revision/stack-history.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
@@ -11,19 +11,23 @@ export interface OwnershipEvidence {
   stack: string;
   /** The volumes that the user has named as the stack's (`--volume`). */
   named: readonly string[];
-  /** The stacks that still have sets in the target. */
+  /** The stacks that still have backup sets in the same backup storage. */
   withSets: readonly string[];
 }
 
 /**
- * `own` backups are deleted, and `foreign` ones are ignored. `staysSince` gives the reason for keeping doubtful ones.
+ * `own` backups are deleted, and `foreign` ones are ignored. Doubtful ones are kept, and `staysSince` is the reason (a
+ * text, not a time).
  */
 export type BackupOwnership = 'own' | 'foreign' | { staysSince: string };
 
 /** A volume's id is its name, optionally followed by "@" and a service or a node. */
 export const parseVolumeName = (id: string): string => id.replace(/@.*/, '');
 
-/** `taggedStacks` are the stacks whose sets have included the volume, according to the tags of its snapshots. */
+/**
+ * `taggedStacks` are the stacks whose backup sets have included the volume, according to the tags of its restic
+ * snapshots.
+ */
 export function decideOwnership(
   view: StoreView,
   evidence: OwnershipEvidence,

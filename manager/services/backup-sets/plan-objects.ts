@@ -38,12 +38,12 @@ export class RestoreObjectPlan {
   readonly steps: RestoreStep[] = [];
   /** The store as it will be after `creations`. */
   readonly view: StoreView;
-  /** The set's variables, with the ids that their values have in this cluster. */
+  /** The backup's variables, with the ids that their values have in this cluster. */
   readonly variables: SetManifest['variables'];
   readonly #context: ReconcileContext;
   readonly #stack: string;
   readonly #tables = createEmptyTables();
-  /** Maps the id of each object in the set to its counterpart in this cluster. */
+  /** Maps the id of each object in the backup to its counterpart in this cluster. */
   readonly successors = new Map<string, ObjectName>();
 
   /** Throws the validation errors of these objects, and STACK_RESTORE_IMPOSSIBLE. */
@@ -63,7 +63,7 @@ export class RestoreObjectPlan {
     for (const config of manifest.configs) this.#addStep('config', config, this.#planSecretOrConfig('config', config));
   }
 
-  /** Translates a service specification from the set to the ids and names of this cluster. */
+  /** Translates a service specification from the backup to the ids and names of this cluster. */
   resolve(spec: ServiceSpec): ServiceSpec {
     return withSuccessors(spec, (id) => must(this.successors.get(id), 'an object that a service of the set names'));
   }
@@ -135,7 +135,7 @@ export class RestoreObjectPlan {
   }
 
   /**
-   * Returns the secret or config to use. If its name now has other content, the set's content becomes a new version
+   * Returns the secret or config to use. If its name now has other content, the backup's content becomes a new version
    * that belongs to the stack, with a name such as `shop_key.v2`.
    */
   #planSecretOrConfig(kind: PayloadObjectKind, { spec }: SecretOrConfig): SecretOrConfig {

@@ -1,7 +1,7 @@
 /**
- * Chooses a volume record and a node in this cluster for each volume of a backup set (the backup of a whole stack) that
- * is being restored. A volume lists the `services` that are bound to it. If it lists none, it is the copy that one
- * replica had on its node. Pure.
+ * Plans where the volumes of a stack backup (a "backup set") are restored: for each saved volume (`SetVolume`), it
+ * chooses a node and a volume record in this cluster. A saved volume lists the `services` whose tasks must run on its
+ * node. If it lists none, it is the private copy that one replica had on its own node. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { looksClustered } from '../../../model/disruption/members.js';
@@ -35,7 +35,10 @@ export const isSchedulable = (node: Node): boolean =>
  */
 const getPodName = ({ spec }: Service): string => spec.task_template.network_owner || spec.name;
 
-/** Volumes that must be on the same node, and the slots that mount them together, each as "SLOT POD". */
+/**
+ * Volumes that must be on the same node, and the slots that mount them together. Each slot is written as its number, a
+ * space, and the name of its pod. For a replica's private copy, the name of its old node replaces the number.
+ */
 interface VolumeGroup {
   volumes: SetVolume[];
   slots: string[];

@@ -1,7 +1,8 @@
 /**
  * Begins and ends operations (backup, restore, restore test) in a stack's `StackBackup` record, and in the records of
  * its volumes. A backup stores a set, which is the backup of the whole stack. A restore test restores a set as a
- * temporary copy of the stack. Pure: the functions return the changes to commit.
+ * temporary copy of the stack. Pure: the functions return the changes to commit. A `StoreMoment` is a view of the
+ * cluster store together with the current time.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -25,7 +26,7 @@ export const generateOperationId = (random: Random): string => generateBase36(ra
 export const getStackRecord = (view: StoreView, stack: string): StackBackup =>
   view.stackBackups.get(stack) ?? makeStackBackup({ id: stack });
 
-/** Returns the stack's own record, and those of the copies that are being restored from its sets. */
+/** Returns the stack's own record, and those of the copies that are being restored from its backup sets. */
 export const findRecordsUsingSets = (view: StoreView, stack: string): StackBackup[] =>
   [...view.stackBackups.values()].filter(({ id, operation }) => id === stack || operation?.set.stack === stack);
 
@@ -109,8 +110,8 @@ export function endStackOperation(
 }
 
 /**
- * Returns the longest time for which the backup has stopped a volume's tasks. After a failure, this tells the schedule
- * that a retry would stop them again.
+ * Returns the longest time for which the backup has stopped a volume's tasks. If the backup has failed, the backup
+ * scheduler learns from this value that a retry would stop the tasks again.
  */
 function computeLongestPause(view: StoreView, { id, kind, volumes }: StackOperation): number {
   const results = kind === 'backup' ? volumes.flatMap((volume) => view.volumes.get(volume.id)?.history ?? []) : [];

@@ -1,7 +1,7 @@
 /**
- * Removes the temporary copy of a stack that a restore test has created, including its data. The copy's objects have
- * COPY_LABEL, and `run.advance` commits one transaction of the test's operation. Touches only objects that belong to
- * the copy, and is idempotent.
+ * Cleans up after a restore test, which restores a stack's backup as a temporary copy of the stack. Removes that copy,
+ * including its data. Touches only the copy's objects, which have COPY_LABEL, and is idempotent. `run` is the test in
+ * progress: `run.operation` is its stored record, and `run.advance` commits one transaction.
  */
 import { sleep, SECOND } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';
@@ -36,8 +36,8 @@ export async function removeTestCopy(run: StackOperationRun): Promise<void> {
   const listTaskLocations = () =>
     names.flatMap((name) => [...view.tasks.byVolume(name)].map(({ node_id: nodeId }) => ({ name, nodeId })));
   const listRecords = () => names.flatMap((name) => [...view.volumes.byName(name)]);
-  // Include the locations of tasks, since a volume that no task has written to since a deploy filled it with the
-  // project's files has no record in the store.
+  // Finds the volumes' nodes from the tasks as well as from the volume records. A volume that holds only files uploaded
+  // by a deploy, and that no task has written to, has no record.
   const locations = [...listTaskLocations(), ...listRecords().flatMap(listKnownCopies)].filter(
     ({ nodeId }) => nodeId !== '',
   );

@@ -64,6 +64,7 @@ export class BackupSetApi {
     this.#options = options;
   }
 
+  /** Returns the backup record of each stack: its status, its running operation, and its history. */
   listRecords(): StackBackup[] {
     return [...this.#options.store.view.stackBackups.values()].map(({ id }) => this.#getPublicRecord(id));
   }
@@ -100,8 +101,8 @@ export class BackupSetApi {
   }
 
   /**
-   * Returns the plan, and starts the restore unless it is a dry run, or it `replaces` existing services or data without
-   * the user's consent.
+   * Returns the plan, and starts the restore unless it is a dry run, or it `replaces` existing services or data
+   * although the user has not agreed to that (`request.replace`).
    */
   async restore(request: RestoreStackRequest, { author = '', signal }: RequestContext): Promise<RestoreStackResponse> {
     const { store, clock, random } = this.#options;
@@ -177,8 +178,8 @@ export class BackupSetApi {
       sets,
       warnings: [readWarning],
     } = await listBackupSets(view, caller, request);
-    // Fail unless the user has chosen a readable set explicitly, since the unreadable sets may be the ones with the
-    // data.
+    // If some backup sets could not be read, fail unless the user has explicitly chosen a readable one. The unreadable
+    // ones may be those with the data.
     if (
       readWarning !== undefined &&
       !sets.some(
@@ -195,6 +196,10 @@ export class BackupSetApi {
     return chooseSet(sets, { ...request, target }, getClusterId(view));
   }
 
+  /**
+   * Returns the stack's backup record with the current progress, and without the operation's working data, which may
+   * contain passwords.
+   */
   #getPublicRecord(stack: string): StackBackup {
     const { view } = this.#options.store;
     const { operation, ...record } = getStackRecord(view, stack);
@@ -202,7 +207,7 @@ export class BackupSetApi {
     return { ...record, operation: operation && { ...withoutWorkingData(operation), progress } };
   }
 
-  /** Runs `read` with a caller for a node that can reach the backup targets. */
+  /** Runs `read` with a `RepositoryCaller`, which runs restic on a node that can reach the backup targets. */
   #withCaller<Result>(
     stack: string,
     signal: AbortSignal,

@@ -71,7 +71,8 @@ export function planStackRestore(
   if (isCopy) checkOnlyCopies(view, stack, manifest);
   const objectPlan = new RestoreObjectPlan(context, stack, manifest);
   const services = manifest.services
-    // Sidecars come last, since each is validated against the service whose network it joins.
+    // Sidecars, which name a `network_owner`, come last, since each is validated against the service whose network it
+    // joins.
     .toSorted((a, b) => a.spec.task_template.network_owner.length - b.spec.task_template.network_owner.length)
     .map((service) => ({
       ...service,
@@ -133,7 +134,10 @@ const listOutsideUsers = (view: StoreView, stack: string, volume: string): strin
     .filter(({ spec }) => spec.labels[STACK_LABEL] !== stack && listMountedVolumeNames(spec).includes(volume))
     .map(({ spec }) => spec.name);
 
-/** A copy may replace an earlier copy, and nothing else. */
+/**
+ * Throws unless the isolated copy replaces at most an earlier copy of the same stack, and shares no volume with another
+ * stack.
+ */
 function checkOnlyCopies(view: StoreView, stack: string, { set, services }: SetManifest): void {
   if (listStackServices(view, stack).some(({ spec }) => spec.labels[COPY_LABEL] !== set.stack))
     throw createRestoreError(set.stack, `the stack ${stack} exists, and is no copy of it`);
@@ -143,8 +147,8 @@ function checkOnlyCopies(view: StoreView, stack: string, { set, services }: SetM
 }
 
 /**
- * Returns the service's volumes that the set does not restore, and that cannot be filled from the project's files
- * either.
+ * Returns the service's volumes that the backup set does not restore, and that cannot be filled again from the files
+ * that a deploy has uploaded either.
  */
 const listMissingVolumes = (spec: ServiceSpec, { volumes }: SetManifest): string[] =>
   listMountedVolumeNames(spec).filter(
@@ -153,8 +157,9 @@ const listMissingVolumes = (spec: ServiceSpec, { volumes }: SetManifest): string
   );
 
 /**
- * Returns `run_skipped` for the restored service. A job that has already run is skipped, since the restored data
- * contains its result, unless it writes to a volume that is not in the set.
+ * Returns `run_skipped` for the restored service, which keeps a job from running again. A job that had already run is
+ * skipped, since the restored data contains its result. It does run again if it writes to a volume that the backup set
+ * lacks, unless it is a scheduled job.
  */
 function shouldSkipRun({ id, spec, run_skipped }: Service, manifest: SetManifest, original: SetManifest): boolean {
   const wasScheduled = original.services.some((service) => service.id === id && service.spec.schedule !== '');

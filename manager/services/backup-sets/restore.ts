@@ -2,7 +2,7 @@
  * Restores a backup set (the backup of a whole stack). The stored operation goes through the phases `preparing`,
  * `copying` (the data is staged beside the volumes), `replacing` and `starting`. No service stops before all data is
  * staged, and none starts before all data is in place. A restore test does the same with a temporary copy of the stack.
- * `run.advance` commits one transaction that updates the operation.
+ * `run` is the current execution of that operation, and `run.advance` commits one transaction that updates it.
  */
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -51,7 +51,10 @@ export async function restoreStack(run: StackOperationRun): Promise<string> {
 
 async function prepare(run: StackOperationRun): Promise<void> {
   const { view, stack, operation } = run;
-  /** A scheduled test names only the stack and the backup target, and takes the latest set. */
+  /**
+   * A scheduled restore test has no id of a backup set. It names only the stack and the place where backups are stored,
+   * and takes the latest backup set.
+   */
   const set = operation.set.id === '' ? await findLatestSet(run, operation.set) : operation.set;
   const planOptions = { ...operation, stack };
   const manifest = await readSet(view, run.caller, set, async (manifest, entries) => {
@@ -97,8 +100,8 @@ async function findLatestSet({ view, caller }: StackOperationRun, location: Back
 }
 
 /**
- * Begins a restore operation on each volume. `spread_services` now run several tasks at a time, so they are not bound
- * to the volume again.
+ * Begins a restore operation on each volume. The volume's record lists the services that are tied to it. Those in
+ * `spread_services` now run several tasks at a time, so they are left out.
  */
 function startVolumeRestores(
   { view, stack, operation: { id }, context }: StackOperationRun,
@@ -109,8 +112,8 @@ function startVolumeRestores(
     const services = [...new Set([...record.services, ...source.services])].filter(
       (name) => !record.spread_services.includes(name),
     );
-    // The volume may be created before any service mounts it, and then needs the label that names the stack which
-    // created it.
+    // The restore may create the volume before any service mounts it. The volume then needs the label that names the
+    // stack which created it (`creator`), if all managers' versions support that.
     const belongsToStack = getClusterLevel(view) >= OWNERS_LEVEL && hasStackPrefix(record.name, stack);
     const creator = record.creator || (belongsToStack ? stack : '');
     const input = {
@@ -138,7 +141,8 @@ async function waitForStaging(run: StackOperationRun): Promise<void> {
   await run.advance(() => {
     if (run.operation.cancelled) throw swarmError('CANCELLED', { why: 'a user has cancelled it' });
     const staged = listBusyVolumes(view, operation);
-    // Write the volumes too, so that this transaction conflicts with a concurrent request that preempts their restores.
+    // Write the volumes unchanged, so that this transaction conflicts with a concurrent request that interrupts their
+    // restores.
     return staged.length < operation.volumes.length
       ? {}
       : { operation: { phase: 'replacing' }, changes: staged.map(buildVolumeUpdate) };
@@ -161,12 +165,16 @@ async function keepStopped(run: StackOperationRun): Promise<VolumeOperation[]> {
 }
 
 /**
- * Resets the project folders (volumes that a deploy fills with the project's files) that have been written to since the
- * set was made. Runs after the services have stopped, when no task can write to another folder.
+ * Resets the volumes that a deploy fills with uploaded files ("project folders"), if tasks have written to them since
+ * the backup set was made. Runs after the services have stopped, so that no task can write to a further such volume.
  */
 async function startFolderResets(run: StackOperationRun): Promise<void> {
   const { view, stack } = run;
   const { services, volumes, warnings } = run.operation;
+  /**
+   * `recordFirstWrites` makes sure that the cluster store knows each such volume that a task has written to, and
+   * returns warnings about nodes that do not answer.
+   */
   const nodeWarnings = await recordFirstWrites(run, services);
   await run.advance(() => {
     const restored = volumes
@@ -233,7 +241,8 @@ function createRestoreDeploy(
       sources: null,
       convert_folders: [],
       set_variables: [],
-      // The user has consented with the restore request, and the data has been replaced since then.
+      // Allow data that is older than what the services last used: the user has agreed to that by requesting the
+      // restore, and the data is already replaced.
       accept_older_data: getClusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
     },
     follows: findLastRequestedRevision(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
@@ -253,8 +262,8 @@ function createRestoreDeploy(
     const { run_skipped = false, stopped = false } = services.find(({ spec }) => spec.name === step.service) ?? {};
     return { ...step, run_skipped, stopped, dependents: [] };
   });
-  // Removals come first and stopped services last, since a new service is created stopped if all others in its stack
-  // are.
+  // Removals come first and stopped services last, since a new service is created stopped if all other services in its
+  // stack are stopped.
   steps.sort((a, b) => Number(b.removes) - Number(a.removes) || Number(a.stopped) - Number(b.stopped));
   const revision = { ...requested, steps, confinements: collectConfinements(services) };
   return changes.map((change) => (change.object === requested ? writeRevision('create', revision) : change));

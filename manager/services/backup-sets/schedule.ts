@@ -1,7 +1,8 @@
 /**
- * Decides when a stack's scheduled backup and restore test are due, and when its `StackBackup` record is deleted. A
- * restore test restores the latest backup as a temporary copy of the stack (the rehearsal stack), and runs in that
- * copy's record. In a record's status, `last_turn` and `test_turn` are when each schedule was last handled. Pure.
+ * Decides when a stack's scheduled backup and restore test are due, and when the `StackBackup` record with its backup
+ * status is deleted. A restore test restores the latest backup as a temporary copy of the stack (the "rehearsal"
+ * stack). That copy has a record of its own, in which the test's operation is stored. In a record's status, `last_turn`
+ * is when the backup schedule last fired, and `test_turn` is the same for tests. Pure.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -51,6 +52,7 @@ function decideBackup(
   policy: StackBackupPolicy,
 ): BackupScheduleDecision {
   if (policy.schedule === '') return {};
+  /** Undefined if no leader has processed the schedule yet. It then counts from now. */
   const runAt = computeNextRunTime(policy.schedule, record.status.last_turn, now);
   const withTurnRecorded = withBackupStatus(record, { last_turn: formatRfc3339(now) });
   if (runAt === undefined) return { changes: [writeStackRecord(view, withTurnRecorded)] };

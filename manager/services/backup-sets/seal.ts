@@ -1,8 +1,10 @@
 /**
- * Encrypts and authenticates (seals) the manifest of a backup set, which has the services, secrets and configs of a
- * stack's backup. It uses the recovery key, a second password of the backup target that no worker gets. Workers can
- * read and write the target, so this hides the secrets from them, and prevents them from forging services that a
- * restore would start.
+ * Encrypts and authenticates (seals) the manifest of a backup set. A backup set is the backup of a whole stack, and its
+ * manifest has the stack's services, secrets and configs.
+ *
+ * Workers can read and write the storage with the backups (the target). So the manifest is sealed with the recovery
+ * key, a second password of the target that no worker gets. That hides the secrets from workers, and prevents them from
+ * forging services that a restore would start.
  */
 import { randomBytes, scrypt } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
@@ -20,7 +22,7 @@ const deriveKey = (recoveryKey: string, salt: Uint8Array): Promise<Buffer> =>
     scrypt(recoveryKey, salt, SEAL_KEY_BYTES, SCRYPT_COST, (error, key) => (error ? reject(error) : resolve(key))),
   );
 
-/** Binds the manifest to the set's identity, so that forged tags cannot pass one set off as another. */
+/** Binds the manifest to the set's identity, so that forged restic tags cannot pass one set off as another. */
 const formatAssociatedData = ({ cluster_id, stack, id, time }: BackupSet): string =>
   `backup set 1 ${cluster_id} ${stack} ${id} ${time}`;
 

@@ -1,10 +1,11 @@
 /**
- * Chooses which version of each service a backup set (the backup of a whole stack) stores. After a failed deploy, the
- * current specifications name versions that do not run, and a restore creates services without a history to roll back
- * to. So the set prefers the last working version.
+ * Chooses which version of each service goes into a backup set (the backup of a whole stack, "set" in names). After a
+ * failed deploy, the current specifications describe versions that do not run. A restore would create these services
+ * anew, without a history to roll back to. So the backup set prefers the last working version.
  *
- * A stack revision is one deploy (release), and a service revision is one version. A version's outcome is `well` once
- * it has run stably, and `untried` until that is known. A job with `run_skipped` does not run again. Pure.
+ * A stack revision records one deploy (release), and a service revision records one version. A version's outcome is
+ * `well` once it has run stably, and `untried` until that is known. A job with `run_skipped` does not run again after a
+ * restore. Pure.
  */
 import { assessJob } from '../../../model/convergence/job.js';
 import { findFolderMount, withFolderVersions } from '../../../model/project/mounts.js';
@@ -96,8 +97,8 @@ function chooseVersion(context: SelectionContext, service: Service): VersionChoi
   const { id, spec } = service;
   const history = view.serviceRevisions.byService(id);
   const current = history.at(-1);
-  // An idle service has no task that could prove its version, so only an unsuccessful deploy counts against that
-  // version.
+  // A service is idle if it has a schedule, is stopped or is scaled to 0. It has no task that could prove its version,
+  // so only an unsuccessful deploy counts against that version.
   const isIdle = spec.schedule !== '' || shouldHaveNoTasks(service);
   if (!current || current.outcome === 'well' || hasRun(context, service) || (isIdle && !isUnfinished))
     return { service, kind: 'present' };
@@ -119,8 +120,9 @@ const runsOnce = ({ view, specs }: SelectionContext, spec: ServiceSpec): boolean
   isJob(spec) || canSkipOnRollback(specs, spec, getClusterLevel(view));
 
 /**
- * Prefers a version that the service's slots run. Their tasks may be stopped at this moment, since the backup has just
- * stopped them. In a paused update, some slots have the failed version.
+ * Returns the service's last working version. Prefers a version that its tasks are desired to run, since in a paused
+ * update only some of them have the failed version. The tasks need not be running right now, since the backup may just
+ * have stopped them.
  */
 function findWorkingVersion(
   context: SelectionContext,
@@ -193,7 +195,7 @@ function findRestoreObstacle(
 function buildService(context: SelectionContext, choice: VersionChoice): Service {
   const { service } = choice;
   const { id, stopped } = service;
-  // After a failed release, the earlier routes are still the ones that are served.
+  // After a failed deploy, the reverse proxy still serves the earlier HTTP routes, so those are stored.
   const spec = { ...service.spec, routes: getServedRoutes(service) };
   if (choice.kind !== 'earlier')
     return makeService({ id, spec, stopped, confinement: service.confinement, run_skipped: hasRun(context, service) });
@@ -212,9 +214,9 @@ function buildService(context: SelectionContext, choice: VersionChoice): Service
 }
 
 /**
- * Chooses the version of each project folder (a volume that deploys fill with the project's files). A folder whose new
- * files still wait for their release (not `is_due`) gets its former files, if a service that mounts it gets an earlier
- * version.
+ * Chooses the version of each project folder: a volume that deploys fill with files from the user's Compose project. A
+ * deploy's new files may still be waiting to be applied (`is_due` is false). The backup set then stores the folder's
+ * former files, if it stores an earlier version of a service that mounts the folder.
  */
 function chooseFolders(view: StoreView, stack: string, choices: readonly VersionChoice[]): FolderVersion[] {
   const isMountedByEarlierVersion = ({ volume }: FolderVersion): boolean =>

@@ -1,7 +1,7 @@
 /**
- * Reads the tar file of a backup set (the backup of a whole stack) from its backup target, through a call to a node.
- * The encrypted (sealed) manifest, which describes the stack, is the first entry. So planning a restore need not
- * download the images.
+ * Reads the tar file of a backup set (the backup of a whole stack) from its backup target (the storage, such as S3),
+ * through a call to a node. The encrypted (sealed) manifest, which describes the stack, is the first entry. So planning
+ * a restore need not download the images.
  */
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
@@ -20,8 +20,8 @@ import { openManifest } from './seal.js';
 export const MANIFEST_FILE = 'manifest.sealed';
 
 /**
- * Calls `use` with the decrypted manifest and the remaining entries. The download ends when `use` returns. Throws
- * SET_SEALED, STACK_RESTORE_IMPOSSIBLE, and the errors of the target.
+ * Calls `consume` with the decrypted manifest and the remaining entries. The download ends when `consume` returns.
+ * Throws SET_SEALED (the manifest cannot be decrypted), STACK_RESTORE_IMPOSSIBLE, and the errors of the backup target.
  */
 export async function readSet<Result>(
   view: StoreView,
@@ -36,7 +36,8 @@ export async function readSet<Result>(
     if (first.done || first.value.name !== MANIFEST_FILE || first.value.size > limits.set_manifest_bytes_max)
       throw createRestoreError(`the backup set ${set.id} has no manifest`);
     const manifest = await openManifest(await buffer(first.value.content), set, resolveBackupTarget(view, set.target));
-    // A higher feature level means a newer version. This version would silently drop options that it does not know.
+    // The manifest's feature level says which options the version that wrote it knows. A cluster with a lower level
+    // would silently drop some of them.
     if (manifest.feature_level > getClusterLevel(view))
       throw createRestoreError(
         `a newer version of swarm-ts has made the backup set ${set.id}. Upgrade this cluster first`,

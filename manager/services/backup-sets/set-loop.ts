@@ -1,10 +1,12 @@
 /**
- * Starts the scheduled backups and restore tests of stacks, and runs all operations on stacks (backup, restore, test).
+ * The leader's loop for backups of whole stacks ("backup sets"). Starts their scheduled backups and restore tests, and
+ * runs each operation (backup, restore, test) as a background job.
  *
  * - Owns: the `StackBackup` records.
  * - Watches: these records; services whose stack file has a top-level `x-backup`.
- * - Writes: the operations of volumes. For a restore also networks, secrets, configs, `stopped`, and a revision.
- * - Never: sets a timer or imports the procedures while no stack uses `x-backup`.
+ * - Writes: the operations of volumes. For a restore also networks, secrets, configs, the `stopped` flag of services,
+ *   and a revision of the stack.
+ * - Never: sets a timer or imports the code of the operations while no stack uses `x-backup`.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';

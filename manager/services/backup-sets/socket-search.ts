@@ -15,8 +15,9 @@ import type { Store } from '../../store/types.js';
 import { BIND_KINDS, getBindMounts, type BindKind, type BindKinds } from './copy-binds.js';
 
 /**
- * `stack` is the stack that the restore writes. Returns nothing unless that is a copy. A source with a template stays
- * `unknown`.
+ * Returns the kind (file, folder, socket, …) of each bind mount's source on the hosts. `stack` is the name under which
+ * the backup is restored. If that is the original name (`set.stack`), no copy is made, and the result is empty. A
+ * source that contains a template is not checked.
  */
 export async function classifyBindSources(
   options: HostPathQueryOptions & { store: Pick<Store, 'view'> },

@@ -1,6 +1,7 @@
 /**
- * The context in which one leader runs a stack's operation (a backup, a restore or a restore test). The procedures
- * read, advance and wait for the stored operation through it.
+ * The context in which the leader carries out an operation on a whole stack: a backup (called a backup set), a restore
+ * or a restore test. The operation's progress is kept in the cluster store. The code of each operation uses this class
+ * to read that progress, to update it, and to wait for changes.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -19,7 +20,7 @@ import { getStackRecord, listBusyVolumes, writeStackRecord } from './record.js';
 export interface BackupSetOptions extends LoopOptions {
   callNode: CallNode;
   cache: ImageCache;
-  /** The manager's store of the project files that deploys upload. */
+  /** The manager's copies of the local files that users' deploys have uploaded for their mounts. */
   filesets: Pick<FilesetReplicator, 'disk' | 'fetch' | 'replicate'>;
   /** The id of this manager's node. */
   nodeId: string;
@@ -68,7 +69,7 @@ export class StackOperationRun {
   get context(): ReconcileContext {
     return { view: this.view, now: this.options.clock.now(), newId: () => generateId(this.options.random) };
   }
-  /** For calls to this manager's own node. */
+  /** What is needed to access a backup repository through this manager's own node. */
   get caller(): RepositoryCaller {
     return { ...this.options, signal: this.signal };
   }
@@ -78,8 +79,8 @@ export class StackOperationRun {
   }
 
   /**
-   * Commits one transaction. It always includes the stack's record, so no write can succeed after the operation has
-   * ended.
+   * Commits one transaction. It always rewrites the stack's record with its operation, so no write can succeed after
+   * the operation has ended.
    */
   advance(decide: () => OperationUpdate): Promise<void> {
     return this.options.store.update((view) => {

@@ -1,12 +1,8 @@
 /**
- * The payload remover: deletes secrets and configs (payloads) that a user removed while tasks still used them, or a
- * rollback could still need them. Until then, such a payload is kept without a name. If a service rolls back to it, it
- * gets its name back, unless another payload has taken the name.
- *
- * - Owns: nothing. It completes removals that PayloadApi has begun.
- * - Watches: services and tasks that begin or stop using a removed payload.
- * - Writes: the deletion of removed payloads, or their names.
- * - Never: deletes a payload that a service or a task uses.
+ * The leader's loop that finishes the removal of secrets and configs ("payloads"). If a user removes one while tasks
+ * still use it, or a rollback could still need it, PayloadApi only takes away its name. This loop deletes it once no
+ * service or task uses it. If a service rolls back to it instead, the loop gives it its name back, unless another
+ * payload has taken the name.
  */
 import { listSecretRefs, type SecretUser } from '../../../model/route/secrets.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -43,7 +39,7 @@ export class PayloadRemover extends KeyedLoop {
       if (isPayloadRemoved(payload)) this.enqueue(payload.id);
   }
   protected readonly watches: Watches = {
-    // The last service or task that used the payload may have gone at the same time as the removal.
+    // Check a payload as soon as it is removed, since its last user may have gone at the same time.
     secret: ({ object }) => isPayloadRemoved(object) && this.enqueue(object.id),
     config: ({ object }) => isPayloadRemoved(object) && this.enqueue(object.id),
     task: (event) =>
@@ -70,8 +66,8 @@ function findRemovedPayload(view: StoreView, kind: PayloadObjectKind, id: string
 }
 
 /**
- * Whether a service may still roll back to a previous specification that uses the payload. Right after a change, the
- * service has no update status yet.
+ * Whether a service may still roll back to a previous specification that uses the payload. That is assumed if it has no
+ * update status, as is the case right after a change.
  */
 const mayRollBackTo = (view: StoreView, kind: PayloadObjectKind, id: string): boolean =>
   [...view.services.values()].some(

@@ -1,10 +1,12 @@
 /**
- * Deletes the earlier values of stored variables (values that the cluster keeps for a stack). Each value is stored as a
- * secret, whose name contains the stack. The loop's keys are stack names. Revisions (the history of stacks and
- * services) and removed services are kept for rollbacks, and so keep their values.
+ * The leader's loop that deletes unused old values of stack variables. The cluster stores variables for a stack, and
+ * keeps each value in a secret whose name contains the stack's name. An old value stays as long as a rollback may need
+ * it: while a revision (an earlier version of a stack or service) or a removed service refers to it. The loop's keys
+ * are stack names.
  *
  * - Owns: which values are kept.
- * - Watches: the variables of stacks; removals of services, tasks and revisions that refer to values; restores.
+ * - Watches: the variables of stacks (`variable_set`); removals of services, tasks and revisions that refer to values;
+ *   the end of restores.
  * - Writes: removals of the secrets that hold these values.
  * - Never: removes a current value, or a value that a service, a task, a revision or a restore refers to.
  */
@@ -54,9 +56,13 @@ export class VariableValueRemover extends KeyedLoop {
   }
 }
 
+/**
+ * Returns the secrets with values that nothing refers to. `services.byPayload` finds the services whose current or
+ * previous specification names a secret.
+ */
 function listUnusedValues(view: StoreView, stack: string): Secret[] {
-  // Keep everything while a backup operation of the stack runs: a restore stores its values long before anything refers
-  // to them.
+  // Keep everything while a backup or restore of the stack runs (`getStackActivity`): a restore stores its values long
+  // before anything refers to them.
   if (getStackActivity(view.stackBackups.get(stack))) return [];
   const services = [...view.services.byStack(stack)];
   const specs = [

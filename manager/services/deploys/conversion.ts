@@ -1,8 +1,9 @@
 /**
- * The store's side of a conversion: a deploy (`--convert-folders`) that copies folders of hosts (the originals) into
- * volumes, and mounts the volumes instead. The services that use the originals are paused for the last pass of the
- * copy, which `converter.ts` runs. A deploy is stored as a revision of the stack, which is `applying` until its steps
- * (one for each service) are written. Pure.
+ * The checks and cluster store writes for `stack deploy --convert-folders`. Such a "conversion" copies bind-mounted
+ * host folders (the "originals") into volumes, and mounts the volumes instead. `converter.ts` copies the files in
+ * several passes. For the last pass, the services that mount the originals (the "folder users") are stopped, which is
+ * called the pause. A deploy is stored as a revision of the stack, which is `applying` until its steps (one for each
+ * service) are written. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -72,8 +73,8 @@ export const updateConversion = (revision: StackRevision, change: Partial<Folder
  */
 export function pauseFolderUsers(view: StoreView, revision: StackRevision): StoreChange[] {
   const running = listFolderUsers(view, revision).filter(({ stopped }) => !stopped);
-  // Also record the services that the deploy adds, since a new service is created stopped if all others in its stack
-  // are.
+  // Also record the services that the deploy adds (they have no id yet). A new service is created stopped if all others
+  // in its stack are stopped, so it too must be started after the pause.
   const added = running.length > 0 ? revision.steps.filter(({ service_id }) => service_id === '') : [];
   const paused = [
     ...(revision.conversion?.paused ?? []),
@@ -109,8 +110,8 @@ const setServiceStopped = (service: Service, stopped: boolean): StoreChange => (
 });
 
 /**
- * Returns the records of the new volumes, which the deploy's first step commits. They keep tasks and plans on the node
- * with the data. `survey: 'due'` makes the leader ask the nodes for other volumes of that name.
+ * Returns the records of the new volumes, which the deploy's first step commits. The records pin tasks to the node that
+ * has the data. `survey: 'due'` makes the leader ask the nodes for other volumes of that name.
  */
 export function commitConversion(view: StoreView, revision: StackRevision): StoreChange[] {
   if (!revision.conversion || revision.steps_done > 0) return [];

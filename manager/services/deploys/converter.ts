@@ -1,7 +1,8 @@
 /**
- * Runs the copying for a deploy that converts folders of hosts to volumes (`--convert-folders`). The nodes copy each
- * folder into a staging volume in several passes, and the folder's services are paused for the last pass. The staging
- * volume then becomes the real one. A deploy is stored as a revision of its stack. A new leader starts over.
+ * Runs the copying for a deploy that replaces bind-mounted host folders with volumes (`--convert-folders`). The nodes
+ * copy each folder into a staging volume in several passes, and the services that use the folder are stopped ("paused")
+ * for the last pass. The staging volume then becomes the real one. A deploy is stored as a revision of its stack. A new
+ * leader starts over.
  *
  * - Writes: the phase of the conversion, its pause, and the failure of the revision.
  * - Never: switches a service to its new volumes, which the deploy's steps do.
@@ -35,9 +36,10 @@ import {
 import { endRevision, writeRevision } from './revision.js';
 
 /**
- * A seed records which of the project's files a node has put into a volume. This one is for a data folder, which gets
- * no files from the project, and tells the node that the volume needs no filling. Otherwise an empty folder would get
- * another owner, and a folder that tasks have emptied would get the stale files of the original.
+ * Nodes normally fill a new volume with the files that the deploy has uploaded, and note that in a "seed" record. This
+ * record says that the volume is already filled, with no files. It is for data folders (`is_data`), whose content only
+ * tasks write. Without it, the node would change the owner of an empty folder, or put outdated files into a folder that
+ * tasks have emptied.
  */
 const NO_PROJECT_FILES: MovedSeed = {
   digest: 'none',
@@ -111,7 +113,10 @@ export class FolderConverter {
     await this.#write((_, revision) => [updateConversion(revision, { phase: 'copied' })]);
   }
 
-  /** After an election, nodes need a moment to find the new leader. */
+  /**
+   * Waits until each folder's node answers a request (`folder-close`, which ends any earlier copy). After an election,
+   * nodes need some time to find the new leader.
+   */
   async #waitForNodes(signal: AbortSignal): Promise<void> {
     const { clock, callNode } = this.#options;
     const deadline = clock.monotonic() + limits.conversion_node_wait_ms;

@@ -1,8 +1,9 @@
 /**
- * Decides the deployer's next write for a stack. A deploy is a stored revision that goes from `applying` (its steps are
- * being written) through `converging` (its tasks are starting) to an end state. Between deploys, this also prunes the
- * history, and watches the last deployed version (the release) for faults: crashes, or more HTTP errors on the
- * services' routes than before the deploy (the baseline). Pure.
+ * Decides the next write to the store by the deployer, the leader's loop that carries out a stack's deploys. A deploy
+ * is a stored revision that goes from `applying` (its steps are being written) through `converging` (its tasks are
+ * starting) to an end state. Between deploys, this also prunes the history, and watches the last deployed version (the
+ * release) for "faults": crashes, or more HTTP errors on the services' routes than before the deploy (the baseline).
+ * Pure.
  */
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -64,16 +65,20 @@ export function decideDeploy(
   const lateFailureWrite = recordLateFailure(context.view, history);
   if (lateFailureWrite) return { changes: [lateFailureWrite] };
   if (!isRevisionInProgress(last)) {
-    /** After a failed deploy, volumes with the project's files get their former files back. */
+    /** After a failed deploy, volumes with files that were uploaded with the stack get their former files back. */
     const withOldFiles = withRevertedFolders(context, last);
     if (withOldFiles) return { changes: [writeRevision('update', withOldFiles)] };
     const releaseWatch = watchRelease(context, history);
     return { changes: releaseWatch.changes, again: releaseWatch.again ?? again };
   }
+  /** The revision with the error counts from before its deploy, or undefined if those are not known yet. */
   const withBaseline = withErrorBaseline(context, last);
   if (observation.end?.state === 'succeeded')
     return decideByHttpResponses(context, last, withBaseline ?? last, observation.end);
   if (observation.end) return { changes: endDeploy(context, last, observation.end) };
+  /**
+   * An earlier revision that is still watched for faults. The new deploy waits, since new tasks would end that watch.
+   */
   const monitoredRevision = findWatchToAwait(context, history);
   const message = monitoredRevision
     ? `waiting until revision ${monitoredRevision.number} is no longer watched for late failures`
@@ -102,9 +107,9 @@ export function decideDeploy(
 }
 
 /**
- * Decides while all tasks run, which they do since `settled_at`. The deploy ends when the responses of its routes are
- * conclusive, or when the wait for them times out. The verdict is a fault, null for none, or `open` if it is too early
- * to tell.
+ * Decides the last phase of a deploy, in which all tasks run. `settled_at` is when that phase began. The deploy ends
+ * when the HTTP responses of its routes are conclusive, or when the wait for them times out. The verdict is a fault,
+ * null for none, or `open` if it is too early to tell.
  */
 function decideByHttpResponses(
   evidence: ReleaseEvidence,
@@ -127,8 +132,9 @@ function decideByHttpResponses(
 }
 
 /**
- * The leader sets the deadline, since it compares it with its own clock. While canaries wait for a manual promotion
- * there is no deadline, and afterwards the timeout starts again.
+ * Sets or clears the deploy's deadline. The leader does that, since it compares the deadline with its own clock. A
+ * timeout of 0 means none. While canaries wait for a manual promotion there is no deadline, and afterwards the timeout
+ * starts again.
  */
 function withDeadline({ now }: StoreMoment, revision: StackRevision, isOnHold: boolean): StackRevision {
   if (revision.timeout === 0 || isOnHold === (revision.deadline === '')) return revision;

@@ -1,14 +1,16 @@
 /**
  * Runs the deploys of stacks on the leader, so that they do not depend on the command that began them. A deploy is
- * stored as a revision of its stack. Once its tasks run (the release), crashes or HTTP errors are recorded as its
- * fault. A folder conversion is a deploy that copies host folders into volumes.
+ * stored as a revision of its stack. The running result of a deploy is called its release. If the release's tasks crash
+ * or answer with HTTP errors, that is recorded as the revision's `fault`. A folder conversion is a deploy that copies
+ * host folders into volumes.
  *
  * - Owns: the state, fault and folders of each stack's last revision; which revisions of stacks are kept.
  * - Watches: revisions of stacks; services, tasks and nodes while a revision is in progress; removals in stacks;
  *   versions of services that fail or become stable; periodically, the tasks and HTTP error rates of a release in its
  *   first minutes.
  * - Writes: services as a revision specifies them; the revision's progress and result; the revision of an automatic
- *   rollback; removals; the pause and the new volumes of a folder conversion; the former routes of services.
+ *   rollback; removals; the stop of services and the new volumes for a folder conversion; the former routes of
+ *   services.
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; changes a volume, secret, config or
  *   network.
  */
@@ -53,9 +55,15 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   readonly name = 'deployer';
   /** One observer for each stack whose last revision is in progress. */
   readonly #observers = new Map<string, DeployObserver>();
-  /** The proxies are queried once for each deploy. An undefined value means that they have not responded. */
+  /**
+   * The request counts that the nodes' HTTP proxies have returned. They are queried once for each deploy. An entry with
+   * the value undefined means that they were asked, and have not responded.
+   */
   readonly #latestCounts = new WeakMap<DeployObserver, LatestRequestCounts | undefined>();
-  /** Keyed by stack. Only in memory, like the request counts to which it applies. */
+  /**
+   * By stack: when its errors last had a cause other than its release. Only in memory, like the request counts to which
+   * it applies.
+   */
   readonly #externalCauses = new Map<string, ExternalCauses>();
   /**
    * The stacks whose services still have the HTTP routes from before a deploy (`former_routes`), until the new tasks
@@ -76,7 +84,8 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     const evidence = { answers, latest: latestCounts, ...this.#trackExternalCauses(stack) };
     let decision: DeployDecision = { changes: [] };
     await store.update((view) => {
-      // If the store has changed since, as after a rejected write, the observation is stale.
+      // If the cluster store has changed since the observation, as after a rejected write, decide nothing. `again` is
+      // the time of the next reconciliation.
       decision =
         view.index === index
           ? decideDeploy({ view, now: clock.now(), ...evidence, newId: () => generateId(random) }, stack, observation)

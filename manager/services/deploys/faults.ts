@@ -1,8 +1,10 @@
 /**
- * Finds faults of a release (a deploy of a stack, stored as a revision) whose tasks have all started: tasks that crash,
- * or routes that return more errors than before the deploy. "Answers" are the request and error counts of a service's
- * routes, which the nodes report in periodic samples. The counts from before the deploy are the baseline, and a
- * revision's `settled_at` is when all its tasks ran. Pure, apart from reading those samples.
+ * Decides whether a release (a deploy of a stack, stored as a revision) is faulty although all its tasks have started:
+ * either its tasks crash, or its HTTP routes return more errors than before the deploy.
+ *
+ * The nodes report the routes' request and error counts in periodic samples (`answers`). The counts from before the
+ * deploy are the baseline. A revision's `settled_at` is the time at which all its tasks were running. Pure, apart from
+ * reading those samples.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -38,7 +40,10 @@ import { findStackService, listStackServices } from './stack.js';
 
 export interface ReleaseEvidence extends StoreMoment, ExternalCauses {
   answers?: RouteResponseStats | undefined;
-  /** The counts that the proxies returned when they were queried for `listServicesToQuery`. */
+  /**
+   * The newest counts, which are in no sample yet. The leader queries the proxies for them, for the services of
+   * `listServicesToQuery`.
+   */
   latest?: LatestRequestCounts | undefined;
 }
 
@@ -53,8 +58,8 @@ export interface ExternalCauses {
 export type ReleaseFault = NonNullable<StackRevision['fault']>;
 
 /**
- * For how many sampling periods errors must last to be a fault. After the deploy the number is higher, since no command
- * waits and more can go wrong.
+ * For how many sampling periods errors must last to be a fault. After the deploy has ended, more periods are required,
+ * since no command waits for the result, and errors are more likely to have other causes.
  */
 const ERROR_PERIODS_MIN = { inDeploy: 2, later: 6 };
 /** A task's failure is not transient if the task has no successor after this time. */
@@ -70,8 +75,9 @@ export function withErrorBaseline(evidence: ReleaseEvidence, revision: StackRevi
   if (!answers || routed.length === 0 || revision.answers_before.length > 0) return revision;
   const createdAt = parseTime(revision.created_at);
   if (answers.getCompleteUntil() < createdAt) return undefined;
-  // The errors of a release that was rolled back must not excuse the errors of the next release. A revision with the
-  // cause `found` is no deploy, but records changes made outside of one.
+  // The baseline includes the time of the previous release only if that release was good: its errors must not excuse
+  // those of the new release. Revisions with the cause `found` are skipped, since they are no deploys, but record
+  // changes made outside of one.
   const previous = evidence.view.stackRevisions
     .byStack(revision.stack)
     .findLast(({ cause, number }) => number < revision.number && cause !== 'found');
@@ -121,8 +127,9 @@ export function listServicesToQuery(moment: StoreMoment, revision: StackRevision
 }
 
 /**
- * Whether the proxies' latest counts show no sign of errors. They can only end the wait; a fault needs the samples. The
- * samples must already cover the time before the deploy, since that is the baseline for later checks.
+ * Whether the proxies' latest counts show no sign of errors. These counts can only end the wait for samples early; they
+ * never prove a fault. The samples must already cover the time before the deploy, since that is the baseline for later
+ * checks.
  */
 function isHealthyByLatestCounts(evidence: ReleaseEvidence, revision: StackRevision): boolean {
   const { answers, latest } = evidence;
@@ -151,7 +158,10 @@ export function hasRecovered(evidence: ReleaseEvidence, revision: StackRevision,
   return areResponsesHealthy(periods, findBaseline(evidence, revision, service));
 }
 
-/** Includes services that the deploy has not changed, since a change of any service may break those with routes. */
+/**
+ * Returns the stack's active services with routes. Includes services that the deploy has not changed, since a change of
+ * any service may break those with routes.
+ */
 function listRoutedServices({ view }: StoreMoment, { stack }: StackRevision): Service[] {
   if (getClusterLevel(view) < FAULTS_LEVEL) return [];
   return listStackServices(view, stack).filter(

@@ -1,10 +1,9 @@
 /**
- * Decides which version of the project's files each writable project folder gets in a revision (one deploy, or release)
- * of a stack. A project folder is a volume that a deploy fills with files from the user's project; a digest identifies
- * each version. If a release fails, its folders are reverted to the former files.
- *
- * In a folder's version, `is_data` means that it gets no files from the project, and `former_digest` is what a failure
- * reverts to. A migration is a job that other services wait for. Pure.
+ * Decides which files each writable project folder gets in a revision (one stored deploy or rollback) of a stack. A
+ * project folder is a volume that a deploy fills with files from the user's project, the folder with the stack file. A
+ * digest identifies each version of those files. If the deploy fails, a folder is reverted to its `former_digest`,
+ * where "" means that it is not reverted. A folder with `is_data` gets no files from the project. A "migration" is a
+ * job that other services wait for. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -81,7 +80,7 @@ export function listChangedFolders(view: StoreView, { stack, folders }: StackRev
 }
 
 /**
- * Forces a restart of services whose specification already names the new files. After a failed release, their tasks may
+ * Forces a restart of services whose specification already names the new files. After a failed deploy, their tasks may
  * have started with the old files.
  */
 function withForcedRestarts(view: StoreView, revision: StackRevision): StackRevision {
@@ -118,8 +117,8 @@ export function withRevertedFolders(moment: StoreMoment, revision: StackRevision
   if (failed.length === 0) return undefined;
   const volumes = formatShortList(failed.map(({ volume }) => volume));
   const note = revision.rollback_on_failure ? '' : `. Tasks read the old project files in ${volumes} again`;
-  // Use the latest time, since a node's clock may be ahead, and a migration that has already ended must not count as a
-  // retry.
+  // A migration that completes after `since` counts as a retry. A node's clock may be ahead, so `since` is set no
+  // earlier than the end of any migration that has already ended.
   const endTimes = failed
     .flatMap((folder) => listFolderMigrations(moment.view, revision, folder))
     .map(({ status }) => status.timestamp);

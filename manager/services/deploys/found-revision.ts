@@ -27,7 +27,8 @@ export const FAILURE_FREE_MS = 300_000;
 
 /**
  * Returns the content of a `found` revision for the live services, or undefined if the history already covers their
- * state.
+ * state. Registry logins are removed from the specifications. `confinements` are the restrictions on services that
+ * users with a limited role have deployed.
  */
 export function captureFoundState(
   moment: StoreMoment,
@@ -47,8 +48,9 @@ export function captureFoundState(
     .map(({ spec }) => spec.name);
   const [firstUnproven] = unproven;
   if (last && isSameStack(last.services, services)) {
-    // The last revision already has this state. It needs another only if its deploy was abandoned, and the services
-    // have become stable after all.
+    // The last revision already has this state. Another one is needed only if that revision's deploy was abandoned, and
+    // the services have become stable after all. A revision with a `fault` (something went wrong after all its tasks
+    // had started) does not get one.
     if (isRevisionInProgress(last) || firstUnproven || last.fault) return undefined;
   } else if (lastGood && isExplainedByRevisions(history.slice(history.indexOf(lastGood)), services)) return undefined;
   return {

@@ -14,13 +14,14 @@ import { writeRevision } from './revision.js';
 import { findStackService } from './stack.js';
 
 /**
- * Returns the write that marks a succeeded revision as failed. Handles one revision per call, since few fit into a
- * transaction.
+ * Returns the write that marks a succeeded revision as failed. Handles one revision per call, since revisions are
+ * large, and a transaction's size is limited.
  */
 export function recordLateFailure(view: StoreView, history: readonly StackRevision[]): StoreChange | undefined {
   const last = history.at(-1);
-  // A deploy with `confinements` may come from a user with a restricted role. The target of its automatic rollback was
-  // authorized for that role, so it must not change now.
+  // Wait while a deploy with an automatic rollback is in progress, if it may come from a user with a restricted role
+  // (it has `confinements`). The revision that it would roll back to was authorized for that role. Marking that
+  // revision as failed would change the rollback's target.
   if (last && isRevisionInProgress(last) && last.rollback_on_failure && Object.keys(last.confinements).length > 0)
     return undefined;
   for (const revision of history) {
@@ -36,8 +37,8 @@ export function recordLateFailure(view: StoreView, history: readonly StackRevisi
 function describeUpdateFailure(view: StoreView, revision: StackRevision, name: string): string | undefined {
   const service = findStackService(view, revision.stack, name);
   if (!service) return undefined;
-  // The service's version at the end of the deploy. If its update has completed, its outcome is `well` permanently, and
-  // never `failed`.
+  // The service's version at the end of the deploy. Once its update has completed, its outcome stays `well` (it ran
+  // stably). So `failed` means that this update has failed.
   const version = view.serviceRevisions
     .byService(service.id)
     .findLast((candidate) => candidate.created_at <= revision.ended_at);
@@ -48,8 +49,9 @@ function describeUpdateFailure(view: StoreView, revision: StackRevision, name: s
 }
 
 /**
- * Returns the earlier revision whose monitoring must end before the latest deploy may begin. New tasks would end that
- * monitoring, and a bad release would remain the target for rollbacks. A rollback never waits.
+ * Returns the earlier revision whose monitoring must end before the latest deploy may begin. Otherwise, the latest
+ * deploy's new tasks would cut that monitoring short. A bad deploy would then never be marked as failed, and would
+ * remain the target for rollbacks. A rollback never waits.
  */
 export function findWatchToAwait(
   { view, now }: StoreMoment,

@@ -1,7 +1,8 @@
 /**
  * Observes the services that a deploy has changed so far, to determine its result. A deploy is stored as a revision of
- * its stack, with one step for each service. The observer remembers since when they have been steady, and when they
- * last made progress. A new leader restarts both timers, which only delays the result.
+ * its stack, with one step for each service. The observer keeps two timers in memory: since when the services have been
+ * steady (their tasks no longer change), and when they last made progress. A new leader restarts both timers, which
+ * only delays the result.
  */
 import { millisToNanos, parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -50,7 +51,10 @@ export class DeployObserver {
    */
   #convergedAt: Millis | undefined;
   readonly #removedFailures: Task[] = [];
-  /** The highest number of running tasks so far, and when the deploy last made progress. */
+  /**
+   * The highest number of running tasks so far, and when the deploy last made progress. `wasPausing`: at that time, the
+   * services were in a wait that their own settings require.
+   */
   #progress: { tasks: number; at: Millis; wasPausing?: boolean };
 
   constructor(clock: Clock, revision: StackRevision) {
@@ -65,7 +69,8 @@ export class DeployObserver {
   }
 
   /**
-   * With a short task history, a failed task may be deleted between two polls. This lets the next poll still count it.
+   * Call it when a task is deleted. With a short task history, a failed task may be deleted between two calls of
+   * `observe`. This lets the next call still count it.
    */
   noteRemoved(task: Task): void {
     if (task.status.state === 'failed') this.#removedFailures.push(task);
@@ -85,7 +90,10 @@ export class DeployObserver {
       deployed: revision.services,
       endsEarly: canFinishEarly(revision),
     });
-    /** The checker's input. Its result has `holdMs` once all services are steady: how long they must stay so. */
+    /**
+     * The checker's input. Once all services are steady, the checker's result says how long they must stay so
+     * (`steadyForMs`). Until then, that is undefined.
+     */
     const observedState = buildObservedState(view, serviceIds, revision.created_at, this.#removedFailures.splice(0));
     const { verdicts, holdMs, againMs = 0 } = this.#checker.evaluate(observedState);
     const now = this.#clock.monotonic();
@@ -136,7 +144,7 @@ export class DeployObserver {
 
 /**
  * If all services are stopped, the result is `untried`: a version that has never run must not become the target for
- * rollbacks.
+ * rollbacks. `watched_services` are those whose tasks are all replaced, but still within the update's monitor period.
  */
 function buildSuccessResult(services: readonly Service[]): DeployEnd {
   const stoppedNames = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
@@ -182,8 +190,8 @@ function findFailure(serviceVerdictPairs: readonly ServiceVerdict[], revision: S
 }
 
 /**
- * Describes a failure by the most specific cause: a restart loop, a missing host path, or else the verdict's message.
- * Omits the verdict's advice, which would soon be outdated.
+ * Describes a failure by the most specific cause: a restart loop (`loop`), a missing source of a bind mount
+ * (`pathWaitError`), or else the verdict's message. Omits the verdict's advice, which would soon be outdated.
  */
 function describeCause({ service, verdict }: ServiceVerdict, revision: StackRevision): string {
   const status = service.update_status?.message ?? '';

@@ -17,7 +17,10 @@ import { createRollbackRevision } from './rollback.js';
 
 type History = readonly StackRevision[];
 
-/** `history` must have no revision in progress. If `again` is set, decide again at that time. */
+/**
+ * Returns the changes to store. `history` must have no revision in progress. If `again` is set, call this again at that
+ * time. Does nothing until the cluster's feature level (version) supports recording faults.
+ */
 export function watchRelease(evidence: ReleaseEvidence, history: History): { changes: StoreChange[]; again?: Millis } {
   const { view, now } = evidence;
   const last = history.at(-1);
@@ -41,9 +44,9 @@ export function watchRelease(evidence: ReleaseEvidence, history: History): { cha
 }
 
 /**
- * Only a rollback to the last good release was authorized for the requesting user's role. A stack's first release is
- * never rolled back here. Nor is a fault of the kind `still_fails`: most requests fail, but a rollback is not known to
- * help.
+ * Whether the fault causes an automatic rollback. The rollback must lead to the last good release, since only that was
+ * authorized for the role of the user who deployed. So a stack's first release is never rolled back here. A fault of
+ * the kind `still_fails` causes no rollback either: most requests fail, but a rollback is not known to help.
  */
 function shouldRollBack(
   history: History,

@@ -2,7 +2,7 @@
  * Records the removal of a stack as a revision without services, so that a rollback can undo it. Clients remove a stack
  * service by service, so each removed service is kept as a `RemovedObject`, and the last removal writes the revision.
  * Revisions are the stack's history of deploys. One with the cause `found` records a state that no deploy has made.
- * Pure.
+ * `viewAndTime` is the cluster store's state together with the current time. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -27,7 +27,7 @@ import { listStackServices, withLogin } from './stack.js';
 
 /**
  * Returns the transaction that removes a service for a user. For the last service of a stack, it also records the
- * stack's removal.
+ * stack's removal. Nothing is recorded until all managers support that (REMOVALS_LEVEL).
  */
 export function planServiceRemoval(moment: StoreMoment, object: Service, author: string): StoreChange[] {
   const { view } = moment;
@@ -39,10 +39,14 @@ export function planServiceRemoval(moment: StoreMoment, object: Service, author:
   // as a user's change.
   const isChangedByLeader = spec.autoscale !== null || spec.schedule !== '';
   const { spec_version } = isChangedByLeader ? (view.serviceRevisions.byService(id).at(-1) ?? object) : object;
+  /** What is kept of the service. `ran_well` says whether it was running stably. */
   const content = {
     service: makeService({ id, spec, spec_version, stopped, confinement }),
     ran_well: isServiceStable(moment, object),
   };
+  /**
+   * Includes this service. Its removal is not stored yet, and is newer than all others, hence the store index Infinity.
+   */
   const allRemoved = [...listUnrecordedRemovals(view, stack), { ...content, version: { index: Infinity } }];
   const stackRemovalWrites =
     listStackServices(view, stack).length === 1 ? recordStackRemoval(moment, stack, allRemoved, author) : [];

@@ -58,7 +58,11 @@ interface Requester {
   holder?: GrantHolder | undefined;
 }
 
-/** Throws DEPLOY_OVERTAKEN, OLDER_DATA, STACK_TOO_LARGE, OUT_OF_DATE, and the validation errors of specifications. */
+/**
+ * Returns the writes that store the deploy. `initialSnapshot` is a view of the cluster store with the current time.
+ * `variableUpdate` has the changes to the stack's stored variables that come with the deploy. Throws DEPLOY_OVERTAKEN,
+ * OLDER_DATA, STACK_TOO_LARGE, OUT_OF_DATE, and the validation errors of specifications.
+ */
 export function acceptDeploy(
   initialMoment: StoreMoment,
   request: DeployStackRequest,
@@ -93,8 +97,8 @@ export function acceptDeploy(
   const content = buildRevisionContent(work, liveServices, restores === 0 ? 'deployed' : 'rolled_back');
   const rollbackTarget = history.find(({ number }) => number === restores);
   /**
-   * The restrictions on each service if a user with the role `deploy` requests it, or had requested the version that is
-   * restored.
+   * The restrictions ("confinements") of each changed service. They apply if a user with the limited role `deploy`
+   * makes this request, or had deployed the version that a rollback restores.
    */
   const confinements = work.changed.flatMap(({ spec }) => {
     const { name } = spec;
@@ -106,8 +110,9 @@ export function acceptDeploy(
   });
   /**
    * `sources` are the files that the deploy has read, and `deployed_values` the variables' values. `routes_await` names
-   * the services that must run before HTTP routes switch. A field stays empty while the cluster's feature level is too
-   * low for it.
+   * the services that must run before HTTP routes switch. `conversion` is set if the deploy copies host folders into
+   * volumes. `logins` are registry credentials. A field stays empty while the cluster's feature level is too low for
+   * it.
    */
   const drafted = createStackRevision(stack, nextNumber + foundStateRevisions.length, {
     ...content,
@@ -133,6 +138,10 @@ export function acceptDeploy(
       work.changed.map(({ spec }) => [spec.name, getRegistryLogin(spec)] as const).filter(([, login]) => login),
     ),
   });
+  /**
+   * The revision with the versions of its project folders (uploaded folders that tasks mount). `lost_folders` are those
+   * whose files no manager has any more.
+   */
   const baseRevision = withFolders(moment, drafted, { target: rollbackTarget, lost: request.lost_folders });
   const last = history.at(-1);
   if (valueChanges.length === 0 && !isNeeded(moment, baseRevision, last))
@@ -148,8 +157,8 @@ export function acceptDeploy(
   const automaticRollbackTarget = rollback_on_failure
     ? findRollbackTarget([...history, ...foundStateRevisions, baseRevision])
     : undefined;
-  // Inherit the logins that a superseded deploy has saved for its rollback, since it may have removed a service
-  // already.
+  // `former_logins` are the registry credentials that an automatic rollback would need. Inherit those of a deploy that
+  // this one supersedes, since that deploy may already have removed a service with its credentials.
   const inherited =
     automaticRollbackTarget && automaticRollbackTarget === findRollbackTarget(history) ? last?.former_logins : {};
   const requested = withRemovalUndone(history, {
@@ -207,6 +216,11 @@ function getReleaseName({ name, restores }: DeployStackRequest, history: readonl
   return truncateToBytes(text.replace(/[\p{Cc}\s]+/gu, ' ').trim(), limits.release_name_bytes_max);
 }
 
+/**
+ * Returns the services that the deploy removes and changes. `keeps_replicas`: the service is autoscaled, so its replica
+ * count stays. `forces`: its tasks restart even if it is unchanged. `run_skipped`: a restored job does not run again. A
+ * `version` of 0 skips the check for concurrent changes.
+ */
 function planWork(
   view: StoreView,
   request: DeployStackRequest,

@@ -18,14 +18,14 @@ import { listStackServices } from './stack.js';
 type History = readonly StackRevision[];
 
 /**
- * The history of a stack that has left nothing behind is kept this long, so that the command can read the result of its
+ * The history of a stack that has no objects left is kept this long, so that the CLI can still read the result of its
  * deploy.
  */
 const RESULT_RETENTION_MS = 60_000;
 
 /**
- * Returns the revisions of a stack that was removed without a removal record, which happens while the cluster has older
- * versions (below feature level 17), and for the temporary stack of a restore test.
+ * Returns the revisions of a stack that was removed without a removal record, which happens while some managers run an
+ * older version of swarm-ts (below feature level 17), and for the temporary stack of a restore test.
  */
 export const listOrphanedRevisions = (view: StoreView, history: History): History =>
   isRemovedWithoutRecord(view, history) ? history.slice(history.findLastIndex(isRemoval) + 1) : [];
@@ -55,8 +55,8 @@ export function findSurplusRevisions(
   const removals = [history.find(isRemoval), history.findLast(isRemoval)].filter((removal) => removal !== undefined);
   // A revision that is still watched for crashes and HTTP errors may yet fail, so the good revision before it is kept.
   const lastGood = findLastGoodStackRevision(now < getWatchEnd(last) ? history.slice(0, -1) : history);
-  // A later deploy that converted host folders to volumes forbids a rollback to the good revision, so the revision with
-  // that conversion is kept too.
+  // A later deploy that converted host folders to volumes forbids a rollback to the good revision. The revision with
+  // that conversion is kept, so that such a rollback is still refused.
   const blocksRollback = (revision: StackRevision): boolean =>
     lastGood !== undefined && revision.number > lastGood.number && listConvertedFolders(revision).length > 0;
   const isNeeded = (revision: StackRevision): boolean =>

@@ -90,8 +90,8 @@ export interface DeployEnd extends Partial<Pick<StackRevision, 'fault' | 'watche
 }
 
 /**
- * Drops the registry logins. Those from before the deploy (`former_logins`) stay while an automatic rollback may still
- * follow.
+ * Returns the revision with its result, and without its registry logins. The logins from before the deploy
+ * (`former_logins`) are kept if an automatic rollback may still follow, that is, if `rollback_within` is set.
  */
 export const endRevision = ({ now }: StoreMoment, revision: StackRevision, end: DeployEnd): StackRevision => ({
   ...revision,
@@ -103,14 +103,15 @@ export const endRevision = ({ now }: StoreMoment, revision: StackRevision, end: 
 });
 
 /**
- * Returns the time until which a failure still counts against a revision that has succeeded. One with the cause `found`
- * is no deploy, and is not watched.
+ * Returns the time until which a failure still counts against a revision that has succeeded, or -Infinity if none does.
+ * A revision with the cause `found` only records a state that no deploy has made, so it is not monitored.
  */
 export function getWatchEnd({ state, cause, ended_at, rollback_within }: StackRevision): Millis {
   if (state !== 'succeeded' || cause === 'found') return -Infinity;
   return parseTime(ended_at) + Math.max(limits.release_watch_ms, nanosToMillis(rollback_within));
 }
 
+/** Returns the change that writes a revision to the cluster store. */
 export const writeRevision = (action: StoreChange['action'], object: StackRevision): StoreChange => ({
   action,
   kind: 'stack_revision',

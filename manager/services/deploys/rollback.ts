@@ -22,8 +22,9 @@ import { isChangingStep, getStepSpec } from './steps.js';
 import { findRestoredValues } from './variables.js';
 
 /**
- * `failed` is the stack's last revision, still with its registry logins. If the rollback is impossible, the returned
- * revision has already failed.
+ * `failed` is the stack's last revision, which still has the registry logins from before its deploy (`former_logins`).
+ * Services keep their current number of replicas. If the rollback is impossible, the returned revision has already
+ * failed.
  */
 export function createRollbackRevision(moment: StoreMoment, failed: StackRevision): StackRevision {
   const { stack } = failed;
@@ -57,7 +58,8 @@ export function createRollbackRevision(moment: StoreMoment, failed: StackRevisio
       removed.map(({ spec }) => spec.name),
     );
     const content = buildRevisionContent({ removed, changed: sortForDeploy(changed) }, liveServices, 'rolled_back');
-    // The rollback is attributed to the user of the failed deploy, so it has the same restrictions (confinements).
+    // The rollback is attributed to the user of the failed deploy. So its services get the same `confinements`, which
+    // restrict what that user's services may do.
     const confinements = { ...target?.confinements, ...failed.confinements };
     const revision = { ...baseRevision, ...content, confinements, logins: failed.former_logins };
     checkObjectsExist(moment, revision);

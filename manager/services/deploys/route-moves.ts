@@ -25,8 +25,8 @@ import type { DeployWork } from './revision.js';
 import { listStackServices } from './stack.js';
 
 /**
- * Returns `StackRevision.routes_await` for a deploy: the services that must run before the routes switch. `last` is the
- * previous revision.
+ * Returns `StackRevision.routes_await` for a deploy: the services that must run before the routes switch. An empty list
+ * means that they switch at once. `last` is the previous revision.
  */
 export function listServicesAwaitedByRoutes(
   view: StoreView,
@@ -56,8 +56,8 @@ const findSameAddressRoute = (route: Route, { routes }: ServiceSpec): Route | un
   routes.find((other) => getRouteKey(other) === getRouteKey(route));
 
 /**
- * Returns the routes to serve until the release runs. An address that the service keeps gets its new rules at once,
- * since they may protect the new code.
+ * Returns the routes that the service serves until the release runs, or null if its new routes apply at once. For an
+ * address that the service keeps, the new route settings apply at once, since they may protect the new code.
  */
 export function computeFormerRoutes(
   revision: StackRevision,
@@ -95,8 +95,8 @@ const hasFailedUpdate = (service: Service): boolean =>
   isUpdatePaused(service) || isRollingBack(service) || service.update_status?.state === 'rollback_completed';
 
 /**
- * Whether a task of the service's new version is ready, or has completed if it is a job or migration. True for a
- * service that is to start no task now.
+ * Whether a task of the service's new version is ready, or has completed if it is a job or migration. Also true if the
+ * service starts no task now: it is scheduled, has no replicas, or is a job that this deploy skips (`run_skipped`).
  */
 function isRunningRelease(view: StoreView, { services }: StackRevision, service: Service): boolean {
   const { id, spec, run_skipped } = service;

@@ -18,8 +18,8 @@ import { applyStep, isChangingStep } from './steps.js';
 import { planVariableUpdate } from './variables.js';
 
 /**
- * Serves the users' requests for stacks. A deploy is only stored as a revision (an entry in the stack's history, with a
- * step for each service) here; the leader's deployer runs it.
+ * Serves the users' API requests for stacks. It does not carry out a deploy: it only stores it as a revision (an entry
+ * in the stack's history, with a step for each service), which a loop on the leader then executes.
  */
 export class StackApi {
   readonly #store: Store;
@@ -38,7 +38,7 @@ export class StackApi {
 
   /**
    * Returns the revision that implements the request, without its specifications, or null if there is nothing to do. A
-   * repeated request is recognized by its id.
+   * repeated request is recognized by its id. `holder` is the user's name, role and allowed stacks.
    */
   async deploy(request: DeployStackRequest, author = '', holder?: GrantHolder): Promise<StackRevision | null> {
     const getHistory = (): StackRevision[] => getStackHistory(this.#store.view, request.stack);
@@ -64,10 +64,12 @@ export class StackApi {
   }
 
   /**
-   * For a deploy that changes no service, stores new registry logins, confinements (the restrictions of the role
-   * `deploy`) and the user's consent that a service switches to a directory with older data. It also approves the host
-   * names that only a restricted user had asked for (`unapproved_hosts`). None of this appears in the client's plan, so
-   * only the managers can tell whether they have changed.
+   * A deploy that changes no service stores no revision, but it may still bring changes, which this method stores:
+   * - new registry logins;
+   * - `confinements`: the restrictions on services that a user with the limited role `deploy` has deployed;
+   * - `accept_older_data`: the user allows a service to switch to a directory with older data;
+   * - an administrator's approval of the host names that only such a limited user had asked for (`unapproved_hosts`).
+   * The client's plan shows none of these, so only the managers can tell whether they have changed.
    */
   async #storeUnplannedChanges(requested: StackRevision): Promise<void> {
     const mayHaveChanged = ({ service }: RevisionStep): boolean => {

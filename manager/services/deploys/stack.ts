@@ -13,9 +13,9 @@ export function findStackService(view: StoreView, stack: string, name: string): 
 }
 
 /**
- * Returns the state that a command would have observed if it had watched these services from the time `since`. This is
- * the input for judging their convergence. `removed` are tasks that have been deleted from the store, but should still
- * count.
+ * Builds the input for judging whether these services have converged: the state that a CLI command would have observed
+ * if it had watched them from the time `since`. `removed` are tasks that have been deleted from the store, but should
+ * still count.
  */
 export function buildObservedState(
   view: StoreView,
@@ -31,7 +31,7 @@ export function buildObservedState(
   const taskNodes = all.flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
   const olderTasks = all.filter(({ created_at }) => created_at < since);
   const services = serviceIds.flatMap((id) => view.services.get(id) ?? []);
-  // Stopped dependencies are included, since a wait for them would never end.
+  // Include the dependencies that are stopped, so that the judgement can see that a wait for them would never end.
   const dependencies = services.flatMap(({ spec }) =>
     spec.depends_on.flatMap(({ service }) => view.services.byName(service) ?? []),
   );

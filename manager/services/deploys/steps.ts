@@ -39,9 +39,10 @@ export interface StepContext extends StoreMoment {
 }
 
 /**
- * Returns the next transaction for a revision in the state `applying`. It also writes the revision, so it is rejected
- * if another deploy has superseded this one. `unsettled` names the services whose update may still be rolled back; a
- * step that takes a port from one of them (its `port_givers`) waits. Throws if a service is invalid.
+ * Returns the next transaction for a revision in the state `applying`, or in `again` the time at which to call again.
+ * The transaction also writes the revision, so it is rejected if another deploy has superseded this one. A step that
+ * takes over a published port waits as long as the update of a service that gives the port up (one of its
+ * `port_givers`) may still be rolled back. `unsettledServices` names such services. Throws if a service is invalid.
  */
 export function planNextSteps(
   context: StepContext,
@@ -53,6 +54,7 @@ export function planNextSteps(
   const waitUntil = pendingSteps[0] && findDependentsDeadline(context, revision, pendingSteps[0]);
   if (waitUntil !== undefined) return { changes: [], again: waitUntil };
   const draft = createStoreDraft(context.view);
+  /** The changes of each step. A step that may have to wait always begins a new transaction. */
   const groups: StoreChange[][] = [];
   for (const step of pendingSteps.slice(0, limits.transaction_changes_max)) {
     if (groups.length > 0 && step.port_givers.length + step.dependents.length > 0) break;
@@ -185,9 +187,9 @@ function needsRestoring(live: Service, spec: ServiceSpec): boolean {
 }
 
 /**
- * Returns `spec` with what the managers may have changed since the plan: they count the runs of a schedule in
- * `force_update`, and autoscaling sets the number of replicas. Returns the object `live.spec` itself if that is
- * equivalent.
+ * Returns `spec`, but keeps the values that the managers may have changed since the deploy was planned: `force_update`,
+ * in which they count the runs of a scheduled job, and the number of replicas, which autoscaling sets. Returns the
+ * object `live.spec` itself if that is equivalent.
  */
 function computeDesiredSpec(live: Service, spec: ServiceSpec, { keeps_replicas, forces }: RevisionStep): ServiceSpec {
   const { mode, task_template: task } = live.spec;

@@ -1,7 +1,8 @@
 /**
- * Handles the stored variables (values that the cluster keeps for a stack's files) that a deploy sets (`--set-env`).
- * Each value is a secret, which is stored in the same transaction as the revision, which is the deploy's entry in the
- * stack's history. A revision lists these values in `deployed_values`, so that a rollback can restore them. Pure.
+ * Handles stored variables: values that the cluster keeps for the `${VAR}` references in a stack's files, and that a
+ * deploy sets with `--set-env`. Each value is stored as a secret, in the same transaction as the revision (the deploy's
+ * entry in the stack's history). A revision lists these values in `deployed_values`, so that a rollback can restore
+ * them. Pure.
  */
 import type { Random } from '../../../lib/random.js';
 import { validateStackName } from '../../../model/stack/name.js';
@@ -60,8 +61,8 @@ export function withUpdatedReferences(spec: ServiceSpec, update: VariableUpdate 
 const isEmpty = ({ services }: StackRevision): boolean => services.length === 0;
 
 /**
- * While a stack has no services, its variables can change without a revision. So the revisions before that say nothing
- * about their values.
+ * Returns the revisions after the last one without services. While a stack has no services, its variables can change
+ * without a revision, so earlier revisions say nothing about their values.
  */
 const dropUntilEmpty = (history: History): History => history.slice(history.findLastIndex(isEmpty) + 1);
 
@@ -69,8 +70,8 @@ const findLastValues = (history: History): DeployedValue[] =>
   dropUntilEmpty(history).findLast(({ deployed_values }) => deployed_values.length > 0)?.deployed_values ?? [];
 
 /**
- * Returns `deployed_values` for a rollback. If the target has no services, this undoes all deploys since the stack was
- * last empty.
+ * Returns `deployed_values` for a rollback to the revision `target`. If that is missing or has no services, this undoes
+ * all deploys since the stack last had no services.
  */
 export function findRestoredValues(history: History, target: StackRevision | undefined): DeployedValue[] {
   const [kept, undone] =
@@ -101,12 +102,12 @@ export function recordDeployedValues(
   const referenced = new Set(services.flatMap(listValueIds));
   return [...new Set([...lastValues.keys(), ...names])].map((name) => {
     const [last, current] = [lastValues.get(name), values.get(name)];
-    // A staged value is stored but not deployed yet: in a deploy without stack files (no `sources`), a new value cannot
-    // reach a key such as `image`.
+    // A staged value is stored but not deployed yet, so the previous value is recorded. This happens in a deploy
+    // without stack files (no `sources`), which cannot substitute a new value into a setting such as `image`.
     const isStaged = !sources && !names.includes(name) && current?.spec.data.length && !referenced.has(current.id);
     /**
-     * `former_secret_id` is the value from before the first deploy that set the variable. It is needed while a kept
-     * revision does not list the variable.
+     * `former_secret_id` is the value from before the first deploy that set the variable. It is needed for a rollback
+     * to a revision that does not list the variable, as long as the history has such a revision.
      */
     const needsFormer =
       !last ||

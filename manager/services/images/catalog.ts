@@ -1,9 +1,7 @@
 /**
- * Stores, by image name, the configurations of the images that this manager has verified. A configuration lists the
- * digests of the image's layers. So together with the layer store it yields the complete image, and it can verify
- * layers that come from a worker.
- *
- * Owns: its folder, with one file for each name and platform.
+ * A manager's disk cache of the configurations of the images that it has verified, with one file for each image name
+ * and platform. A configuration lists the digests of the image's layers. The manager uses it to assemble the complete
+ * image from its cached layers, and to verify layers that come from a worker.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,6 +23,7 @@ interface CatalogFile {
 }
 
 export interface CatalogEntry extends CatalogFile {
+  /** The platform for which this variant of the image was built. */
   build: PlatformImage;
   layers: readonly string[];
   /** The name of the entry's file. It is the digest of the file's content, which reveals corruption. */
@@ -44,6 +43,7 @@ const hashText = (text: string): string => createHash('sha256').update(text).dig
 export class ImageCatalog {
   readonly #options: Options;
   readonly #entries = new Map<string, CatalogEntry[]>();
+  /** The image names that the last call of `keepOnly` has listed. */
   #needed: ReadonlySet<string> = new Set();
   #bytes = 0;
 

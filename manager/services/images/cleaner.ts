@@ -1,6 +1,6 @@
 /**
- * The leader's loop that tells each node which images from `--build` are still needed, so that the node removes the
- * others (agent/disk/built-images.ts). The loop's keys are node ids.
+ * The leader's loop that tells each node which of the images that deploys have built (`--build`) are still needed, so
+ * that the node removes the others (agent/disk/built-images.ts). The loop's keys are node ids.
  *
  * - Watches: services, revisions and tasks with such images.
  * - Writes: nothing.
@@ -20,17 +20,18 @@ import { getNodeDisplayName, getNodeLevel } from '../../rules/objects/levels.js'
 import type { StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 
-/** Combines the commits of one deploy into one call per node. */
+/** Combines the store writes of one deploy into one call per node. */
 const DEBOUNCE: Millis = 10_000;
-/** The delay after an election, when the leader has more urgent work, and after a node has failed. */
+/** The delay after an election, when the leader has more urgent work, and after a call to a node has failed. */
 const LONG_DELAY: Millis = 600_000;
 
 const getImageName = ({ container_spec }: TaskSpec): string => withoutDigest(container_spec.image);
 const isBuilt = (spec: TaskSpec): boolean => parseBuiltImageStack(getImageName(spec)) !== undefined;
 
 /**
- * Returns the built images, and the local copies of pulled images (a second tag, which is named like a built image),
- * that a task uses or may use after a rollback. Any node may need them later.
+ * Returns the images that a task uses, or may use after a rollback. Any node may need them later. Besides built images,
+ * this includes the extra tags that nodes give to pulled images (`toImageCopyName`), since those are named like built
+ * images.
  */
 export function listNeededBuilds(view: StoreView): string[] {
   const services = [
@@ -72,6 +73,10 @@ export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }
     this.enqueueEach(this.options.store.view.nodes.values(), ({ id }) => this.enqueueAfter(id, delay));
   }
 
+  /**
+   * Skips a node whose version (`getNodeLevel`) is too old. The node's reply says when it wants the next call
+   * (`again`).
+   */
   protected async reconcile(id: string): Promise<void> {
     const { store, callNode, log } = this.options;
     const node = store.view.nodes.get(id);

@@ -22,7 +22,7 @@ import type { NodeImage } from '../../../proto/gen/swarm/v1/NodeImage.js';
 import type { Node, Service, ServiceSpec, TaskSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
-/** What a node has reported about an image. `builds` has one entry for each platform. */
+/** What a node has reported about an image. A "build" is the image's variant for one platform, such as linux/arm64. */
 export type ImageFinding = { created: Millis; builds: readonly PlatformImage[] } | 'missing' | 'no answer';
 
 /** The result of the last attempt to copy an image to a node. */
@@ -60,7 +60,7 @@ export interface ImageCopy {
 
 /**
  * `obstacle` says why tasks with the image may not run on the node, or is "" if they may. `presence` says whether the
- * image is there, is arriving, or cannot be obtained.
+ * image is `present`, `arriving` or `unobtainable`, or whether that is still `undetermined`.
  */
 export interface NodeImageDecision extends Pick<NodeImage, 'obstacle' | 'presence'> {
   /** Whether to query the node again periodically, since a user may load the image there. */
@@ -150,14 +150,16 @@ export function decideImageDistribution(
     const host = getHostPlatform(node.description);
     const localBuild = finding === 'missing' ? undefined : choosePlatformImage(finding.builds, host);
     const attempt = known.attempts.get(node.id);
-    // Rotate the workers after each failure, so that a worker with a wrong image does not hide a worker with the right
-    // one.
+    // After each failed copy, start with the next worker as the source, so that a worker with a wrong image does not
+    // hide a worker with the right one.
     const rotation = typeof attempt === 'object' ? attempt.failures % workers.length : 0;
     const rotatedWorkers = finding === 'missing' ? [...workers.slice(rotation), ...workers.slice(0, rotation)] : [];
     const offer = findBestOffer(sources, host) ?? findBestOffer(rotatedWorkers, host);
     // An image with a digest cannot be copied, since an archive does not preserve the registry's digest.
     const copy = offer && getImageDigest(image) === '' ? { image, ...offer, to: node.id } : undefined;
-    // A local build is usable even if it is unknown whether the node's platform can run it, so that tasks may try.
+    // A build that the node already has counts as usable, even if it is unknown whether the node's platform can run it,
+    // so that tasks may try. The exception is a build that may have failed to unpack, as long as a fresh copy can still
+    // be tried.
     if (localBuild && (!mayHaveFailedToUnpack(localBuild) || !copy || attempt === 'succeeded')) return USABLE;
 
     if (!copy) {

@@ -27,8 +27,8 @@ import {
 import type { ImageEngines } from './engines.js';
 
 /**
- * The loop has a single key, so that the results of all nodes are stored together. Otherwise the fastest node would get
- * all tasks.
+ * The loop's work queue has a single key, so that the results of all nodes are stored together. Otherwise the fastest
+ * node would get all tasks.
  */
 const ONLY_KEY = '';
 /** Nodes are polled, since no event reports that a user has loaded or pruned an image on a node. */
@@ -124,8 +124,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
       ]),
     );
     const nodeDecisions = [...decisions.values()].flatMap((byNode) => [...byNode]);
-    // If no task waits, rechecking one node is enough. A user who follows the advice for a missing image also sends it
-    // to the managers, and they are part of every query.
+    // If no task waits, rechecking one node is enough. A user who follows the advice for a missing image also sends the
+    // image to the managers, and each recheck queries the managers too.
     const firstUnobtainable = nodeDecisions.filter(([, { presence }]) => presence === 'unobtainable').slice(0, 1);
     this.#nodesToRecheck = (
       isAwaited ? nodeDecisions.filter(([, { shouldRecheck }]) => shouldRecheck) : firstUnobtainable
@@ -143,7 +143,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     return known;
   }
   /**
-   * Also forgets the managers' findings, since a node that turns out to lack an image needs a source that still has it.
+   * Forgets what the stale nodes have reported, so that they are queried again. Also forgets the managers' findings,
+   * since a node that turns out to lack an image needs a source that still has it.
    */
   #forgetStale(): void {
     const { nodes } = this.options.store.view;
@@ -158,7 +159,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     this.#staleNodes.clear();
   }
 
-  /** Asks the node which of the images it has. An older agent without `tunnels` cannot be asked. */
+  /** Asks the node which of the images it has. An agent without `tunnels` is too old to accept calls from managers. */
   async #inspectNode(node: Node, needed: readonly string[]): Promise<void> {
     const { engines, log } = this.options;
     const images = needed.filter((image) => !this.#getKnowledge(image).findings.has(node.id));

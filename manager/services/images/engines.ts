@@ -1,6 +1,6 @@
 /**
- * The operations on the nodes' engines that the image distributor needs: inspecting images, and copying them between
- * nodes.
+ * Inspects images on the nodes' engines, and copies them between nodes, for the leader's loop that distributes images.
+ * In this file, a `build` is an image's variant for one platform.
  */
 import { listPlatformImages, buildExportQuery } from '../../../engine/images/platforms.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';
@@ -18,16 +18,15 @@ export interface ImageEngines {
 }
 
 /**
- * Errors after which an image is copied as one archive, not layer by layer: the layer store is full, or does not
- * support a layer, such as one compressed with zstd.
+ * Errors after which an image is copied as one archive, not layer by layer. They mean that the manager's storage for
+ * layers is full, or does not support a layer, such as one compressed with zstd.
  */
 const WHOLE_COPY_ERRORS = ['LAYERS_NO_ROOM', 'LAYER_MISSING', 'ARCHIVE_UNREADABLE'] as const;
 export const requiresWholeCopy = (error: unknown): boolean => WHOLE_COPY_ERRORS.some((code) => hasCode(error, code));
 
 /**
- * `cache` is this manager's image cache, and its `supply` transfers layers between it and the nodes. A copy's `kind`
- * says whether the source is that cache, a manager or a worker, and its `build` is the image's variant for one
- * platform.
+ * `cache` is this manager's image cache, and `cache.supply` transfers layers between the cache and the nodes. A copy's
+ * `kind` says whether its source is that cache, a manager or a worker.
  */
 export function createImageEngines(cache: ImageCache, onCopied: TaskContainerAccess['recordImageLoad']): ImageEngines {
   const { supply } = cache;

@@ -1,11 +1,11 @@
 /**
- * The loop that keeps images which are never pulled (`--pull never`) in this manager's cache, for all services and
- * retained revisions (earlier versions, kept for rollbacks). The cache consists of a catalog of image configurations
- * and a store of layers, and `cache.supply` transfers images between it and engines. It runs on every manager, since
- * any of them may become the leader after the engines were pruned.
+ * The loop that keeps images which no registry has (`--pull never`) in this manager's cache, so that they survive a
+ * prune of all engines. It covers all services, and the earlier versions ("revisions") that are kept for rollbacks. It
+ * runs on every manager, since any of them may become the leader. If the leader finds no source for an image, this loop
+ * loads it from the cache into this manager's engine.
  *
- * - Watches: services with such images.
- * - Writes: the cache, and this manager's engine if the leader finds no source for an image.
+ * The cache consists of a catalog of image configurations and a store of layers. `cache.supply` transfers images
+ * between it and the engines.
  */
 import { choosePlatformImage, listPlatformImages, getHostPlatform } from '../../../engine/images/platforms.js';
 import { computeBackoffDelay } from '../../../lib/backoff.js';
@@ -22,6 +22,7 @@ import { LAYER_RANKS } from './layer-store.js';
 import type { NodeImageClient } from './node-image-client.js';
 import { getImageStack } from './supply.js';
 
+/** One reconciliation handles all images, so the work queue has a single key. */
 const ONLY_KEY = '';
 /** Gives a deploy time to finish first. */
 const DEBOUNCE: Millis = 10_000;
@@ -56,7 +57,8 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
 
     const lost = this.#listLostImages();
     for (const image of images) {
-      // Unlike other names, the name of a built image never refers to different content later.
+      // Skip a cached image that a deploy has built: unlike other image names, its name never refers to different
+      // content later.
       if (parseBuiltImageStack(image) !== undefined && cache.listComplete(image).length > 0 && !lost.has(image))
         continue;
       try {

@@ -20,8 +20,10 @@ import type { Log } from '../../../lib/log.js';
 import { trackSpentBuffer } from '../../../lib/spent-buffers.js';
 
 /**
- * A layer has up to three digests: `bytes` of its uncompressed tar, which is its id, `digest` of the gzipped blob, and
- * `files` of the files in it.
+ * A layer has up to three digests:
+ * - `bytes`: the digest of its uncompressed tar. This is the layer's id.
+ * - `digest`: the digest of the gzipped blob.
+ * - `files`: a digest of the files in it.
  */
 export interface StoredLayer extends LayerBlob, LayerDigests {
   /** The file's name in the folder. It contains all digests, so that a single rename stores a layer. */
@@ -61,6 +63,7 @@ export class LayerStore {
   readonly #layers = new Map<string, StoredLayer>();
   /** The size of all layers, plus the space that unfinished uploads have reserved. */
   #bytes = 0;
+  /** The eviction priority (`LAYER_RANKS`) of each pinned layer, by its key. */
   #ranks = new Map<string, number>();
   #tempFileCount = 0;
   #cancelCleaning: Cancel | undefined;

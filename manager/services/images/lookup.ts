@@ -9,7 +9,10 @@ import type { ImageRegistry } from './digests.js';
 
 interface Options {
   engine: ImageRegistry;
-  /** Returns the digest, if Docker Hub shows it to this login. The request does not count as a pull. */
+  /**
+   * Asks Docker Hub directly for a tag's digest. Returns undefined if Docker Hub does not show it to these credentials
+   * (`login`). The request does not count as a pull.
+   */
   peekDigest: (tag: { image: string; login: string }, signal: AbortSignal) => Promise<string | undefined>;
   store: Pick<Store, 'view'>;
   clock: Clock;

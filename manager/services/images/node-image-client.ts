@@ -86,8 +86,8 @@ export class NodeImageClient {
 
   /**
    * Loads an archive, and returns what the engine then has under the name `image`. `isChecked` means that this manager
-   * has verified the names against the content, so the node need not unpack the layers for that. Throws ENGINE_REFUSED,
-   * IMAGE_NOT_FOUND.
+   * has verified that the archive's file names (digests) match their content, so the node need not unpack the layers to
+   * do so. Throws ENGINE_REFUSED, IMAGE_NOT_FOUND.
    */
   async load(image: string, archive: Readable, { isChecked = false } = {}): Promise<InspectedImage> {
     const headers = { 'Content-Type': 'application/x-tar' };

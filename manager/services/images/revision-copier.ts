@@ -1,7 +1,9 @@
 /**
  * The leader's loop that copies the images of retained revisions (earlier versions of stacks and services) to a new or
  * returning manager, so that a rollback still works after all managers were replaced. It also recovers from workers the
- * images that no manager has. This concerns only images that are never pulled, and no deploy waits for it.
+ * images that no manager has. This concerns only images that were sent to the cluster, and are never pulled from a
+ * registry. No deploy waits for this loop. Another loop, the distributor, copies the images that services need now. An
+ * image is "cached" if the leader's own image cache has it for some platform (a build).
  *
  * - Watches: managers, and services with images that are never pulled.
  * - Writes: `Cluster.lost_images`.
@@ -28,15 +30,17 @@ import {
 } from './decide.js';
 import type { ImageEngines } from './engines.js';
 
+/** The loop handles all images at once, so its work queue has a single key. */
 const ONLY_KEY = '';
-/** Lets the images of running services be copied first. */
+/** A delay that lets the images of running services be copied first. */
 const DEBOUNCE: Millis = 10_000;
 const RECHECK_INTERVAL: Millis = 600_000;
-/** With this need, `decideImageDistribution` copies an image only to managers. */
+/** Says that no service needs the image. `decideImageDistribution` then copies it only to managers. */
 const NEEDED_BY_NO_SERVICE: ImageNeed = { services: new Set(), isAwaited: false };
 
 /** An older agent without `tunnels` gives managers no access to its images. */
 const isReachable = (node: Node): boolean => node.status.state === 'ready' && node.description?.tunnels === true;
+/** A "trusted" manager is one that is not being demoted. */
 const isReachableManager = (node: Node): boolean => isTrustedManager(node) && isReachable(node);
 
 /** A finding is what a node has reported about an image: its details, or `missing` or `no answer`. */

@@ -38,8 +38,8 @@ export interface SupplyOptions extends NodeAccess {
 
 export type StoredImage = LayeredImage<StoredLayer>;
 /**
- * A node's answer: how many of an image's lowest layers it has (`present`), and the names of partial images that can be
- * removed after the load (`partial`).
+ * A node's answer. `present`: how many of an image's lowest layers it has. `partial`: the names of its images that only
+ * hold the layers of an unfinished upload, and can be removed after the load. An older node omits `partial`.
  */
 type PresentLayers = NodeCallResult<'image-layers'>;
 
@@ -71,7 +71,7 @@ export class LayerSupply {
     return NodeImageClient.withConnection(this.options, nodeId, signal, use);
   }
 
-  /** Returns the ids of the layers that the store lacks, without duplicates. */
+  /** Returns the ids of the layers that the layer store lacks, without duplicates. */
   listMissingLayers(stack: string, ids: readonly string[]): string[] {
     return [...new Set(ids)].filter((id) => !this.options.layers.find(stack, id));
   }
@@ -123,9 +123,9 @@ export class LayerSupply {
   }
 
   /**
-   * Builds the image from stored layers, and adds it to the catalog. The name of a built image contains a digest of its
-   * content, so the names are verified against digests that this manager has computed itself. Throws
-   * ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
+   * Builds the image from stored layers, and adds it to the catalog. The name of an image that a deploy has built
+   * contains a digest of its content, so the names are verified against digests that this manager has computed itself.
+   * Throws ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
    */
   assemble(names: readonly ImageName[], config: string, { isTrusted }: { isTrusted: boolean }): StoredImage {
     const layers = this.requireLayers(getImageStack(names[0]?.name ?? ''), config);
@@ -197,8 +197,8 @@ export class LayerSupply {
       node.load(name, createArchive(layersToSend), { isChecked: true });
     try {
       if (!isImageIncomplete(await send(image.layers.slice(presentCount)))) return;
-      // containerd identifies a layer by its compressed bytes. It has the lower layers in another compression, for
-      // example from a registry, so send them too.
+      // The image is incomplete, because containerd identifies a layer by its compressed bytes, and has the lower
+      // layers in another compression, for example from a registry. So send the lower layers too.
       if (!isImageIncomplete(await send(image.layers.slice(0, presentCount)))) return;
     } catch (error) {
       if (presentCount === 0 || !isRefusal(error)) throw error;

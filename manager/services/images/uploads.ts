@@ -23,7 +23,10 @@ import { getImageStack, type LayerSupply } from './supply.js';
 interface Options {
   /** Transfers layers between this manager's layer store and the engines of nodes. */
   supply: LayerSupply;
-  /** Checks what a restricted user may do. A holder is the user behind a certificate or sign-in. */
+  /**
+   * Returns the checker for users who are restricted to some stacks. A "holder" is the user who holds a client
+   * certificate or a sign-in to the web UI.
+   */
   holders: () => Pick<AccessChecker, 'checkImageName'>;
   clock: Clock;
   random: Random;
@@ -39,8 +42,8 @@ export class LayerUploads implements ImageUploads {
   }
 
   /**
-   * Returns the layers that the client must send. First copies into the store those that this manager's own engine
-   * already has.
+   * Returns the layers that the client must send. First copies into the manager's layer store those that this manager's
+   * own engine already has.
    */
   async listMissing({ image, layers }: MissingLayersRequest, call: ClusterCall): Promise<string[]> {
     const { supply } = this.#options;

@@ -19,7 +19,10 @@ const RECHECK_INTERVAL: Millis = 2_000;
 /** `knownUntil` is the time up to which samples have arrived. */
 export type CanaryAnalysis = CanaryVerdict & { knownUntil: Millis };
 
-/** Returns undefined if the analysis does not apply to this service. */
+/**
+ * `plan` is the orchestrator's current reconciliation. Returns undefined if the analysis does not apply: the service
+ * has no canaries that get HTTP requests, or its update continues despite failures.
+ */
 export function analyzeCanaries(plan: ReconcilePlan, service: Service): CanaryAnalysis | undefined {
   const { answers } = plan;
   const { spec } = service;
@@ -30,15 +33,15 @@ export function analyzeCanaries(plan: ReconcilePlan, service: Service): CanaryAn
 }
 
 /**
- * Whether the samples cover the time up to `holdEnd`, when the canaries are due for promotion, and do not suggest that
- * the canaries might be worse (`doubtful`).
+ * Whether the samples cover the time up to `promotionDueAt`, and do not suggest that the canaries might be worse
+ * (`doubtful`). Without an analysis, nothing prevents the promotion.
  */
 export const allowsPromotion = (analysis: CanaryAnalysis | undefined, holdEnd: Millis): boolean =>
   !analysis || (analysis.kind !== 'doubtful' && analysis.knownUntil >= holdEnd);
 
 /**
- * Pauses or rolls back the update, and stops the canaries. Their status keeps `figures` (the compared counts as text),
- * for `service ps` and the alert.
+ * Pauses or rolls back the update, and stops the canaries. Their status keeps `comparisonText` (the compared counts),
+ * for `service ps` and the alert. `plan.isFull` means that the transaction has no room for more writes.
  */
 export function abortFailedCanaries(
   plan: ReconcilePlan,

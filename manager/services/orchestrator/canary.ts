@@ -120,7 +120,10 @@ export function settleCanaries(plan: ReconcilePlan, service: Service): boolean {
   return plan.changes.length > 0;
 }
 
-/** Takes the next step of the canary phase. Call it only when the stable slots need no changes. */
+/**
+ * Takes the next step of the canary phase. Call it only when the stable slots need no changes. `analyzeCanaries`
+ * compares how well the canaries and the old tasks answer HTTP requests.
+ */
 export function reconcileCanaries(plan: ReconcilePlan, service: Service, stable: readonly TaskSlot[]): void {
   const { canary: config } = service.spec;
   const status = service.update_status?.canary;
@@ -292,7 +295,10 @@ function retireStable(plan: ReconcilePlan, { service, stable, canaries }: Canary
   plan.updateService(withCanaryPhase(service, 'promoted', plan.now));
 }
 
-/** Returns the service after the promotion of its canaries. */
+/**
+ * Returns the service after the promotion of its canaries. `canary.tasks` is 0 if every slot has a canary; such an
+ * update first goes through the phase `switched`.
+ */
 export function toPromoted(service: Service, now: Millis): Service {
   const switches = service.spec.canary?.tasks === 0 && getCanaryPhase(service) === 'holding';
   return withCanaryPhase(service, switches ? 'switched' : 'promoted', now);

@@ -4,9 +4,10 @@
  * does not begin. Once one task of the version has left the state `new`, only restarts may wait again (outage.ts). A
  * rollback to a version that has run before never waits.
  *
- * A migration is a job that others wait for to complete. Revisions are the stored versions of a service, or the deploys
- * of a stack. `plan` collects the writes of one transaction; `plan.waits` is the result of `findDependencyBlocker`, and
- * changes of `plan.watchedServices` trigger another reconciliation.
+ * A migration is a job whose completion other services wait for. Revisions are the stored versions of a service, or the
+ * deploys of a stack. A `StoreMoment` is a view of the cluster store together with the current time. `plan` collects
+ * the writes of one transaction. `plan.waits` is the result of `findDependencyBlocker`, and a change of any service in
+ * `plan.watchedServices` triggers another reconciliation.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -79,7 +80,8 @@ export function admitNewTasks(plan: ReconcilePlan, service: Service): void {
     if (task.status.state !== 'new' || !isDesiredToRun(task)) continue;
     const isOutdated = isTaskOutdated(task, service, view);
     const hasWaited = getTaskReason(task.status) === 'awaits_dependencies';
-    // The task's version may never have met its dependencies. The next reconciliation replaces the task.
+    // Do not admit an outdated task that was waiting for dependencies, since its version may never have met them. The
+    // next reconciliation replaces the task. `filterSameSide` keeps canary tasks and regular tasks apart.
     if (
       isOutdated &&
       hasWaited &&
@@ -201,8 +203,8 @@ function findUnmetDependency(
 
 /**
  * Whether the dependency was rolled back to before a version that the dependent's current version needs. New code
- * always needs its migration. It is assumed to need a particular version of a running service only if one deploy
- * brought both versions.
+ * always needs its migration. For a long-running dependency, the dependent is assumed to need a particular version only
+ * if one deploy brought the versions of both services.
  */
 function needsRolledBackVersion(
   dependent: Service,
@@ -222,8 +224,8 @@ function needsRolledBackVersion(
 }
 
 /**
- * The check of `needsRolledBackVersion` for a dependent that a rollback of its stack has created again. Only the
- * stack's revisions have its history.
+ * The check of `needsRolledBackVersion` for a dependent that a rollback of its stack has created again. The new service
+ * has no history of its own, so the stack's revisions are used.
  */
 function isRecreatedAheadOfDependency(
   { spec, stack_revision }: ServiceRevision,

@@ -23,7 +23,10 @@ import type { Watches } from '../../store/watches.js';
  * based on the node's old resources.
  */
 const RECHECK_DELAY_MS: Millis = 10_000;
-/** The key prefix for the second check. With the same key, the first check would cancel the timer. */
+/**
+ * The loop's work queue is keyed by node id. The second check gets this prefix, since with the same key, the first
+ * check would cancel its timer.
+ */
 const RECHECK_PREFIX = 'again ';
 
 const toEvicted = (task: Task): Task => ({
@@ -76,7 +79,7 @@ const getCapacityFields = ({ spec, description }: Node) => ({
 /**
  * Given all tasks of the node in any order, returns those that must stop: the youngest, and no more than necessary. A
  * node that is not active keeps its tasks (as in swarmkit), and so does a node that has not reported its resources yet.
- * A task that `follows` another starts after that one has stopped.
+ * A task's `follows` is the id of a predecessor that must stop before the task starts.
  */
 export function findTasksToEvict({ spec, description }: Node, tasks: Iterable<Task>): Task[] {
   if (spec.availability !== 'active' || !description) return [];

@@ -11,9 +11,12 @@ import type { Service, Task } from '../../../proto/types.js';
 import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
 
-/** A few long attempts interrupt a migration less often than many short ones. */
+/**
+ * Multiplies the extra time after each attempt that never became healthy. It is large, since a few long attempts
+ * interrupt a database migration less often than many short ones.
+ */
 const GROWTH_FACTOR = 4;
-/** The next start may be slower than the last one. */
+/** Multiplies the extra time that the last successful start needed, since the next start may be slower. */
 const SAFETY_FACTOR = 2;
 
 /**
@@ -23,7 +26,9 @@ const SAFETY_FACTOR = 2;
 export function computeExtraStartTime(plan: ReconcilePlan, slotTasks: readonly Task[], service: Service): Nanos {
   const { view } = plan;
   const versionTasks = slotTasks.filter((task) => !isTaskOutdated(task, service, view));
+  /** The slot's tasks of the current version since the last one that reached `running`. */
   const attempts = versionTasks.slice(versionTasks.findLastIndex(hasRun) + 1);
+  /** The last task that reached `running` in this slot, and in the whole service. `plan` caches the latter. */
   const started = [
     slotTasks.findLast(hasRun),
     plan.findLastStartedTask(() => findLastStarted(view.tasks.byService(service.id))),

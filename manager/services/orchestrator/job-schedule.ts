@@ -27,6 +27,10 @@ const NAMED_NODES_MAX = 10;
 export function applySchedule(plan: ReconcilePlan, job: Service): boolean {
   const { now } = plan;
   const { schedule } = job.spec;
+  /**
+   * Undefined if no leader has handled this schedule yet, or only one whose clock was far ahead. It then counts from
+   * now.
+   */
   const handledUpTo = findSettledTime(job.schedule_status, schedule, now);
   if (handledUpTo === undefined) {
     const ended_run = isBusy(plan, job) ? 0 : getCurrentIteration(job);

@@ -9,8 +9,9 @@ import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { hasTerminated, computeNodeReturnDeadline } from '../../rules/tasks/task.js';
 
 /**
- * Sets the state `shutdown`, so that the tasks do not count as failed. A job's task first waits, as on any node that is
- * down: it may keep working until its grace period ends, and its replacement must not do the same work meanwhile.
+ * Sets the state `shutdown`, so that the tasks do not count as failed. The task of a job is marked only after a delay,
+ * as on any node that is down. It may keep working until its grace period ends, and its replacement must not do the
+ * same work meanwhile.
  */
 export function endTasksOfLeftNodes(plan: ReconcilePlan, tasks: Iterable<Task>): void {
   const { view, now } = plan;
@@ -29,7 +30,10 @@ export function endTasksOfLeftNodes(plan: ReconcilePlan, tasks: Iterable<Task>):
   }
 }
 
-/** Clears `unheard`, which marks a status as only the last known one of a node that is down. */
+/**
+ * Returns the task's final status. It clears the flag `unheard`, which would mean that the status is only the last one
+ * that a node reported before it went down.
+ */
 function toShutdownStatus(status: TaskStatus, now: Millis): TaskStatus {
   return {
     ...status,

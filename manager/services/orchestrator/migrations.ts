@@ -1,7 +1,9 @@
 /**
- * Finds the migration jobs (`x-pre-deploy`) on which a service depends indirectly. An old task of a dependency
- * satisfies `depends_on`, so the dependent's new code would otherwise start before the migration. The rule is not
- * written into specifications, because every change of a job's specification runs the job again.
+ * Finds the migration jobs (`x-pre-deploy`) on which a service depends indirectly, so that its tasks wait for them too.
+ *
+ * Suppose that `web` depends on `api`, and `api` on a migration. An old task of `api` already satisfies the
+ * `depends_on` of `web`, so the new code of `web` could start before the migration. These dependencies are computed
+ * here, and not written into specifications, because every change of a job's specification runs the job again.
  */
 import { PRE_DEPLOY_LABEL } from '../../../model/labels.js';
 import type { Service, ServiceDependency } from '../../../proto/types.js';

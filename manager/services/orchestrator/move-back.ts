@@ -28,7 +28,10 @@ import type { StoreView } from '../../store/types.js';
 import { computeExtraStartTime } from './extra-start-time.js';
 import { chooseQuickChecks } from './quick-checks.js';
 
-/** Returns whether it changed the slot. */
+/**
+ * Returns whether it changed the slot. While the replacement has not run yet, `watchesOwnTasks` asks for another
+ * reconciliation when the service's tasks change.
+ */
 export function moveBack(plan: ReconcilePlan, service: Service, { place, tasks }: TaskSlot): boolean {
   const { view, now } = plan;
   const [replacement, another] = tasks.filter(isDesiredToRun);
@@ -65,7 +68,8 @@ export function moveBack(plan: ReconcilePlan, service: Service, { place, tasks }
 
 /** Returns the slot's last working task, if it was stopped in order to move it off its node. */
 export function findMoveOrigin(tasks: readonly Task[], service: Service, view: StoreView): Task | undefined {
-  // A task that was moved back hides the task before it, so that a failed move back is not repeated.
+  // The search also stops at a task that was itself moved back, even if it never ran, so that a failed move back is not
+  // repeated.
   const last = tasks.findLast(
     (task) => !isDesiredToRun(task) && (task.move_failure !== '' || (task.running_since !== '' && !hasCrashed(task))),
   );

@@ -1,22 +1,17 @@
 /**
- * The orchestrator: creates the tasks that services need, and stops those that are not wanted any more.
+ * The orchestrator: the leader's loop that creates the tasks that services and jobs need, and stops those that are no
+ * longer wanted. `reconcileServiceById` makes all decisions, as a pure function of the stored state, the time and the
+ * HTTP response counts of canaries (`answers`). This file enqueues the services that an event concerns, commits the
+ * decisions, and repeats them until no change is left.
  *
- * - Owns: which tasks of services and jobs exist, and their desired state; the step from `new` to `pending`, unless a
- *   task waits only for its addresses; `update_status` of a service, and its spec during a rollback; `schedule_status`
- *   of a job, and its `force_update` when a run is due; `zone_warning` (about a schedule's time zone).
- * - Watches: services; tasks that get their addresses, end, become unwanted, stop or begin to serve or, during an
- *   update, start; every task of a service that another one waits for or shares a network with; nodes whose
- *   availability, state, address, labels or description change; records of volumes.
- * - Writes: new tasks (`pending`, or `new` while they wait for addresses or for other services), `desired_state`,
- *   `update_status`; in the status of tasks that stay on a node that is down, the flag `unheard` (this is only the last
- *   known status) and its reason; `awaited_member` (which other member of a quorum group, such as an etcd cluster, a
- *   task's stop waits for); the end of tasks whose node has left the cluster.
- * - Never: places a replicated task (the scheduler does), reports a task's progress (agents do), deletes a task (the
- *   task reaper does), waits inside a decision.
- *
- * `reconcile` makes all decisions. It is a pure function of the stored state, the time and the HTTP response counts of
- * canaries (`answers`). This loop enqueues the services that an event concerns, commits the decisions, and repeats them
- * until no change is left.
+ * - Of tasks, it writes: new tasks (`pending`, or `new` while they wait for addresses or other services), the step from
+ *   `new` to `pending` (unless a task waits only for addresses), and `desired_state`. It ends tasks whose node has left
+ *   the cluster, and flags a status as `unheard` (only the last known one) while the node is down. In `awaited_member`,
+ *   it records which other member of a quorum group (such as an etcd cluster) a task's stop waits for.
+ * - Of services, it writes: `update_status`, the spec during a rollback, a job's `schedule_status` and `force_update`
+ *   when a run is due, and a warning about a schedule's time zone.
+ * - It never places a replicated task (the scheduler does), reports a task's progress (agents do), deletes a task (the
+ *   task reaper does), or waits inside a decision.
  */
 import { generateId } from '../../../lib/id.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
@@ -35,7 +30,10 @@ import { createZoneChecker } from './time-zone-check.js';
 
 /** The first change is decided at once. Those that follow within this time are decided together. */
 export const DEBOUNCE_MS = 10;
-/** A lost node concerns hundreds of services, and their decisions share the rounds of raft. */
+/**
+ * How many services are reconciled concurrently. A lost node concerns hundreds of services, and concurrent writes share
+ * raft's round trips.
+ */
 const CONCURRENT_SERVICES = 64;
 
 /** The flags in a task's status that say whether it is healthy and gets traffic. */

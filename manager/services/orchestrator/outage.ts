@@ -1,6 +1,7 @@
 /**
- * Applies `depends_on` to restarts. After a power failure, all tasks start again at once, and an application would fail
- * until its database is up. The same happens when a stopped stack is started. Pure.
+ * Applies `depends_on` to restarts. After a power failure, all tasks would start again at once, and an application
+ * would keep failing until its database is up. So a replacement task waits for its service's dependencies. The same
+ * happens when a stopped stack is started. Pure.
  */
 import { isJobService } from '../../../model/service/job-runs.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
@@ -105,7 +106,10 @@ function listRunningDependencies(dependencies: readonly ServiceDependency[], vie
   });
 }
 
-/** Whether a service that is meant to exit, such as one that prepares a volume, has completed successfully. */
+/**
+ * Whether a service that is meant to exit, such as one that prepares a volume, has completed successfully. A task with
+ * `unheard` does not count, since it ended only because its node or engine stopped.
+ */
 function hasCompletedWork(tasks: readonly Task[]): boolean {
   const last = tasks.at(-1);
   return last?.status.state === 'complete' && !last.status.unheard;

@@ -76,18 +76,24 @@ export function findPodStopReason(plan: ReconcilePlan, task: Task): TaskError | 
   return { err, reason_code: 'follows_member' };
 }
 
-/** While the owner's node is up, that node stops the member itself: after the last request, and before the owner. */
+/**
+ * Whether the leader must stop a member's task because its owner's task is gone. If the owner's task is only being
+ * stopped, and its node is reachable, the leader does nothing: that node stops the member itself, after the member's
+ * last request and before the owner.
+ */
 function hasLostOwner(task: Task, ownerId: string, view: StoreView): boolean {
   const owner = view.tasks.get(ownerId);
   if (!owner || hasTerminated(owner)) return true;
   return !isDesiredToRun(owner) && (isOnLostNode(owner, view) || !isAtLeast(task.status.state, 'assigned'));
 }
 
+/** Returns a member service whose task in the slot of this owner's task has no node yet. */
 function findUnplacedMember({ service_id, service_name, slot }: Task, view: StoreView): Service | undefined {
   const isUnplaced = (task: Task): boolean => isDesiredToRun(task) && !isAtLeast(task.status.state, 'assigned');
   const members = slot === 0 ? [] : listPodMembers(service_name, view);
   const member = members.find(({ id }) => [...view.tasks.bySlot(id, slot)].some(isUnplaced));
-  // If the owner's task already has a successor, that was placed with the members' requirements in mind.
+  // Return the member only if the owner's task has no successor yet. A successor has already been placed with the
+  // members' requirements in mind.
   return member && [...view.tasks.bySlot(service_id, slot)].filter(isDesiredToRun).length === 1 ? member : undefined;
 }
 

@@ -34,7 +34,11 @@ import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import { startsBesideOld } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Whether the service is in a rolling update in which a prepared task takes nothing from any other task. */
+/**
+ * Whether the service is in a rolling update whose tasks can be created early without harm. They cannot if they reserve
+ * something scarce, share a network namespace with other tasks (a pod), or are members of a replicated database that
+ * stop one at a time (a quorum group).
+ */
 function mayPrepareAhead(service: Service, view: StoreView): boolean {
   const isRolling = isUpdating(service) && !isUpdateDeferred(service) && !isInCanaryTrial(service) && !service.stopped;
   if (!isRolling || getClusterLevel(view) < PREPARE_AHEAD_LEVEL) return false;
@@ -81,7 +85,8 @@ export function prepareNextBatch(plan: ReconcilePlan, service: Service, waiting:
   const updated = [...view.tasks.byService(service.id)].filter(
     (task) => isDesiredToRun(task) && !task.prepared_ahead && !isTaskOutdated(task, service, view),
   );
-  // Many bad versions never run, so wait for a running task. The version of a rollback has run before.
+  // Wait until one task of the new version runs, since many bad versions never start. A rollback need not wait: its
+  // version has run before.
   if (!isRollingBack(service) && !updated.some(isRunningAndReady)) return;
   // The current batch must not compete with the next batch for addresses, registries or engines.
   if (!updated.every(({ status }) => isAtLeast(status.state, 'ready'))) {
@@ -101,9 +106,9 @@ export function prepareNextBatch(plan: ReconcilePlan, service: Service, waiting:
 }
 
 /**
- * Returns the extra delay before the next batch, if that batch is prepared. Batches that start closer together would
- * also fail closer together. So preparing saves the time of pulls and slow engines, but keeps the minimum interval
- * between batches.
+ * Returns the extra delay before the next batch, if that batch is prepared. A prepared batch starts almost at once, so
+ * without this delay a bad version would reach more slots before its first failure shows. Preparing thus saves the time
+ * of pulls and slow engines, but keeps a minimum interval between batches.
  */
 export function getBatchMargin(service: Service, view: StoreView): Millis {
   return !isRollingBack(service) && listPreparedTasks(service, view).some(isDesiredToRun)

@@ -1,8 +1,8 @@
 /**
  * Decides which quick checks a new task gets: health checks that its node runs ahead of their interval
- * (agent/ready/quick-checks.ts). With `from_start`, the task may serve before its engine's first health check. That is
- * not allowed if an unproven version would take traffic from older tasks; such a task gets `after_trial`, a single
- * check after it has run for a few seconds. Pure.
+ * (agent/ready/quick-checks.ts). With `from_start`, the task may get traffic before its engine's first health check.
+ * That is not allowed if a version that has not proven itself would take traffic from older tasks. Such a task gets
+ * `after_trial`: a single check after it has run for a few seconds. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -18,7 +18,11 @@ import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
 import { isTaskOutdated, isRunningAsDesired } from '../../rules/tasks/task.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 
-/** `service` must be in the new task's version. `stopsFirst` is true if an old task stops before the new one starts. */
+/**
+ * `service` must have the specification of the new task's version. `stopsFirst` is true if an old task stops before the
+ * new one starts. The cluster's feature level must be high enough to support quick checks. `plan.countSaferTasks` only
+ * caches the result of its argument.
+ */
 export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFirst: boolean): Task['quick_checks'] {
   const { view } = plan;
   const { update_config, rollback_config, task_template } = service.spec;
@@ -32,8 +36,9 @@ export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFi
 }
 
 /**
- * Returns how many tasks of other versions are serving, or 0 once a task of the current version has run long enough.
- * The time in which only quick checks vouched for a task (while it was `unconfirmed`, its head start) does not count.
+ * Returns how many tasks of other versions are serving, or 0 once a task of the current version has run long enough. A
+ * task is `unconfirmed` until it passes its engine's health check. That time (its head start) does not count, since
+ * only quick checks vouched for the task.
  */
 function countProvenOldTasks({ view, now }: StoreMoment, service: Service): number {
   const serving = [...view.tasks.byService(service.id)].filter(

@@ -51,8 +51,9 @@ export function findTasksToReap(view: StoreView, ref: SlotRef): Task[] {
 }
 
 /**
- * Returns the tasks that later decisions need. Those decisions treat a slot's canaries and its other tasks as separate
- * sides.
+ * Returns the tasks that later decisions about restarts, updates and moves need. Those decisions look separately at a
+ * slot's canaries (tasks that try a new version beside the old one) and at its other tasks. These two groups are the
+ * slot's "sides".
  */
 function listNeededTasks(
   service: Service,
@@ -84,12 +85,16 @@ function listNeededTasks(
 export const filterSameSide = (task: Task, tasks: readonly Task[]): Task[] =>
   tasks.filter(({ canary }) => canary === task.canary);
 
-/** Whether the task is not even kept as history: its slot was removed, or its node was, together with the container. */
+/**
+ * Whether the task is not even kept as history, because its slot was removed, or because its node was removed and its
+ * container is gone with it.
+ */
 function isDisposable(task: Task, view: StoreView): boolean {
   const nodeGone = task.node_id !== '' && !view.nodes.get(task.node_id);
   if (task.desired_state === 'remove') return hasNoContainer(task) || nodeGone;
   if (isDesiredToRun(task) || !nodeGone || provesJobCompletion(task, view)) return false;
-  // A task that exited on its own may be the reason why its slot must get no new task, on any node.
+  // In a numbered slot, keep a task that exited on its own: it may be the reason why the slot must get no new task on
+  // another node.
   return task.slot === 0 || !exitedOnItsOwn(task);
 }
 

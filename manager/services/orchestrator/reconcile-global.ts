@@ -14,7 +14,7 @@ import { closeSlot, stopTask, fillSlot, getSlotState, reconcileSlot } from './sl
  */
 export function reconcileGlobal(plan: ReconcilePlan, service: Service): TaskSlot[] {
   const { view, now } = plan;
-  /** Leaves out the tasks that an update has created before reaching their node. */
+  /** Leaves out the new tasks that a rolling update has prepared in advance, for nodes whose turn has not come yet. */
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.prepared_ahead);
   const tasksByNode = groupBy(tasks, (task) => task.node_id);
   const updatableSlots: TaskSlot[] = [];
@@ -25,6 +25,10 @@ export function reconcileGlobal(plan: ReconcilePlan, service: Service): TaskSlot
     tasksByNode.delete(node.id);
     const acceptsTasks = acceptsServiceTasks(node, service);
     if (acceptsTasks) updatableSlots.push(slot);
+    /**
+     * 'occupied': the slot has a task to look after. 'finished': it needs no further task. Otherwise it needs a new
+     * one.
+     */
     const state = getSlotState(slot.tasks, service, now);
     if (state === 'occupied') reconcileSlot(plan, service, slot, acceptsTasks);
     else if (state === 'finished') closeSlot(plan, slot);

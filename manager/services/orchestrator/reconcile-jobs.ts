@@ -1,8 +1,9 @@
 /**
- * Reconciles the slots of jobs. A replicated job has the slots 1 to `total_completions`, of which at most
- * `max_concurrent` are active. A global job has one slot for each eligible node. A slot is done when a task of the
- * current run has completed successfully in it, on any node and with any desired state. If its task has failed and may
- * not restart, the slot is given up, and the other slots continue.
+ * Reconciles the slots of jobs. A job can be executed several times, and each execution is a "run". A replicated job
+ * has the slots 1 to `total_completions`, of which at most `max_concurrent` are active. A global job has one slot for
+ * each eligible node. A slot is done when a task of the current run has completed successfully in it, on any node and
+ * with any desired state. If its task has failed and may not restart, the slot is given up, and the other slots
+ * continue.
  *
  * The desired state of a job's task is `ready` or `running`, as for any other task, and `complete` after it has
  * completed.
@@ -26,14 +27,20 @@ export function endEarlierRuns(plan: ReconcilePlan, job: Service): void {
     if (!plan.isFull && isDesiredToRun(task) && !isInCurrentRun(task, job)) stopTask(plan, task);
 }
 
-/** A run can end while one of its nodes is down. If that node is then removed, it never reports the end of its task. */
+/**
+ * Stops the job's tasks on removed nodes. A run can end while one of its nodes is down. If that node is then removed,
+ * it never reports the end of its task.
+ */
 export function endTasksOfRemovedNodes(plan: ReconcilePlan, job: Service): void {
   const { tasks, nodes } = plan.view;
   for (const task of tasks.byService(job.id))
     if (!plan.isFull && isDesiredToRun(task) && task.node_id !== '' && !nodes.get(task.node_id)) stopTask(plan, task);
 }
 
-/** The `true` lets `reconcileSlot` replace the tasks of the active slots. */
+/**
+ * Fills empty slots up to `max_concurrent`, and closes the finished and surplus ones. The argument `true` lets
+ * `reconcileSlot` replace the tasks of the active slots.
+ */
 export function reconcileReplicatedJob(plan: ReconcilePlan, job: Service): void {
   const { concurrent, completions } = getJobSize(job.spec);
   const active: NumberedSlot[] = [];

@@ -36,7 +36,10 @@ export interface NumberedSlot extends TaskSlot {
   place: { slot: number };
 }
 
-/** Returns the slots that have tasks, sorted by number. Canaries and tasks that are prepared ahead are omitted. */
+/**
+ * Returns the slots that have tasks, sorted by number. Two kinds of tasks are omitted: canaries (trial tasks of a new
+ * version), and tasks that an update has created before their slot's turn (`prepared_ahead`).
+ */
 export function listNumberedSlots({ view }: StoreMoment, service: Service): NumberedSlot[] {
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.canary && !task.prepared_ahead);
   const groups = groupBy(tasks, (task) => task.slot);
@@ -66,9 +69,9 @@ function scaleUp(
 }
 
 /**
- * Removes surplus slots, and returns the others. Prefers to keep slots with data, then running slots, then an even
- * spread over the nodes, then the lowest numbers: the first task of a stateful service is often its primary (as in
- * swarmkit).
+ * Removes surplus slots, and returns the others. Prefers to keep slots with data in local volumes, then running slots,
+ * then an even spread over the nodes, then the lowest numbers: the first task of a stateful service is often its
+ * primary (as in swarmkit).
  */
 function scaleDown(
   plan: ReconcilePlan,
@@ -108,10 +111,10 @@ function removeSlot(plan: ReconcilePlan, service: Service, { place, tasks }: Num
 }
 
 /**
- * Removes the tasks of a slot, except the task that shows where the slot's data is, since the service may be scaled up
- * again. Two kinds of task are never kept: one that exited on its own, which would mean that the slot has finished, and
- * one that was stopped to make room for its successor (`stopped_first`), which would mean that its successor is about
- * to start.
+ * Removes the tasks of a slot, but keeps the last one that had local data: it records the node with that data, in case
+ * the service is scaled up again. That task is not kept if it could be misread later. One that exited on its own would
+ * mean that the slot has finished. One that was stopped to make room for its successor (`stopped_first`) would mean
+ * that a successor is about to start.
  */
 export function clearSlot(plan: ReconcilePlan, service: Service, tasks: readonly Task[]): void {
   const last = findLastTaskWithData(tasks, service);

@@ -45,7 +45,7 @@ import { syncZoneWarning, type GetZoneWarning } from './time-zone-check.js';
 /**
  * Returns a plan with the next changes, which may be only a part. Call it again after each commit, until the plan is
  * empty. A plan holds the writes of one transaction. `plan.waits` is set while new tasks must wait for `depends_on`,
- * and changes of `plan.watchedServices` trigger another reconciliation.
+ * and a change of any service in `plan.watchedServices` triggers another reconciliation.
  */
 export function reconcileServiceById(
   context: ReconcileContext,
@@ -58,7 +58,7 @@ export function reconcileServiceById(
   endTasksOfLeftNodes(plan, view.tasks.byService(serviceId));
   if (plan.changes.length > 0) return plan;
   if (!service) {
-    if (!view.tasks.get(serviceId)?.run) markForRemoval(plan, view.tasks.byService(serviceId)); // not the task of a `swarm run`
+    if (!view.tasks.get(serviceId)?.run) markForRemoval(plan, view.tasks.byService(serviceId)); // a one-off task of `swarm run` has no service, and stays
     return plan;
   }
   if (syncZoneWarning(plan, service, getTimeZoneWarning) || dropPreparedTasks(plan, service)) return plan;
@@ -67,8 +67,8 @@ export function reconcileServiceById(
     return plan;
   }
   if (service.run_skipped && !isJobService(service)) {
-    // A rollback has restored this migration, and it must not run again. Its tasks are stopped but not removed, since
-    // their logs show why a deploy has failed.
+    // `run_skipped` marks a run-once service, such as a database migration, that a rollback has restored. It must not
+    // run again. Its tasks are stopped but not removed, since their logs show why a deploy has failed.
     for (const task of view.tasks.byService(serviceId)) if (isDesiredToRun(task) && !plan.isFull) stopTask(plan, task);
     return plan;
   }
@@ -78,8 +78,8 @@ export function reconcileServiceById(
     plan.watchedServices.push(
       ...new Set([...service.spec.depends_on.map((dependency) => dependency.service), ...plan.waits.services]),
     );
-  // If any member of its quorum group (a clustered store such as etcd) is waiting, this service may start before its
-  // dependencies: see `isDependencyDeadlock`.
+  // Also watch the members of the service's quorum group (a clustered database such as etcd). If one of them is
+  // waiting, this service may have to start before its dependencies: see `isDependencyDeadlock`.
   if (plan.waits) plan.watchedServices.push(...listGroupServices(view, service).map(({ spec }) => spec.name));
   plan.watchedServices.push(...listPodServiceNames(service, view));
   if (isJobService(service)) reconcileJob(plan, service);
@@ -124,8 +124,8 @@ function reconcileLongRunning(plan: ReconcilePlan, service: Service): void {
 
 /**
  * Keeps `route_ports` (the container ports to which the service's HTTP routes lead) of up-to-date tasks current, since
- * routes change without a restart. A task must know its last ports when a later version changes them. Returns whether
- * it changed any task.
+ * routes change without a restart. When a later version changes the ports, the old tasks must still know the ports that
+ * they served. Returns whether it changed any task.
  */
 function syncRoutePorts(plan: ReconcilePlan, service: Service): boolean {
   const ports = listRoutePorts(service.spec);

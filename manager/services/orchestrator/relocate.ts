@@ -1,14 +1,15 @@
 /**
  * Moves running tasks of replicated services to other nodes without losing requests: the tasks of a drained node, and
- * tasks with a request to move (`Task.relocation`, from manager/services/rebalance). Moves use the order and the
- * `parallelism` of the service's updates; each slot that is moving, starting or not ready takes one of these "turns". A
- * moving task gets a successor (`Task.replaces`) while it keeps running. With start-first, it stops when the successor
- * runs. With stop-first, it stops when the successor is placed and prepared, so that the gap is short.
+ * tasks with a request to move (`Task.relocation`, set by rebalancing). Moves use the order and the `parallelism` of
+ * the service's updates. So there are `parallelism` "turns", and each slot that is moving, starting or not ready takes
+ * one. A moving task gets a successor (`Task.replaces`) while it keeps running. With start-first, it stops when the
+ * successor runs. With stop-first, it stops when the successor is placed and prepared, so that the gap is short.
  *
  * If the successor does not fit or fails, the old task stays. A drain keeps trying, and stops the task only at the
- * node's `drain_deadline`. Any other move is cancelled. move-back.ts handles a failure after the old task has stopped.
- * All input is stored, so a new leader continues the moves. If a node becomes active again, it keeps the tasks that
- * have not moved yet. A drained task whose volume is being moved runs until that move stops it, or until the deadline.
+ * node's `drain_deadline`. Any other move is cancelled. A failure after the old task has stopped is not handled here.
+ * All input is in the cluster store, so a new leader continues the moves. If a node becomes active again, it keeps the
+ * tasks that have not moved yet. A drained task whose volume is being moved runs until that move stops it, or until the
+ * deadline.
  *
  * `plan` collects the writes of one transaction. `stopVoluntarily` stops a task unless its quorum group (a clustered
  * store such as etcd) cannot spare it. A task's port is overdue if the port for its HTTP routes has not opened in time.
@@ -207,7 +208,7 @@ type MoveCause =
   | { kind: 'asked'; to: string };
 
 function findMoveCause(task: Task, service: Service, view: StoreView): MoveCause | undefined {
-  if (!needsRollingMove(task, service) || task.owner_task) return undefined; // a pod's member moves with its owner
+  if (!needsRollingMove(task, service) || task.owner_task) return undefined; // it moves with the owner of its network namespace
   const node = view.nodes.get(task.node_id);
   if (node?.spec.availability === 'drain') return { kind: 'drained', deadline: getDrainDeadline(node) };
   return task.relocation ? { kind: 'asked', to: task.relocation.node_id } : undefined;
@@ -216,8 +217,8 @@ function findMoveCause(task: Task, service: Service, view: StoreView): MoveCause
 function startMove(plan: ReconcilePlan, service: Service, slot: TaskSlot, old: Task, cause: MoveCause): void {
   const failed = slot.tasks.findLast((task) => task.replaces === old.id && exitedOnItsOwn(task));
   if (failed && cause.kind === 'asked') return plan.cancelRelocation(old);
-  // Draining the node again clears `move_failure`. The old task is then newer than the failed one, so the move is
-  // retried.
+  // If the last successor has failed and may not be restarted, give up. Draining the node again clears `move_failure`,
+  // which updates the old task. Its version is then newer than the failed successor's, so the move is retried.
   if (failed && failed.version.index > old.version.index && !shouldRestart(failed, slot.tasks, plan.now))
     return plan.giveUpMove(old, describeTaskFailure(failed));
   const startAfter = failed && computeRestartTime(failed, service, plan.now);
@@ -228,8 +229,8 @@ function startMove(plan: ReconcilePlan, service: Service, slot: TaskSlot, old: T
     start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
     crashes: countConsecutiveCrashes(failed, service),
     extra_start_time: computeExtraStartTime(plan, slot.tasks, service),
-    // While the old task still serves, the successor can wait for the engine's own health check, and needs no earlier
-    // (quick) checks.
+    // Quick checks are health checks ahead of their interval, which shorten a gap in service. With start-first, the old
+    // task still serves, so there is no gap to shorten.
     quick_checks: startsFirst ? 'never' : chooseQuickChecks(plan, service, false),
     ran_well: true, // only a task that has run is moved
     data_node_id: cause.kind === 'drained' ? findSlotDataNode(slot.tasks, service, plan.view) : '',

@@ -81,8 +81,8 @@ export function getSlotState(
   // A rollback restarts every slot, even if its task of the earlier spec had finished (as in swarmkit).
   const isDoneInThisVersion = isFinished(newest) && newest.spec_version.index === service.spec_version.index;
   if (service.update_status?.state === 'rollback_started' && !isDoneInThisVersion) return 'empty';
-  // Use all tasks of the slot: if a job's task was carried over into this run, its earlier attempts are in the previous
-  // run.
+  // Use all tasks of the slot: if a job's task was carried over into the job's current run, its earlier attempts belong
+  // to the previous run.
   return shouldRestart(newest, slotTasks, now) ? 'empty' : 'finished';
 }
 
@@ -114,7 +114,10 @@ interface FillOptions {
   prepared?: Task | undefined;
 }
 
-/** `service` is in the version that the slot should run. */
+/**
+ * `service` is in the version that the slot should run. The new task is blocked while it must wait for `depends_on`, or
+ * if it is a restart and a dependency is down.
+ */
 function createSlotTask(
   plan: ReconcilePlan,
   service: Service,
@@ -308,7 +311,7 @@ function replaceStartFirst(plan: ReconcilePlan, service: Service, old: Task, suc
     stopVoluntarily(plan, old);
     return true;
   }
-  plan.watchesOwnTasks = true; // no update may be in progress, as after a change of ports
+  plan.watchesOwnTasks = true; // even without an update, as after a change of ports
   if (!isUnschedulable(successor)) return !isAtLeast(successor.status.state, 'assigned');
   fallBackToStopFirst(plan, service, old, successor);
   return true;
@@ -316,8 +319,8 @@ function replaceStartFirst(plan: ReconcilePlan, service: Service, old: Task, suc
 
 /**
  * Whether the task is running and ready, and its version has run long enough to show that it does not exit right after
- * its start. A `withdrawn` task is unhealthy, and the time before the engine's first successful health check (the head
- * start) adds to the wait. If only time is missing, schedules a reconciliation.
+ * its start. A `withdrawn` task is unhealthy. If an early check let the task serve before the engine's first successful
+ * health check (a "head start"), that time adds to the wait. If only time is missing, schedules a reconciliation.
  */
 function hasRunLongEnough(plan: ReconcilePlan, service: Service, task: Task): boolean {
   if (!isRunningAndReady(task) || task.status.withdrawn) return false;

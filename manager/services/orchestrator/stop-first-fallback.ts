@@ -1,7 +1,8 @@
 /**
  * Falls back to stop-first when a start-first update has no room for both the old task and its successor. Otherwise the
  * update would wait forever. `plan` collects the writes of one transaction. A successor in the state `new` has no
- * network addresses yet, and one that `follows` a task starts after that task has stopped.
+ * network addresses yet, and one that `follows` a task starts after that task has stopped. A task that is
+ * `prepared_ahead` was created before its slot's turn in the update.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { getTaskReason } from '../../../model/reasons.js';
@@ -16,9 +17,9 @@ import { stopVoluntarily } from './voluntary-stop.js';
 const RECHECK_MS: Millis = 10_000; // no event reports that other services have freed resources
 
 /**
- * If the successor fits in the old task's place, lets it take that place: it is prepared there, and then the old task
- * stops. This leaves a gap without a running task, so at most the update's `parallelism` slots do it at once. With
- * unlimited parallelism only one does, since a user who chooses start-first wants no interruption.
+ * If the successor fits in the old task's place, lets the successor take that place: the successor is prepared there,
+ * and then the old task stops. This leaves a gap without a running task, so at most the update's `parallelism` slots do
+ * it at once. With unlimited parallelism only one does, since a user who chooses start-first wants no interruption.
  */
 export function fallBackToStopFirst(plan: ReconcilePlan, service: Service, old: Task, successor: Task): void {
   const { view } = plan;

@@ -17,6 +17,7 @@ import { isUpdateUnfinished } from './update-evidence.js';
 import { findTasksToReap, toSlotKey, toSlotRef, type SlotRef } from './reap.js';
 
 const SLOTS_PER_BATCH = 200;
+/** The loop's work queue has only this one key. The slots to examine are collected in `#dirtySlots`. */
 const ONLY_KEY = 'dirty slots';
 
 export class TaskReaper extends KeyedLoop {

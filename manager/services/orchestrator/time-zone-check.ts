@@ -1,7 +1,7 @@
 /**
- * Schedules follow the time zone rules that are built into the leader's Node.js. Those are as old as that Node.js
- * release, whereas the host's tzdata gets updates. This file compares the two, so that users learn of a difference
- * before a job runs at the wrong hour.
+ * Cron schedules of services follow the time zone rules that are built into the leader's Node.js. Those are as old as
+ * that Node.js release, whereas the host's tzdata gets updates. This file compares the two, so that users learn of a
+ * difference before a job runs at the wrong hour.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,8 @@
 /**
  * Decides which tasks are rescheduled away from a node that cannot start containers. Such a node cannot cancel a start
- * either: when its runtime recovers, the container runs until the agent has stopped it. So only tasks that share no
- * data with a successor are rescheduled. They are stopped like the tasks of a node that is down, which uses no restart
- * attempt and fails no update.
+ * either: when its runtime recovers, the container runs until the agent has stopped it, possibly beside its
+ * replacement. So only tasks that share no data with their replacement are rescheduled. They are stopped like the tasks
+ * of a node that is down, which uses no restart attempt and fails no update.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
@@ -16,7 +16,10 @@ import { isInPod } from '../../rules/tasks/pods.js';
 import type { StoreView } from '../../store/types.js';
 
 export const NODE_UNHEALTHY: TaskError = { err: 'its node cannot start containers', reason_code: 'node_unhealthy' };
-/** No event tells the orchestrator that another node has free resources again. */
+/**
+ * How often to look again for a node with room. This is polled, because no event says that another node has free
+ * resources again.
+ */
 const RETRY_PERIOD: Millis = 10_000;
 
 /** Whether the task has not run yet, its node cannot start it, and a successor need not wait for it to terminate. */
@@ -44,5 +47,8 @@ function fitsElsewhere(task: Task, view: StoreView): boolean {
   return [...view.nodes.values()].some(({ id }) => volumePlacement.allows(id) && fitsOnNode(view, task, id));
 }
 
-/** A tmpfs and an anonymous volume have no source, and belong to one container. */
+/**
+ * Whether the mount is writable and other containers could use it too. A tmpfs and an anonymous volume have no source,
+ * and belong to one container.
+ */
 const writesSharedData = ({ source, read_only }: Mount): boolean => source !== '' && !read_only;

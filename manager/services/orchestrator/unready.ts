@@ -1,7 +1,7 @@
 /**
- * Handles tasks that were ready, but now fail their readiness check. Such a task counts against the parallelism of its
- * service's updates and moves, so that they do not take down another task as well. They wait for it only for the
- * check's start period: after that, an update counts the task as failed, and a drain continues.
+ * Handles tasks that were ready, but now fail their readiness check. A rolling update or a node drain counts such a
+ * task against its parallelism, so that it does not take down another task as well. It waits for the task only for the
+ * length of the check's start period. After that, an update counts the task as failed, and a drain continues.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { withReadyDefaults, READY_DEFAULTS } from '../../../model/service/ready-check.js';
@@ -40,8 +40,8 @@ function findUnreadyTask({ view }: StoreMoment, { tasks }: TaskSlot): Task | und
 }
 
 export function computeReadinessDeadline({ spec: { ready }, not_ready_since: since }: Task, now: Millis): Millis {
-  // A task without a readiness check is not ready only if it has failed a quick check (a health check ahead of its
-  // interval) on a node older than 0.17.0.
+  // A task without a readiness check gets the default start period. Such a task is reported as not ready only by a node
+  // older than 0.17.0, after a health check that the node ran early has failed.
   const { start_period } = ready ? withReadyDefaults(ready) : READY_DEFAULTS;
   return computeWaitEnd(parseTime(since), nanosToMillis(start_period), now);
 }

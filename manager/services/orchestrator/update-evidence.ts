@@ -1,6 +1,7 @@
 /**
- * Finds the tasks that an unfinished update needs in order to decide how it continues. The task reaper keeps them,
- * however small the history limit is, or the update would miss its failures. Pure.
+ * Finds the old tasks from which a rolling update judges whether the new version works. The task reaper, which deletes
+ * terminated tasks, keeps these however small the history limit is. Otherwise the update would not see its failures.
+ * Pure.
  */
 import { isJobService } from '../../../model/service/job-runs.js';
 import type { Service, Task } from '../../../proto/types.js';

@@ -1,6 +1,7 @@
 /**
- * Computes how far a rolling update has come in each slot (replica position), from the stored tasks. A slot that is
- * being updated holds one of the update's `parallelism` "turns". update.ts decides the next step from this progress.
+ * Computes how far a rolling update has come in each slot (replica position), from the stored tasks. At most
+ * `parallelism` slots are updated at once: each of them "takes a turn". A `StoreMoment` is a view of the cluster store
+ * together with the current time.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { isPortOverdue } from '../../../model/task/readiness.js';
@@ -125,8 +126,8 @@ function isFailing(moment: StoreMoment, { service, rules }: RollingUpdate, slot:
 }
 
 /**
- * Returns how many slots have a task that is starting or not ready. Slots that are moving, are new, or wait for
- * resources on a node do not count.
+ * Returns how many slots have a task that is starting or not ready. Slots whose task is moving to another node, and
+ * slots that are new or wait for resources on a node do not count.
  */
 export function countTurnsTaken(plan: ReconcilePlan, service: Service, slots: readonly TaskSlot[]): number {
   const update = toRollingUpdate(service, plan.now);

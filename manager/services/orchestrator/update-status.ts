@@ -1,4 +1,7 @@
-/** Writes a service's `update_status`, and pauses or rolls back an update that has failed. */
+/**
+ * Writes a service's `update_status`, and pauses or rolls back an update that has failed. The writes are added to
+ * `plan`, which collects the changes of one reconciliation of the service.
+ */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
 import type { UpdateMessage } from '../../../model/reasons.js';
@@ -12,7 +15,11 @@ import { buildStatusAfterFailedPull, buildStatusAfterRollback } from '../../rule
 import { isMigration } from '../../rules/tasks/slot-version.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 
-/** Why an update cannot continue. `because` completes a sentence that begins like "update paused". */
+/**
+ * Why an update cannot continue. `because` completes a sentence that begins like "update paused". `port_overdue` means
+ * that a task did not listen on its port in time, and `answered_worse` that the new version's HTTP responses were worse
+ * than the old one's.
+ */
 export interface UpdateFailure {
   /** The task that caused the failure. Undefined if no single task did. */
   culprit?: Task;
@@ -36,6 +43,7 @@ export function pauseOrRollBack(
   { culprit, because, reason_code }: UpdateFailure,
 ): void {
   const { previous_spec: previous } = service;
+  /** A database schema migration is never rolled back automatically, since the schema may already be newer. */
   const mayRollBack = getUpdateRules(service).failureAction === 'rollback' && !isMigration(service, plan.view);
   if (service.update_status?.state === 'rollback_started') {
     // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
@@ -49,7 +57,12 @@ export function pauseOrRollBack(
     const message = `update paused ${because}; the version before would get older data`;
     setUpdateStatus(plan, service, { state: 'paused', message, reason_code });
   } else if (mayRollBack && previous) {
+    /**
+     * The node rejected the task before the new version could run, as after a failed pull. A `final` rejection means
+     * that the version itself is invalid.
+     */
     const isUntried = culprit?.status.state === 'rejected' && !culprit.status.final;
+    /** Tells the periodic check for newer images whether to try this image again, or to skip it. */
     const auto_update_status = isUntried
       ? buildStatusAfterFailedPull(service, culprit.status.err, plan.now)
       : buildStatusAfterRollback(service, previous);
@@ -67,7 +80,8 @@ export function pauseOrRollBack(
       message: `update rolled back ${because}`,
       reason_code,
     });
-    // The rollback is attributed to the user of the failed update, so it has the same restrictions (confinement).
+    // If a user with a restricted role made the failed update, the rollback keeps that user's restrictions
+    // (`confinement`).
     const attribution = service.confinement && {
       confinement: allowAddedRoutes(service.confinement, service.spec, next.spec),
     };

@@ -57,9 +57,10 @@ const WATCHING: UpdateMessage = {
 };
 
 /**
- * Sets the start time of an update that a command has begun, or whose start time is in the future because the clock was
- * set back. This time determines which tasks belong to the update. The leader creates those tasks, so it must come from
- * the leader's clock, not from the manager that received the command. Returns whether it changed the service.
+ * Sets the start time of an update that has none yet (`undated`), or whose start time is in the future because the
+ * clock was set back. This time determines which tasks belong to the update. The leader creates those tasks, so the
+ * time must come from the leader's clock, not from the manager that received the command. Returns whether it changed
+ * the service.
  */
 export function setUpdateStartTime(plan: ReconcilePlan, service: Service): boolean {
   const status = service.update_status;
@@ -119,8 +120,8 @@ function beginMonitoring(plan: ReconcilePlan, service: Service, slots: readonly 
 /** Returns the task that failed last, if more tasks have failed than the update allows. */
 function findFailureCause({ rules }: RollingUpdate, slotProgress: readonly SlotUpdateProgress[]): Task | undefined {
   if (rules.failureAction === 'continue') return undefined;
-  // Each slot counts as at most one failure. If the ratio tolerates a failure, the restart policy handles the task's
-  // restarts.
+  // `touched` are the slots that the update has reached. Each counts as at most one failure. If the ratio tolerates a
+  // failure, the restart policy handles the task's restarts.
   const touched = slotProgress.filter((progress) => progress.touched);
   const failed = touched.flatMap((progress) => progress.failed ?? []);
   if (failed.length / touched.length <= rules.maxFailureRatio) return undefined;
@@ -133,6 +134,10 @@ function updateNextSlots(
   slotProgress: readonly SlotUpdateProgress[],
 ): void {
   const { view, now } = plan;
+  /**
+   * Whether the service's tasks are members of a clustered data store, such as etcd (a "quorum group"). They are
+   * updated one at a time.
+   */
   const isQuorumMember = findQuorumGroup(service.spec, view.cluster()) !== undefined;
   let freeTurns = isQuorumMember ? 1 : rules.parallelism;
   const preparedBatchDelay = getBatchMargin(service, view);
@@ -143,7 +148,8 @@ function updateNextSlots(
   let overlapLeft = limitsOverlap ? Math.max(rules.parallelism, Math.ceil(slotProgress.length / 2)) : Infinity;
   const isStopping = (task: Task): boolean =>
     !isDesiredToRun(task) && task.status.state === 'running' && !isOnLostNode(task, view);
-  // An update that ignores the quorum would otherwise wait for the turn of a member that cannot start.
+  // If the user lets the update ignore the quorum, a member that cannot start takes no turn. The update would otherwise
+  // wait for it forever.
   const isGivenUp = ({ tasks }: TaskSlot): boolean =>
     updateIgnoresQuorum(service) &&
     tasks.filter(isDesiredToRun).every((task) => isUnschedulable(task) || isOnLostNode(task, view));
@@ -151,8 +157,9 @@ function updateNextSlots(
   for (const { slot, pending: isPending, underWay, settledAt, first, isNew } of slotProgress) {
     const isUnready = !isPending && isAwaitingReadiness(plan, slot);
     if (isNew && !isUnready) continue;
-    // The slot may wait for the node with its data, since on another node its next task would find an empty volume.
-    // Meanwhile it has no running task, so it holds a turn, and no other slot loses its task too.
+    // A slot may be waiting for the node that has its data, since its next task would find an empty volume on another
+    // node. Such a slot has no running task. So it takes a turn, which keeps the update from stopping another slot's
+    // task too.
     const dataWaitEnd = computeDataWaitDeadline(slot.tasks, service, plan);
     const delay = first && hasFailedEarly(first, rules) ? rules.delay : Math.max(rules.delay, minRunTime);
     const until =
@@ -165,7 +172,8 @@ function updateNextSlots(
   let next: Task | undefined;
   for (const slot of pending.sort((a, b) => rankSlot(a, service, view) - rankSlot(b, service, view))) {
     const member = isQuorumMember ? slot.tasks.find((task) => servesAsMember(task, view)) : undefined;
-    // A broken member of a quorum group (such as etcd) needs no turn: it may need the others to be fixed too.
+    // A broken member of a quorum group is updated without waiting for a turn, since it may only recover once the other
+    // broken members are updated too.
     const hasTurn = (freeTurns-- > 0 && overlapLeft-- > 0) || (isQuorumMember && !member);
     if (plan.isFull) return;
     if (hasTurn) updateSlot(plan, service, slot);
@@ -178,7 +186,8 @@ function updateNextSlots(
 
 function updateSlot(plan: ReconcilePlan, service: Service, slot: TaskSlot): void {
   const { view } = plan;
-  // A task of the current spec does not keep running: it has failed, which is why the slot gets another one.
+  // Only an outdated task may keep running. If the slot has a task of the current spec, that task has failed, which is
+  // why the slot gets another one.
   const keepsRunning = (task: Task): boolean =>
     isTaskOutdated(task, service, view) && (isRunningAsDesired(task, view) || updatesStartFirst(task, service, view));
   const leaving = slot.tasks.filter((task) => isDesiredToRun(task) && !keepsRunning(task));
@@ -212,7 +221,8 @@ function completeAfterMonitoring(
   const failureNote = failed.length === 0 ? '' : `, but ${failed.length} of ${firstTasks.length} tasks failed`;
   const { update_status: status } = service;
   const isRollback = status?.state === 'rollback_started';
-  // If no task has failed, a waiting command has no other cause to show, so the message keeps it.
+  // If the update was rolled back for HTTP errors or a closed port, no task has failed. A waiting command would then
+  // have no cause to show, so the new message repeats the cause.
   const reason = getUpdateReason(status);
   const cause = status && (reason === 'answered_worse' || reason === 'port_overdue') ? `; ${status.message}` : '';
   setUpdateStatus(plan, service, {
@@ -233,10 +243,14 @@ function isMonitoringOver(
   if (firstTasks.some((task) => findSettleTime(task) === undefined)) return false;
   if (slotProgress.some(({ slot, first }) => first && isAwaitingReadiness(plan, slot))) return false;
   // An unhealthy (`withdrawn`) task counts as failed only when it has terminated, which may take its whole grace
-  // period.
+  // period. So wait for it.
   if (firstTasks.some((task) => (task.status.withdrawn || task.status.unconfirmed) && isRunningAsDesired(task, view)))
     return false;
   const times = [parseTime(since), ...slotProgress.flatMap((progress) => progress.settledAt ?? [])];
+  /**
+   * The tasks that counted as running before the engine's own health check had passed. They are monitored longer by
+   * that difference, their "head start".
+   */
   const startedBeforeHealthCheck = isRollingBack(service)
     ? []
     : firstTasks.filter((task) => task.running_since !== '' && getHeadStart(task) > 0);

@@ -1,7 +1,8 @@
 /**
  * Every update, rollback, drain and rebalance stops a serving task through this file, which acts like a disruption
- * budget. A member of a quorum group (a clustered store such as etcd) is not stopped while another member is
- * unavailable, and `Task.awaited_member` shows that wait to users. `plan` collects the writes of one transaction. Pure.
+ * budget. A quorum group is the tasks of a clustered data store, such as etcd. One of its members is not stopped while
+ * another member is unavailable, and `Task.awaited_member` shows that wait to users. `plan` collects the writes of one
+ * transaction. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import {
@@ -32,8 +33,8 @@ export function stopVoluntarily(plan: ReconcilePlan, task: Task, cause?: TaskErr
     recordWait(plan, task, awaited);
     return false;
   }
-  // A lock writes another task unchanged, so that the transaction fails if that task changes concurrently. Locks come
-  // first, since a transaction that is too long is truncated at its end.
+  // `locks` are the tasks on whose state the decision relies. Each is written unchanged, so that the transaction fails
+  // if it changes concurrently. These writes come first, since a transaction that is too long is truncated at its end.
   for (const lock of locks) if (lock.id !== task.id) plan.lockTask(lock);
   plan.setDesiredState(task, 'shutdown', cause);
   if (!task.owner_task) for (const { id } of listPodPeerTasks(task, plan.view)) plan.stoppingTaskIds.add(id);
@@ -73,13 +74,14 @@ export function clearEndedWaits(plan: ReconcilePlan, service: Service): void {
 }
 
 /**
- * Whether the update of a dependency waits for its quorum group, while the dependent itself is an unavailable member of
- * that group. They would wait for each other forever, so the dependent goes first.
+ * Detects a deadlock of two updates. `dependent` waits until `dependency` is updated. But the update of `dependency`
+ * waits for its quorum group, in which `dependent` is the unavailable member. In that case, `dependent` must be updated
+ * first.
  */
 export function isDependencyDeadlock({ view, now }: StoreMoment, dependency: Service, dependent: Service): boolean {
   if (!dependent.spec.quorum?.group) return false;
   const group = listGroupServices(view, dependent);
-  // The dependency may be waiting through a chain of other services.
+  // Check all other services of the group, since `dependency` may be waiting through a chain of them.
   const isWaiting = group.some(({ id }) => id !== dependent.id && findMemberWait(view.tasks.byService(id)));
   if (!isWaiting || !group.some(({ id }) => id === dependency.id)) return false;
   const needsNewVersion = ({ name, state, task }: QuorumMember): boolean =>

@@ -1,7 +1,8 @@
 /**
- * Finds images that were pulled from a registry in the nodes' engines, and copies them from node to node. A copied
- * image has a special local name, since a loaded image cannot keep its digest. A build is an image's variant for one
- * platform. Copies pass through this manager's layer store, to which `supply` gives access.
+ * Copies an image that one node has pulled from a registry to another node, and finds out which nodes have such an
+ * image. An image that is loaded into an engine cannot keep its registry digest, so a copy may get a special local
+ * name. A "build" is an image's variant for one platform. The layers pass through this manager's on-disk cache of
+ * layers, which `supply` reads from and sends to the nodes.
  */
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
@@ -63,14 +64,17 @@ export interface PullEngines {
 
 const sha256 = (config: string): string => `sha256:${createHash('sha256').update(config).digest('hex')}`;
 
-/** A loaded image cannot have a digest, but it can have a tag. */
+/**
+ * Returns the name under which a copy is loaded. A loaded image cannot have a digest in its name, so such a name is
+ * replaced by a tag.
+ */
 const chooseLoadedName = (image: string): string =>
   getImageDigest(image) === '' ? toFullImageName(image) : toImageCopyName(image);
 
 export function createPullEngines(supply: LayerSupply, onCopied: TaskContainerAccess['recordImageLoad']): PullEngines {
   /**
-   * The layer store keeps each layer under the digest of its content, so a verified configuration leads only to genuine
-   * layers.
+   * Reads the image from the source node into the cache, and verifies its configuration. That suffices, since the
+   * configuration lists the digests of the layers, and the cache keeps each layer under the digest of its content.
    */
   async function read(source: NodeImageClient, { image, from, build, accepted }: PullCopy): Promise<StoredImage> {
     const name = chooseLoadedName(image);

@@ -15,7 +15,7 @@ import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { Watches } from '../../store/watches.js';
 import type { ImageSources } from './sources.js';
 
-/** The node serves no sites meanwhile, so the backoff stays short. */
+/** The longest delay between attempts. It is short because the node serves no HTTP routes until it has the image. */
 const RETRY_MS_MAX = 300_000;
 
 export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSources }> {

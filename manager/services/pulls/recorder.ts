@@ -1,10 +1,11 @@
 /**
- * The leader's loop that creates pull records. A pull record proves that the registry has shown an image to a service's
- * credentials, so that the service's tasks may get the image from another node when a pull fails. The registry is asked
- * at once, since the credentials of a CI job expire with that job. The loop's keys are service ids.
+ * The leader's loop that creates pull records. When a node cannot pull an image, it may get the image from another
+ * node, but only if the service is entitled to it. A pull record is the proof: it says that the registry has accepted
+ * the service's credentials for this image. The leader asks the registry at once, since the credentials of a CI job
+ * expire with that job. The loop's keys are service ids.
  *
- * - Watches: services whose image has a digest, and the cluster's feature level, since older versions do not know these
- *   records.
+ * - Watches: services whose image has a digest, and the cluster's feature level (a version number), since older
+ *   managers do not know these records.
  * - Writes: `Service.pulled_images`.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';

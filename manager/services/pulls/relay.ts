@@ -1,8 +1,8 @@
 /**
- * The leader's loop that copies images from other nodes to the nodes whose pulls have failed. The loop's keys are node
- * ids.
+ * The leader's loop that copies an image from other nodes to a node whose pull from the registry has failed. A task
+ * with `expects_image` waits for such a copy instead of failing. The loop's keys are node ids.
  *
- * - Watches: tasks with the reason `awaits_image`.
+ * - Watches: tasks whose status has the reason `awaits_image`.
  * - Writes: clears `Task.expects_image` if no copy is possible, so that the node rejects the task.
  */
 import type { Millis } from '../../../lib/clock.js';
@@ -17,7 +17,7 @@ import type { StoreChange } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import type { ImageSources } from './sources.js';
 
-/** A prune may remove the copy before the task has a container. */
+/** After a copy, the node is checked again: an image prune may remove the copy before the task has a container. */
 const RECHECK_INTERVAL: Millis = 30_000;
 
 const isAwaitingImage = (task: Task | undefined): task is Task =>

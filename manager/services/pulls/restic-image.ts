@@ -1,6 +1,6 @@
 /**
- * Makes sure that a node has the image of restic (the backup tool) before each call that runs it. Doing so only after a
- * failure would not work, since a call with an upload cannot be repeated.
+ * Makes sure that a node has the image of restic (the backup tool) before each call from the manager that runs restic
+ * there. Supplying the image only after a failure would not work, since a call with an upload cannot be repeated.
  */
 import type { NodeCallName, NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
@@ -31,7 +31,10 @@ export function withResticImage(sources: ImageSources, callNode: CallNode): Call
   };
 }
 
-/** Returns the request's restic image: "" for the default, or undefined if the call does not run restic. */
+/**
+ * Returns the request's restic image, which is usually a setting of its backup `target`: "" for the default, or
+ * undefined if the call does not run restic.
+ */
 function readImage(request: AnyRequest): string | undefined {
   if ('repository' in request) return request.repository.target.image;
   if ('target' in request) return request.target.image;

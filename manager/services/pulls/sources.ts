@@ -1,7 +1,7 @@
 /**
  * Gets an image onto a node, from its registry or from another node. This covers the images of services that have a
- * pull record (the proof that the registry has shown the image to the service), and system images (the proxy and
- * restic), which the cluster pins to a digest.
+ * pull record (the proof that the registry has granted the service access to the image), and system images (the reverse
+ * proxy, and the backup tool restic), which the cluster pins to a digest.
  */
 import { choosePlatformImage, getHostPlatform } from '../../../engine/images/platforms.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -42,7 +42,8 @@ interface RequestedImage {
   image: string;
   login: string;
   /**
-   * The digests of the image's known configurations (`PulledImage.configs`). Without any, only managers are sources.
+   * The digests of the image's known configurations (`PulledImage.configs`). A copy from a worker must match one of
+   * them, so without any, only managers are sources.
    */
   configs: readonly string[];
   /** Undefined for a system image. */
@@ -166,13 +167,16 @@ export class ImageSources {
     const { store, engines } = this.#options;
     const { view } = store;
     const target = view.nodes.get(to);
-    // An older node would not look for the copy.
+    // A node of an older version (feature level) would not look for the copy.
     if (!target || getNodeLevel(target) < PULLS_LEVEL) return false;
     if (await this.find(to, image, signal)) return true;
     let failures = 0;
     for (const node of listLikelyHolders(view, service)) {
       if (node.id === to || (!isTrustedManager(node) && configs.length === 0)) continue;
       const from = await this.find(node.id, image, signal);
+      /**
+       * The platform variant of the image to copy. 'perhaps' means that it is not certain to run on the target node.
+       */
       const choice = from && choosePlatformImage(from.builds, getHostPlatform(target.description));
       if (!from || !choice || choice.runs === 'perhaps') continue;
       const accepted = isTrustedManager(node) ? 'any' : configs;

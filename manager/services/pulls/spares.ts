@@ -1,8 +1,10 @@
 /**
  * The leader's loop that keeps each private image on two nodes, so that tasks can start when the registry is down or
- * its credentials have expired. It also records the digests of each image's configurations from a manager that has the
- * image, so that copies from workers can be verified. The digests go into the service's pull record, which proves that
- * the registry has shown the image to the service's credentials. The loop's keys are service ids.
+ * its credentials have expired. The loop's queue keys are service ids.
+ *
+ * Nodes can copy images from each other, and a copy from a worker must be verified. So the loop also asks a manager
+ * that has the image for the digests of its configuration blobs. It stores them in the service's pull record: the
+ * stored proof that the service's credentials give access to the image.
  *
  * - Watches: the pull records (`pulled_images`) and credentials of services, their first containers, and nodes that
  *   come or go.
@@ -30,11 +32,11 @@ import { listLikelyHolders, type ImageSources } from './sources.js';
 const NODES_WITH_IMAGE_MIN = 2;
 /** Lets the tasks of a lost node be replaced first. */
 const NODE_CHANGE_DELAY: Millis = 10_000;
-/** Nodes are polled, since no event reports a prune. */
+/** Nodes are polled, since no event reports that a user has pruned an image. */
 const RECHECK_INTERVAL: Millis = 600_000;
 /**
- * The first retry comes while a CI job's credentials are still valid. Later retries are rare, since the credentials may
- * have expired.
+ * The first retry comes soon, while short-lived registry credentials, such as a CI job's, are still valid. Later
+ * retries are rare, since the credentials may have expired.
  */
 const computeRetryDelay = (failures: number): Millis =>
   computeBackoffDelay(failures, limits.image_retry_ms_first, limits.registry_pause_ms_max, 10);
@@ -56,7 +58,9 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
   protected override readonly concurrency = limits.image_copies_max;
   /** For each service, the number of consecutive failures since its image or credentials last changed. */
   readonly #failures = new Map<string, number>();
-  /** The services for which a new container need not trigger another run. */
+  /**
+   * The services whose image was found on a node. For these, a new container need not trigger another reconciliation.
+   */
   readonly #servicesWithFoundImage = new Set<string>();
   #cancelRecheckAll: Cancel | undefined;
 
@@ -125,7 +129,10 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
     if (isPrivate(service)) this.enqueueAfter(id, hasSucceeded ? RECHECK_INTERVAL : computeRetryDelay(failures));
   }
 
-  /** Queries only managers that have run the image, and only if there are workers whose copies need verification. */
+  /**
+   * Records the configuration digests of a public image. Queries only managers that have run the image, and only if
+   * there are workers whose copies need verification.
+   */
   async #recordPublicConfigs(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
     const { store, sources } = this.options;
     if (nodes.every(isTrustedManager)) return true;
@@ -139,7 +146,10 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
     return true;
   }
 
-  /** Returns false if a node has failed to get or to export the image. */
+  /**
+   * Has further nodes pull or copy a private image, until two have it. Returns false if a node has failed to get or to
+   * export the image.
+   */
   async #ensureSpares(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
     const { sources } = this.options;
     const spec = service.spec.task_template;
@@ -180,6 +190,7 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
     }
   }
 
+  /** Whether the digests for verifying a copy of the service's image are stored. */
   #isVerifiable({ id, spec }: Service): boolean {
     return Boolean(findPullRecord(this.options.store.view.services.get(id), spec.task_template)?.configs.length);
   }

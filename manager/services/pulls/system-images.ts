@@ -4,8 +4,8 @@
  * settings name them.
  *
  * - Watches: routes, backup targets, the cluster's settings, and which managers are ready.
- * - Writes: `Cluster.system_images`. `pin` is the image with its digest, and `configs` are the digests of its
- *   configurations, by which copies from workers are verified.
+ * - Writes: `Cluster.system_images`. `pin` is the image with its digest, and `configs` are the digests of its OCI image
+ *   configurations. These verify a copy of the image that comes from a worker.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -29,7 +29,7 @@ import type { PullEngines } from './engines.js';
 import { computeLookupBackoff } from './recorder.js';
 import type { ImageSources } from './sources.js';
 
-/** Managers are polled, since no event reports a prune. */
+/** How often to check that the managers still have an image. No event reports that somebody has pruned it. */
 const RECHECK_INTERVAL: Millis = 600_000;
 
 interface Options extends LoopOptions {
@@ -47,8 +47,8 @@ function listNeededImages(view: StoreView): string[] {
 }
 
 /**
- * Also drops the images that no setting names any more. An image that is merely unused is kept, since nodes have it
- * under its pinned digest.
+ * Returns the write that stores the image in the cluster object. It also drops the images that no setting names any
+ * more. An image that is merely unused is kept, since nodes have it under its pinned digest.
  */
 function storeImage(view: StoreView, stored: SystemImage): StoreChange[] {
   const cluster = view.cluster();
@@ -108,8 +108,8 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
   }
 
   /**
-   * Returns whether all ready managers have the image. Each gets it, since their platforms may differ, and the images
-   * are small.
+   * Gets the image onto all ready managers, and returns whether that has succeeded. Each manager needs it, since their
+   * platforms may differ, and the images are small.
    */
   async #keepOnManagers(pinned: SystemImage, signal: AbortSignal): Promise<boolean> {
     const { store, sources, engines, log } = this.options;

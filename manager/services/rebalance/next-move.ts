@@ -9,7 +9,7 @@ import type { LabelReader } from '../scheduler/spread.js';
 /** What the search for a better spread needs to know about a service. */
 export interface SpreadInput {
   readonly serviceId: string;
-  /** One label reader for each of the service's spread preferences, in order. */
+  /** For each of the service's spread preferences, in order: a function that returns a node's value of that label. */
   readonly readers: readonly LabelReader[];
   /** Whether the node has a task that may move away. */
   gives(node: NodeInfo): boolean;

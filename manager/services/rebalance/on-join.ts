@@ -22,6 +22,7 @@ import type { Watches } from '../../store/watches.js';
 import { planFirstServiceMoves } from './plan.js';
 import { requestTaskMoves, sortServicesByName, isReplicated } from './rebalance.js';
 
+/** The loop's work queue has only this key, since the loop handles one service at a time. */
 const ONLY_KEY = 'next service';
 
 export class RebalanceOnJoin extends KeyedLoop {
@@ -87,8 +88,8 @@ function isArrival(event: EventOf<'node'>): boolean {
 }
 
 /**
- * An image that is never pulled must first be copied to a new node. Only then can the node take tasks that use it. An
- * image's `obstacle` is "" once the node has it.
+ * Some images come from no registry, and must first be copied to a new node. Only then can the node take tasks that use
+ * it. An image's `obstacle` is "" once the node has it.
  */
 const hasGainedImage = (old: Node, { images }: Node): boolean =>
   old.images.some(

@@ -1,7 +1,8 @@
 /**
  * Decides which tasks of replicated services to move, so that each service is spread as the scheduler would place it
- * from scratch, with as few moves as possible. A task is only moved between nodes or label values that differ by two
- * tasks or more, so the result is stable. Tasks that are already moving count on their new node.
+ * from scratch, with as few moves as possible. A task is only moved between two nodes (or two values of a spread
+ * preference's label) whose task counts differ by two or more, so the result is stable. Tasks that are already moving
+ * count on their new node. The functions are generators, which yield so that the caller can let other work run.
  */
 import { assert } from '../../../lib/assert.js';
 import { type PausableWork } from '../../../lib/slices.js';
@@ -45,8 +46,8 @@ function* planServiceMoves(plannedPlacement: ProjectedPlacement, service: Servic
   const successorTask = { ...first, spec: service.spec.task_template };
   const requirements = TaskRequirements.forTask(successorTask, plannedPlacement.view);
   /**
-   * A node `gives` if it has a task to move away, and `takes` if it can run another one. A task with overlay addresses
-   * avoids a node that reaches no other node.
+   * A node `gives` if it has a task to move away, and `takes` if it can run another one. A task in an overlay network
+   * is not moved to a node whose network probes reach no other node (`reaches_nobody`).
    */
   const spread = {
     serviceId: service.id,

@@ -12,8 +12,8 @@ import type { StoreView } from '../../store/types.js';
 
 /**
  * The nodes and their reserved resources as they will be when all requested moves are complete, for planning a
- * rebalance. The resources that a task leaves still count as reserved, since its replacement may have to start before
- * the task stops.
+ * rebalance (moving tasks to even out the nodes' load). The resources of a moved task on its old node still count as
+ * reserved, since its replacement may have to start before the task stops.
  */
 export class ProjectedPlacement {
   readonly nodes = new Map<string, NodeInfo>();
@@ -44,7 +44,7 @@ export class ProjectedPlacement {
    * ready and active.
    */
   listMovableTasks(service: Service): Map<string, Task[]> {
-    if (isInPod(service, this.view)) return new Map(); // it shares a network namespace, so others would stop too
+    if (isInPod(service, this.view)) return new Map(); // tasks that share its network namespace would stop too
     const movable = (this.#placed.get(service.id) ?? []).filter((task) => {
       if (!isDesiredToRun(task) || !isRunningAndReady(task) || this.#leaving.has(task.id)) return false;
       if (!this.#isSchedulable(task.node_id) || isTaskOutdated(task, service, this.view)) return false;

@@ -20,8 +20,9 @@ interface Options {
 }
 
 /**
- * Serves Control.Rebalance: requests tasks to move (`Task.relocation`), or only returns the plan. The orchestrator
- * moves a few at a time, in each service's update order. A task that no longer fits its new node when its turn comes
+ * Serves the call that rebalances tasks across the nodes. It records a request to move (`Task.relocation`) in each
+ * chosen task, or with `plan_only` just returns the moves. The orchestrator then moves a few tasks at a time,
+ * start-first or stop-first as in the service's updates. A task that no longer fits its new node when its turn comes
  * stays where it is. Throws NOT_FOUND, AMBIGUOUS and NOT_REPLICATED for the references in `request.services`.
  */
 export async function rebalance(options: Options, request: RebalanceRequest): Promise<RebalanceResponse> {
@@ -31,6 +32,7 @@ export async function rebalance(options: Options, request: RebalanceRequest): Pr
   return { moves: request.plan_only ? moves : await requestTaskMoves(options, moves), downtimes };
 }
 
+/** Includes the services that share the network namespace of a moved task (its pod members). */
 function predictMoveDowntimes(view: StoreView, moves: readonly TaskMove[]): ServiceDowntime[] {
   const downtimes = [...groupBy(moves, ({ service_id }) => service_id)].flatMap(([id, serviceMoves]) => {
     const service = view.services.get(id);

@@ -1,8 +1,8 @@
 /**
  * Computes the state of a planned reboot (`swarm node reboot`), and what it waits for. The states are `preparing` (work
  * is moved off the node), `prepared` (the host may reboot) and `booted` (the node is back, and its services are
- * recovering). The stored reboot has the `boot_id` from before it, and the number of serving tasks that each service
- * had. Each blocker is a text for the user. Pure.
+ * recovering). The stored reboot records the host's `boot_id` before the reboot, and how many serving tasks each
+ * service had then. A "blocker" is a text that tells the user what the reboot waits for. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatCount } from '../../../lib/format.js';
@@ -104,7 +104,10 @@ function findDatabaseBlocker(volume: Volume, { id }: Node): string | undefined {
 }
 
 const NO_STANDBY_MESSAGE = 'has no standby in sync yet';
-/** If the standby has a problem (`trouble`), `waits_for` explains it. */
+/**
+ * Describes a database's condition for the user. If its standby has a problem (`trouble`), appends the explanation in
+ * `standby.waits_for`.
+ */
 const describeDatabase = ({ name, standby }: Volume, condition: string): string =>
   `the database in volume ${name} ${condition}${standby && standby.trouble !== 'none' ? `: ${standby.waits_for}` : ''}`;
 

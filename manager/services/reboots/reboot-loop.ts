@@ -23,7 +23,8 @@ import { canMoveElsewhere } from './services.js';
 
 const POLL_INTERVAL: Millis = 500;
 /**
- * The node must look recovered for this long, since right after a boot the tasks' statuses may still be from before it.
+ * The node must look recovered for this long, since right after a boot the tasks' statuses may still be from before the
+ * boot.
  */
 const STABILIZATION_TIME: Millis = 3_000;
 /** How long to wait after a failed move before the task is asked to move again. */
@@ -71,8 +72,9 @@ export class RebootLoop extends KeyedLoop {
     return store.update((view) => {
       if (view.nodes.get(node.id)?.version.index !== node.version.index) return [];
       if (reboot?.state !== 'prepared') return [writeNodeReboot(node, reboot)];
-      // Check again, since another loop may just have stopped a member of the same quorum group (such as etcd) on
-      // another node. The lock writes make the transaction fail if that happens concurrently.
+      // Check again, since another loop may just have stopped a member of a clustered data store (such as etcd) that
+      // also has a member on this node. The lock writes rewrite the objects that were checked, and so make the
+      // transaction fail if that happens concurrently.
       const decision = decideNodeStop(view, node, clock.now());
       return decision.awaited ? [] : [writeNodeReboot(node, reboot), ...buildLockWrites(decision)];
     });
@@ -85,7 +87,8 @@ export class RebootLoop extends KeyedLoop {
     const mayRequestMove = (id: string): boolean =>
       now - (this.#moveRequestedAt.get(id) ?? -Infinity) >= MOVE_RETRY_DELAY;
     const due = tasks.filter((task) => !task.relocation && mayRequestMove(task.id) && task.status.state === 'running');
-    // A task that has returned after crashing elsewhere stays. Each further attempt would interrupt its service again.
+    // After the first pass, a task that has come back after failing on another node is not moved again. Each further
+    // attempt would interrupt its service again.
     const isFirstPass = this.#moveRequestedAt.size === 0;
     const moves = due
       .filter(
@@ -97,6 +100,7 @@ export class RebootLoop extends KeyedLoop {
     for (const task of tasks) if (task.relocation || due.includes(task)) this.#moveRequestedAt.set(task.id, now);
   }
 
+  /** Reports a recovered node as still waiting, until it has looked recovered for STABILIZATION_TIME. */
   #stabilize(progress: RebootProgress): RebootProgress {
     const now = this.options.clock.monotonic();
     this.#recoveredSince =
@@ -106,8 +110,8 @@ export class RebootLoop extends KeyedLoop {
   }
 
   /**
-   * Without a rebalance, the last node in a round of reboots would stay empty. With two nodes, one would have all
-   * tasks.
+   * Spreads the services' tasks over the nodes again. Without that, the last node in a round of reboots would stay
+   * empty. With two nodes, one would have all tasks.
    */
   async #rebalanceServices(reboot: Reboot): Promise<void> {
     const { store, clock } = this.options;

@@ -57,9 +57,10 @@ export const writeNodeReboot = (node: Node, reboot: Reboot | null): StoreChange 
 });
 
 /**
- * Only one node reboots at a time. The record keeps what the leader compares with afterwards: the current boot id, each
- * service's number of serving tasks, and whether the proxy served. `force` stops members of clustered stores even while
- * others are unavailable.
+ * Returns the writes that begin a reboot, or that renew the deadline of this node's current one. Only one node reboots
+ * at a time. The record keeps the node's boot id, each service's number of serving tasks, and whether its reverse proxy
+ * served, so that the leader can tell later when the node is fully back. `force` lets the reboot stop a member of a
+ * clustered database such as etcd even while other members are unavailable.
  */
 function beginReboot(view: StoreView, node: Node, deadline: Millis, force: boolean): StoreChange[] {
   const until = formatRfc3339(deadline);

@@ -31,7 +31,10 @@ export function listServicesOnNode(view: StoreView, node: Node): Service[] {
   return sortServicesByName([...services].filter(({ spec }) => !isJob(spec)));
 }
 
-/** Whether the task is moved before a reboot, provided that another node can take it. */
+/**
+ * Whether the task is moved before a reboot, provided that another node can take it. One-off tasks from `swarm run`
+ * (`task.run`) and tasks with local volumes stay.
+ */
 function isMovable(view: StoreView, task: Task): boolean {
   const service = view.services.get(task.service_id);
   return (
@@ -57,6 +60,10 @@ export function canMoveElsewhere(view: StoreView, task: Task): boolean {
 const findVolumeWithStandby = (view: StoreView, task: Task): Volume | undefined =>
   listVolumesUsedByTask(task, view).find((volume) => isStandbyInSync(volume) || isAwaitingStandbySync(volume));
 
+/**
+ * Returns the services that the reboot would make unavailable, including those that share a network namespace (a pod)
+ * with them.
+ */
 export function predictRebootDowntimes(view: StoreView, node: Node, isForced: boolean): ServiceDowntime[] {
   const tasks = [...view.tasks.byNode(node.id)].filter(
     (task) => isServingClients(task, view) && !findVolumeWithStandby(view, task),

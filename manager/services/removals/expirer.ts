@@ -1,8 +1,7 @@
 /**
- * A removed stack's revisions and objects are kept for a while, so that a rollback can undo the removal. This loop
- * deletes them when that time has expired. Its keys are stack names. Revisions are the stack's history of deploys, and
- * the removal is one of them. Each removed service, network, secret or config is kept as a `RemovedObject` (a
- * tombstone).
+ * The leader's loop that finally deletes removed stacks. Its keys are stack names. A stack's revisions are its history
+ * of deploys, and its removal is recorded as one more revision. Each removed service, network, secret or config is kept
+ * as a `RemovedObject` (a tombstone). All this is kept for some hours, so that a rollback can undo the removal.
  *
  * - Owns: `hours_left` of removals.
  * - Watches: revisions of stacks, and removed objects.

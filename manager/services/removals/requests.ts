@@ -1,7 +1,8 @@
 /**
- * Serves the users' requests about removed stacks, whose revisions and objects are kept for a while: recovering their
- * objects for a rollback, and purging them. Revisions are the stack's history of deploys, and each removed object is
- * kept as a tombstone. A running backup or restore of the stack may block these requests, as it does a deploy.
+ * Serves the users' requests about removed stacks: recovering their objects for a rollback, and purging them. After a
+ * stack is removed, the cluster keeps its revisions (its history of deploys) for a while, and a tombstone for each of
+ * its networks, secrets and configs. A running backup or restore of the stack may block these requests, as it does a
+ * deploy.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -34,8 +35,8 @@ interface Options {
 
 /**
  * Recreates the removed networks, secrets and configs that a revision needs, and writes their new ids into the stack's
- * history. Never changes an object that has taken one of their names, and is idempotent. Throws NETWORK_GOING, and the
- * validation errors of the objects.
+ * history. Never changes an object that has taken one of their names, and is idempotent. Throws NETWORK_GOING (a
+ * network is still being deleted), and the validation errors of the objects.
  */
 export async function recoverObjects(
   { store, clock, random }: Options,
@@ -76,8 +77,8 @@ export async function recoverObjects(
 }
 
 /**
- * Returns `PurgeStackResponse.held_volumes`: the volumes that a rollback of another removed stack would need, each with
- * that stack's name.
+ * Returns the volumes that a purge must spare, because a rollback of another removed stack would need them. Maps each
+ * volume's name to that stack's name.
  */
 export function listHeldVolumes(view: StoreView, purgedStack: string): Record<string, string> {
   return Object.fromEntries(
@@ -87,7 +88,10 @@ export function listHeldVolumes(view: StoreView, purgedStack: string): Record<st
   );
 }
 
-/** Throws STACK_NOT_REMOVED. */
+/**
+ * Deletes a removed stack's tombstones and revisions, and with `with_variables` also the variables that the cluster
+ * stores for it. Throws STACK_NOT_REMOVED.
+ */
 export async function purgeStack(
   { store }: Options,
   { stack, dry_run, with_variables }: PurgeStackRequest,

@@ -1,3 +1,4 @@
+/** The managers' API for secrets and configs, which are together called "payloads". */
 import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { mapLazily } from '../../../lib/listing.js';
@@ -24,7 +25,7 @@ import { isPayloadListed, type PayloadObjectKind } from '../../store/references.
 import { fitTransaction } from '../../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 
-/** What differs between secrets and configs, the two kinds of payload. */
+/** What differs between secrets and configs. */
 interface PayloadType<T extends Secret | Config> {
   kind: PayloadObjectKind;
   make: (input: { id?: string; spec: T['spec'] | null }) => T;
@@ -107,8 +108,8 @@ class PayloadApi<T extends Secret | Config> {
   }
 
   /**
-   * Throws IN_USE. With `when_unused`, an object that only tasks or a possible rollback still need just loses its name,
-   * and PayloadRemover deletes it later.
+   * Throws IN_USE. With `when_unused`, there is an exception for an object that only old tasks or a possible rollback
+   * still need: it loses its name now, and PayloadRemover deletes it later.
    */
   async remove({ ref, when_unused }: RemoveSecretRequest): Promise<void> {
     const { kind } = this.#type;

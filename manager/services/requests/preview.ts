@@ -32,7 +32,8 @@ import { simulateChanges } from '../scheduler/preview.js';
 
 /**
  * Predicts the effect of service specifications, and rejects them if applying them would fail. However, secrets,
- * configs and networks may be missing, since they may be created together with the services.
+ * configs and networks may be missing, since they may be created together with the services. The functions are
+ * generators, which yield so that other work can run in between.
  */
 export function* previewServiceChanges(
   view: StoreView,

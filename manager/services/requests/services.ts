@@ -70,8 +70,9 @@ export class ServiceApi {
 
   /**
    * Replaces the whole specification, which must be based on `request.version`. If it equals the stored one, nothing
-   * changes, so that a stack file can be deployed repeatedly. But a paused update is resumed. With `accept_older_data`,
-   * the service may switch to a directory whose data is older than its current data.
+   * changes, so that a stack file can be deployed repeatedly. But a paused update is resumed. A request with `rollback`
+   * or `ignore_quorum` needs no specification. With `accept_older_data`, the service may switch to a directory whose
+   * data is older than its current data.
    */
   async update(request: UpdateServiceRequest, author = ''): Promise<Service> {
     const requested = request.rollback || request.ignore_quorum ? undefined : toValidatedSpec(request.spec);
@@ -95,6 +96,7 @@ export class ServiceApi {
     return this.get(id);
   }
 
+  /** Promotes the canary tasks of services, so that their updates continue. */
   async promote({ promotions }: PromoteRequest): Promise<void> {
     await this.#store.update((view) =>
       promotions.map((requested) => planPromotion({ view, now: this.#clock.now() }, requested)),
@@ -128,7 +130,7 @@ export class ServiceApi {
 }
 
 /**
- * Lets the update in progress stop members of a quorum group (a clustered store such as etcd) even while others are
+ * Lets the update in progress stop members of a quorum group (a clustered database such as etcd) even while others are
  * unavailable. This ends with that update, and does not apply to drains, reboots and restores.
  */
 function ignoreQuorum(stored: Service): StoreChange {
@@ -153,8 +155,9 @@ function withRoutesChecked({ view, now }: StoreMoment, changes: StoreChange[]): 
 }
 
 /**
- * Records that an update through the Docker API changed nothing. This is written only once, so that the same file can
- * be deployed repeatedly.
+ * Sets the service's `reapplied` flag after an update that changed nothing, if the request asks for that
+ * (`note_reapplied`): clients of the Docker API look for a sign of their update. The flag is written only once, so that
+ * the same file can be deployed repeatedly.
  */
 function markReapplied(stored: Service, { note_reapplied }: UpdateServiceRequest): StoreChange[] {
   if (!note_reapplied || stored.reapplied) return [];

@@ -1,4 +1,7 @@
-/** Stops services, and starts them again. The orchestrator does the rest (orchestrator/stopped.ts). */
+/**
+ * Handles the requests to stop services and to start them again, by setting their `stopped` flag. The orchestrator then
+ * stops or starts their tasks (orchestrator/stopped.ts).
+ */
 import type { Clock } from '../../../lib/clock.js';
 import type { SetStoppedRequest } from '../../../proto/gen/swarm/v1/SetStoppedRequest.js';
 import type { Service } from '../../../proto/types.js';
@@ -33,9 +36,9 @@ export async function setStopped(
 }
 
 /**
- * If a service with canaries was changed while it was stopped, its start begins a canary update. Other changed services
- * are only monitored (`needsFirstRunMonitoring`), without an update: a paused update would start the old version
- * unasked, perhaps on data that the new version has upgraded.
+ * Returns the service as started. If it uses canaries and was changed while it was stopped, its start begins a canary
+ * update. Any other changed service starts without an update, and is only monitored. An update could pause, and would
+ * then start the old version unasked, perhaps on data that the new version has already upgraded.
  */
 function toStarted(moment: StoreMoment, stored: Service): Service {
   const service = { ...stored, stopped: false };

@@ -51,8 +51,8 @@ export class TaskApi {
   }
 
   /**
-   * The filters `service` and `node` accept an id, a name or an id prefix. Throws if the object does not exist. Tasks
-   * of `swarm run` are left out.
+   * The filters `service` and `node` accept an id, a name or an id prefix. Throws if the object does not exist. The
+   * one-off tasks of `swarm run`, which have `task.run` set, are left out.
    */
   list(request: ListRequest): Iterable<Task> {
     const { view } = this.#store;
@@ -79,8 +79,8 @@ function explainMissingTasks({ spec, stopped, schedule_status: status }: Service
 }
 
 /**
- * Returns the newest task of each slot, or of each node for a global service. Skips tasks that an update has prepared
- * before reaching their slot.
+ * Returns the newest task of each slot, or of each node for a global service. Skips tasks that a rolling update has
+ * created ahead of their turn (`prepared_ahead`).
  */
 function listNewestTasks(tasks: Iterable<Task>): Iterable<Task> {
   const newest = new Map<string, Task>();
@@ -104,8 +104,9 @@ function rankUrgency(task: Task): number {
 }
 
 /**
- * Canaries, and tasks whose engine has not confirmed their health, do not count. Otherwise the docker command would
- * report success while old tasks still serve.
+ * Whether the task runs its service's current spec. Canaries, tasks created ahead of their turn, and tasks whose engine
+ * has not confirmed their health do not count. Otherwise the docker command would report success while old tasks still
+ * serve.
  */
 function isUpToDate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);

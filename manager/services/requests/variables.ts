@@ -29,8 +29,9 @@ export const listVariables = (view: StoreView, stack: string): VariableList =>
   describeVariables(readStackVariables(view, stack));
 
 /**
- * `shape` says whether a value is empty, one word or several. For values from an imported env file, `import_digest`
- * identifies the file's value once it was replaced, and `derived_from` names the variables that its line expanded.
+ * Describes a stack's variables for a response. `shape` says whether a value is empty, one word or several. Two fields
+ * concern values that were imported from an env file: `import_digest` identifies the imported value after a user has
+ * replaced it, and `derived_from` names the variables that the file's line referred to.
  */
 function describeVariables({ values, importedFiles, removedNames = [] }: StackVariables): VariableList {
   const variables = [...values.values()].map((secret) => {
@@ -55,7 +56,10 @@ function describeVariables({ values, importedFiles, removedNames = [] }: StackVa
   };
 }
 
-/** Throws INVALID_FIELD and LIMIT_REACHED before the first write. */
+/**
+ * Stores the variables in `set`, and removes those in `remove`. The whole request is tried first, so INVALID_FIELD and
+ * LIMIT_REACHED are thrown before the first write.
+ */
 export async function setVariables(
   { store, random }: Options,
   rawRequest: SetStackVariablesRequest,

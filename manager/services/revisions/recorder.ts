@@ -3,11 +3,10 @@
  * outcome says whether its version has run stably (`well`), has `failed`, or is `untried`.
  *
  * - Owns: the outcome and the registry login of a service's current revision; which revisions of services are kept.
- * - Watches: services, their revisions, the states of tasks whose version is not `well` yet, the cluster's feature
- *   level, which says whether all versions support revisions.
+ * - Watches: services, their revisions, the states of tasks whose version is not `well` yet, and the cluster's feature
+ *   level, which says whether all installed versions of swarm-ts support revisions.
  * - Writes: the first revision of a service that has none, outcomes, logins, removals.
- * - Never: changes a service, or creates the revision of a new version (the version's writer does, through
- *   `buildRevisionedWrites`).
+ * - Never: changes a service, or creates the revision of a new version (the code that changes the service does that).
  */
 import type { Millis } from '../../../lib/clock.js';
 import { withCurrentRegistryLogin } from '../../../model/revision/version.js';
@@ -60,6 +59,10 @@ export class RevisionRecorder extends KeyedLoop {
   };
 }
 
+/**
+ * Returns the changes to the service's revisions, and the time at which to decide `again`. `moment` is a view of the
+ * cluster store together with the current time.
+ */
 function decideHistoryChanges(
   moment: StoreMoment,
   serviceId: string,

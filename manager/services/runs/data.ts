@@ -1,8 +1,8 @@
 /**
- * For a one-off run (`swarm run`), finds the node with its service's data, and who else may write to that data. A local
- * volume may have copies on several nodes. Its record names the node with the authoritative one, and other copies may
- * be `stale`. A `hold` stops the volume's tasks for a move, backup or restore. A `mark` is a random id stored beside
- * the files, by which a node recognizes the right copy. Pure.
+ * For a "run", a one-off task that `swarm run` starts with a service's settings, finds the node with its service's
+ * data, and who else may write to that data. A local volume may have copies on several nodes. Its record names the node
+ * with the authoritative one, and other copies may be `stale`. A `hold` stops the volume's tasks for a move, backup or
+ * restore. A `mark` is a random id stored beside the files, by which a node recognizes the right copy. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { isJobService } from '../../../model/service/job-runs.js';
@@ -35,8 +35,8 @@ export const ANY_NODE: RunPlacement = { slot: 1, node_id: '', expected_volumes: 
 
 /**
  * Returns where a run finds the service's data: on the node with the authoritative copies of its volumes, or else where
- * one of its tasks has run. Throws RUN_WITHOUT_DATA if the run would get an empty volume, or one whose state is
- * uncertain.
+ * one of its tasks has run. `task` is the task whose data the user wants to work on, if the user has named one. Throws
+ * RUN_WITHOUT_DATA if the run would get an empty volume, or one whose state is uncertain.
  */
 export function findRunPlacement({ service, task }: RunOrigin, view: StoreView): RunPlacement {
   const { name, task_template: template } = service.spec;
@@ -83,7 +83,8 @@ function isSchedulable(nodeId: string, view: StoreView): boolean {
 
 /**
  * Of each slot's last task with a container, returns the one in the lowest slot, preferring nodes that are ready and
- * active. `tasks` must be sorted oldest first.
+ * active. Skips tasks that an update has created before their turn (`prepared_ahead`). `tasks` must be sorted oldest
+ * first.
  */
 function findReferenceTask(tasks: readonly Task[], view: StoreView): Task | undefined {
   const placed = tasks.filter(({ status, prepared_ahead }) => status.container_status?.container_id && !prepared_ahead);

@@ -11,8 +11,8 @@ import { createReplacedCopyError, createHoldStopError } from '../../rules/volume
 import type { StoreView } from '../../store/types.js';
 
 /**
- * Returns the changed task, or undefined if nothing changes. `isAbandoned` means that the user's command has not
- * renewed the run's lease in time.
+ * Returns the changed task, or undefined if nothing changes. The user's `swarm run` command keeps renewing a lease on
+ * the task, and `isAbandoned` means that this lease has expired.
  */
 export function advanceRun(task: Task, view: StoreView, isAbandoned: boolean): Task | undefined {
   if (task.desired_state === 'remove') return undefined;
@@ -32,8 +32,9 @@ export function toEndedRun(task: Task, desired_state: 'shutdown' | 'remove', rea
 }
 
 /**
- * Returns why the run cannot continue, if so. `expected_volumes` have data on its node. One that is listed in
- * `volume_marks` had a record for that node, so if the record is gone, another copy has replaced that data.
+ * Returns why the run cannot continue, or undefined if it can. `task.expected_volumes` are the volumes that must have
+ * their data on the task's node. Those that are also in `task.volume_marks` had a volume record for that node. If such
+ * a record is gone, another copy of the volume has replaced the data on this node.
  */
 function findEndReason(task: Task, view: StoreView): string | undefined {
   if (!view.services.get(getSourceServiceId(task))) return 'its service was removed';

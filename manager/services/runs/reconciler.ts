@@ -1,6 +1,7 @@
 /**
- * The leader's loop that passes the task of a one-off run (`swarm run`) to the scheduler, and ends it when it cannot
- * continue. The user's command holds a lease on the run, which it renews while it is connected.
+ * The leader's loop that passes one-off tasks to the scheduler, and ends them when they cannot continue. A user starts
+ * such a task (a "run") with `swarm run`, and only such a task has the field `run`. The user's command holds a lease on
+ * the task, which it renews while it is connected.
  *
  * - Owns: the expiry of each run's lease.
  * - Watches: the tasks of runs; services, nodes and volumes while there are runs.

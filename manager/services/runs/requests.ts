@@ -1,5 +1,6 @@
 /**
- * Serves `swarm run`, which runs a one-off task with the settings of a service. The leader's part is in reconciler.ts.
+ * Serves `swarm run`, which runs a one-off task with the settings of a service. A "run" is such a task, which has the
+ * field `run`. The client must keep renewing a lease on it. The leader's part is in reconciler.ts.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, type Clock } from '../../../lib/clock.js';

@@ -1,6 +1,8 @@
 /**
- * Creates the task of a one-off run (`swarm run`) from its service. By default, a mount to which other tasks may write
- * becomes read-only. Pure.
+ * Creates the task for `swarm run`, which runs a one-off command (a run) with the settings of a service. Pure.
+ *
+ * `request.volumes` decides about the service's persistent mounts. With 'volumes_auto', the default, a mount to which
+ * other tasks may write becomes read-only. With 'volumes_none', the task gets no such mounts.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -69,7 +71,7 @@ export function createRun(context: ReconcileContext, origin: RunOrigin, request:
 
 /**
  * If the service shares the network namespace of another service, its run does too, so that its traffic takes the same
- * path.
+ * network route.
  */
 function joinPod(task: Task, spec: ServiceSpec, view: StoreView): Task {
   if (task.spec.network_owner === '') return task;

@@ -23,10 +23,10 @@ function isPlaceable(task: Task): boolean {
 }
 
 /**
- * Returns a key that is equal for tasks that are placed alike: they have the same service and version, the same
- * volumes, paths and networks, and the same node if they have one. Without a version, the key contains their placement
- * requirements. The tasks of a pod (services that share a network namespace) differ by slot, and so do database
- * servers.
+ * Returns a key that is equal for tasks that are placed alike: they have the same service and spec version, the same
+ * volumes, host paths and networks, and the same node if they have one. For a task without a spec version (index 0),
+ * the key contains its placement requirements instead. Database servers and the tasks of a pod (services that share a
+ * network namespace) get a group for each slot.
  */
 function computeGroupKey(task: Task, view: StoreView): string {
   const { networks } = view;
@@ -153,11 +153,14 @@ export class ClusterState {
    * decide where they fit.
    */
   readonly podOwnerGroups = new Set<PendingTaskGroup>();
-  /** Groups with bind mounts. The services and tasks that share their paths decide where they fit. */
+  /** Groups with bind mounts. The services and tasks that share their host paths decide where they fit. */
   readonly groupsWithBinds = new Set<PendingTaskGroup>();
   /** Groups with mounts. A change of any service or task that shares a directory with them may end their wait. */
   readonly groupsWithMounts = new Set<PendingTaskGroup>();
-  /** Whether tasks wait while their host paths are being checked on the nodes. A preview uses what is already known. */
+  /**
+   * Whether tasks wait while their host paths are being checked on the nodes. False in the dry run of a deploy, which
+   * uses what is already known.
+   */
   waitsForPathChecks = true;
   /** Whether a node was added, removed or changed. Pending tasks may fit now, or wait for another reason. */
   nodesChanged = false;
@@ -216,8 +219,9 @@ export class ClusterState {
     }
   }
   /**
-   * Yields the tasks that are desired to run, but whose successor already has a node, in services that have an
-   * unscheduled task that is prepared ahead. The yielded tasks stop before that prepared task starts.
+   * An update may create the tasks of its next batch early (`prepared_ahead`). In services where such a task is still
+   * pending, this yields the tasks that are desired to run, but whose successor already has a node. They will stop
+   * before the early task starts.
    */
   *superseded(): Generator<{ task: Task; node: NodeInfo }, void> {
     const waiting = [...this.#successors, ...this.#overlapping].filter(({ task }) => task.prepared_ahead);
@@ -283,7 +287,10 @@ export class ClusterState {
   #markVolumeGroupsDue(names: Iterable<string>): void {
     for (const name of names) for (const group of this.#byVolume.get(name) ?? []) this.setDue(group);
   }
-  /** The next pass reserves the room that is still needed again. */
+  /**
+   * Frees the resources that were reserved for tasks whose volume is paused. The next pass reserves again what is still
+   * needed.
+   */
   #releaseHeldRoom(): void {
     for (const id of this.nodesWithHeldRoom) this.freedNodes.add(id);
     this.nodesWithHeldRoom.clear();

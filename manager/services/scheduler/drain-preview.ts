@@ -24,8 +24,9 @@ import type { SchedulingDecision } from './schedule.js';
 import { createPreviewTask, isLive } from './task-changes.js';
 
 /**
- * Places all successors at once. A real drain moves them a few at a time, so among equally good nodes the result may
- * differ. `drainTime` is the time until the drain's deadline.
+ * Runs the scheduler on an in-memory draft of the cluster store, in which the node is drained. All successor tasks are
+ * placed at once. A real drain moves them a few at a time, so among equally good nodes the result may differ.
+ * `timeToDeadline` is the time until the drain's deadline. This is a generator so that the caller can pause the work.
  */
 export function* previewDrain(
   view: StoreView,
@@ -42,6 +43,10 @@ export function* previewDrain(
   const changes = [...groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {
     const service = view.services.get(id);
     if (!service || isGlobal(service)) return [];
+    /**
+     * The tasks that need a successor of their own. A task in another task's network namespace moves with that
+     * `owner_task`, and some tasks move with their volume.
+     */
     const leaving = tasks.filter((task) => !task.owner_task && !movesWithVolume(task, view));
     for (const [index, task] of leaving.entries())
       successors.set(task, createSuccessor(task, service, view, now, index));
@@ -54,6 +59,7 @@ export function* previewDrain(
   for (const task of successors.values()) state.resetTask(task.id, task);
   yield* addDraftVolumes(draft, changes);
   const decisions = yield* scheduleForPreview(state, now);
+  /** Slot 0 is that of a global service's tasks, which simply stop. */
   const predictFate = (task: Task): Partial<DrainedTask> => {
     const owner = view.tasks.get(task.owner_task?.id ?? '');
     if (owner && task.slot > 0) return predictFate(owner);
@@ -94,8 +100,8 @@ function describePlacement(decision: SchedulingDecision | undefined): Partial<Dr
 type TasksByFate = ReadonlyMap<DrainedTask['fate'], readonly Task[]>;
 
 /**
- * Predicts which services are unavailable for some time. `drainTime` is the time until the drain's deadline. With
- * Infinity, tasks that cannot move keep running.
+ * Predicts which services are unavailable for some time. If `timeToDeadline` is Infinity, tasks that cannot move keep
+ * running.
  */
 function predictDrainDowntimes(view: StoreView, node: Node, drainTime: Millis, tasks: TasksByFate): ServiceDowntime[] {
   const ids = new Set([...tasks.values()].flat().map(({ service_id }) => service_id));

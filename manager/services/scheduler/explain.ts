@@ -36,7 +36,10 @@ export function* explainTask(view: StoreView, task: Task, now: Millis): Pausable
     ...verdict,
     refusals: [...verdict.refusals, ...explainNodeHistory(view, task, verdict.node_id)],
   }));
-  /** Warns about `split` copies: other copies of the task's volumes that may have data which the copy in use lacks. */
+  /**
+   * Warnings about `split` copies: other copies of the task's volumes that may have data which the copy in use lacks. A
+   * "doubt" is any uncertainty about a volume's data.
+   */
   const notes = volumePlacement.volumes
     .flatMap((volume) => listVolumeDoubts(volume, view))
     .flatMap((volumeProblem) => (volumeProblem.kind === 'split' ? formatDoubt(volumeProblem) : []));
@@ -65,7 +68,10 @@ function explainNodeHistory(view: StoreView, task: Task, nodeId: string): string
   ];
 }
 
-/** Ignores the resources of the task itself, and of the task that must stop before it starts (`follows`). */
+/**
+ * Returns why the node would reject the task. Ignores the resources of the task itself, and of the task that must stop
+ * before it starts (`follows`).
+ */
 function evaluateNode(
   node: Node,
   task: Task,
@@ -205,8 +211,8 @@ function formatOutcome({ status }: Task): string {
 const NODE_IDENTITY_KEYS = new Set(['node.id', 'node.hostname', 'node.ip']);
 
 /**
- * For a task whose volume has no record, explains where the data is if the task had to leave that node. Its current
- * volume is empty, or has older data.
+ * Explains where the slot's data is, if the task had to leave the node that has it. The task's current volume is then
+ * empty, or has older data. Used only for volumes of which the managers have no record.
  */
 function describeLeftData(view: StoreView, task: Task): string {
   const service = view.services.get(task.service_id);

@@ -4,9 +4,11 @@ import { VolumePlacement } from '../../rules/placement/volume-placement.js';
 import type { ClusterState } from './cluster-state.js';
 
 /**
- * Reserves resources for pending tasks that wait for the end of a hold (a time-limited stop of a volume's tasks, for a
- * move, backup or restore). Until `release`, each such task counts on the node with its volume. Otherwise another
- * pending task could take those resources, and a short stop would never end.
+ * Keeps room on a node for tasks that are stopped during a move, backup or restore of their volume. Such a time-limited
+ * stop is called a hold. The tasks are pending meanwhile, and must start again on the node that has the volume. So
+ * until `release` is called, the scheduler counts their resources as used on that node. Otherwise another pending task
+ * could take the room, and the stopped tasks would stay down after the hold. A scheduler "group" is a set of pending
+ * tasks that are placed together.
  */
 export class HoldReservations {
   readonly #reservations: { node: NodeInfo; standIn: Task }[] = [];
@@ -16,6 +18,10 @@ export class HoldReservations {
       for (const task of group.listTasks()) {
         const node = state.nodes.get(new VolumePlacement(state.view, task).heldVolume?.node_id ?? '');
         if (!node) continue;
+        /**
+         * A copy of the task, which only takes up the resources. Its desired state is `shutdown`, so that it does not
+         * count as an active replica on the node.
+         */
         const standIn: Task = {
           ...task,
           desired_state: 'shutdown',

@@ -5,19 +5,23 @@ import type { ClusterState } from './cluster-state.js';
 
 interface Predecessor {
   node: NodeInfo;
-  /** `task` is the stored task. `leaving` is the copy that is counted on the node until `restore`. */
+  /**
+   * `task` is the stored task. `leaving` is a copy with the desired state `shutdown`, which replaces it in the node's
+   * counts until `restore` is called.
+   */
   task: Task;
   leaving: Task;
 }
 
 /**
- * Adjusts the node counts for one scheduling pass, to account for predecessors: tasks that stop when their pending
- * successors are prepared (`Task.follows`). Until `restore`, they count as stopping tasks: spreading ignores them, but
- * they still occupy resources, which are free only for their successors.
+ * Adjusts the scheduler's per-node task counts for one scheduling pass, so that new tasks are spread as if the old
+ * tasks that they replace were gone. There are two kinds of old tasks:
  *
- * Spreading also ignores outgoing tasks, whose successors start beside them. For everything else these count normally,
- * since both tasks run for a while. The same goes for old tasks that stop before a pending task of a later batch starts
- * (`superseded`).
+ * - A "predecessor" stops before its pending successor starts. The successor names it in `Task.follows`. Until
+ *   `restore`, it counts as stopping: spreading ignores it, and its resources are free only for its successor.
+ * - An "outgoing" task keeps running while its successor starts. Spreading ignores it too, but otherwise it counts
+ *   normally. Old tasks that stop before a pending task of a later update batch starts (`superseded`) are treated in
+ *   the same way.
  */
 export class PredecessorTracker {
   readonly #byId = new Map<string, Predecessor>();
@@ -63,6 +67,7 @@ export class PredecessorTracker {
     node.add(old.leaving);
     return result;
   }
+  /** Undoes the adjustments, at the end of the scheduling pass. */
   restore(): void {
     for (const { node, task, leaving } of this.#byId.values()) node.replace(leaving, task);
     this.#byId.clear();

@@ -128,14 +128,18 @@ export function* simulateChanges(
 
 /**
  * If the task joins the network namespace of another service (the owner of its pod), ties it to an owner task that
- * stays. An owner that is placed again looks for a node that suits all members of the pod.
+ * stays. The task is left untied if the owner is placed again too, since the owner then looks for a node that suits all
+ * members of the pod.
  */
 function attachToOwner(task: Task, { spec }: Service, view: StoreView, leaving: ReadonlySet<string>): Task {
   const owner = findOwnerTask(task, spec, view);
   return owner && !leaving.has(owner.id) && !mustFollowMembers(owner, view) ? withOwnerTask(task, owner) : task;
 }
 
-/** Places all pending tasks. Returns the decisions by task id. */
+/**
+ * Places all pending tasks. Returns the decisions by task id. Unlike the real scheduler, it does not wait for nodes to
+ * check host paths.
+ */
 export function* scheduleForPreview(state: ClusterState, now: Millis): PausableWork<Map<string, SchedulingDecision>> {
   state.waitsForPathChecks = false;
   const byTask = new Map<string, SchedulingDecision>();

@@ -430,7 +430,8 @@ class SchedulingPass {
 
   #claimVolumes(writes: readonly VolumeWrite[]): VolumeWrite[] {
     for (const { to } of writes) this.#draft.volumes.put(to);
-    // Actual changes come first. If one transaction cannot hold all writes, the task's successor claims the rest.
+    // Writes that change a record come before those that only lock it (`from === to`). If one transaction cannot hold
+    // all writes, the task's successor claims the rest.
     const claimsFirst = writes.toSorted((a, b) => Number(a.from === a.to) - Number(b.from === b.to));
     return claimsFirst.slice(0, limits.transaction_changes_max - 1);
   }

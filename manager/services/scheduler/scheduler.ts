@@ -1,5 +1,5 @@
 /**
- * The scheduler's loop.
+ * The scheduler's loop, which runs on the leader and assigns pending tasks to nodes.
  *
  * - Owns: a task's transition from `pending` to `assigned`, and its `node_id` if it has none yet.
  * - Watches: tasks, nodes and volumes, through every commit. It lists them all only when it starts.
@@ -147,8 +147,9 @@ export class Scheduler implements LeaderLoop {
 }
 
 /**
- * Whether the input of a decision is unchanged. `written` has the volume records as the transaction's earlier decisions
- * leave them.
+ * Whether the input of a decision is unchanged. A decision changes a task, and each of its volumes, `from` one stored
+ * object `to` another. Stored objects are immutable, so comparing identity is enough. `written` has the volume records
+ * as the transaction's earlier decisions leave them.
  */
 function isCurrent(
   { from, node, volumes = [] }: SchedulingDecision,

@@ -1,6 +1,6 @@
 /**
- * Predicts which tasks of a service are stopped and created after a change, by the orchestrator's rules. Used for
- * previews.
+ * Predicts which tasks of a service are stopped and created after a change of its specification, by the orchestrator's
+ * rules. Used to preview a deploy or an update. The generators yield so that the caller can pause them.
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -104,7 +104,7 @@ function* predictForReplicas(
 
 /**
  * Predicts one task for each eligible node. `isOld` tells whether a task has another specification, or belongs to
- * another run of the job.
+ * another execution of the job.
  */
 function* predictForNodes(
   service: Service,
@@ -144,7 +144,7 @@ function* predictForReplicatedJob(
 ): PausableWork<PredictedTaskChanges> {
   const { concurrent, completions: total } = getJobSize(service.spec);
   const tasks = [...view.tasks.byService(service.id)];
-  // A run that is in progress continues unchanged.
+  // An execution of the job that is in progress continues unchanged.
   if (tasks.some((task) => task.job_iteration?.index === getJobIteration(service))) {
     return { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
   }

@@ -1,4 +1,7 @@
-/** Predicts the downtime of a service during an update, while its old tasks still occupy their resources. */
+/**
+ * Predicts the downtime of a service during an update, while its old tasks still occupy their resources. "Room" means
+ * free resources on a node, and a "successor" is the new task that replaces an old one.
+ */
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { predictDowntime, listServingTasks } from '../../rules/disruption/downtime.js';
@@ -22,8 +25,8 @@ export interface PredictedServiceUpdate {
 type UpdateAction = 'update' | 'rollback';
 
 /**
- * Returns how many old tasks must stop first although the order is start-first, because their successors do not fit
- * beside them, or write to the same volume.
+ * Returns how many old tasks must stop first although the update order is start-first, because their successors do not
+ * fit beside them, or write to the same volume.
  */
 export function countStopFirstTasks(
   state: ClusterState,
@@ -42,12 +45,13 @@ export function predictUpdateDowntime(
   action: UpdateAction,
 ): ServiceDowntime[] {
   const { restarted, stopped, leaving, coming } = succession;
-  // Canaries start beside the old tasks, and serve while the others are replaced.
+  // Canaries (trial tasks of the new version) start beside the old tasks, and serve while the others are replaced.
   if (coming.length === 0 || (action === 'update' && service.spec.canary)) return [];
   const stopping = new Set(stopped);
   const serving = listServingTasks(state.view, service).filter((task) => !stopping.has(task));
   if (serving.length === 0) {
-    // No serving task gets a successor, as when a global service moves to other nodes.
+    // No serving task gets a successor, as when a global service moves to other nodes. The counts "1 of 1" stand for
+    // all tasks.
     const overrides = { exclusion: { code: 'no_successor' }, servingTasks: 1, affectedTasks: 1 } as const;
     return predictDowntime(state.view, service, action, stopped, overrides);
   }

@@ -1,10 +1,11 @@
 /**
- * Calls from a manager to a node that run restic. Each has a JSON request and result, and may stream bytes to the node
- * (its upload) or back (its download). Each call returns or throws within its timeout.
+ * The types of the calls by which a manager has a node run restic, the backup program. Each call has a JSON request and
+ * result, and may stream bytes to the node (its upload) or back (its download). Each call returns or throws within its
+ * timeout.
  *
- * A target is a place for backups (S3, SFTP or a folder), with one restic repository for each volume. A snapshot counts
- * as a backup only after the leader has confirmed it. A backup set is the backup of a whole stack. A restore first
- * fills a staging volume, which no task sees.
+ * Backups are stored at a target (S3, SFTP or a folder), with one restic repository for each volume. A snapshot counts
+ * as a backup only after the leader has confirmed it. "Set" always means a backup set: the backup of a whole stack. A
+ * restore first fills a staging volume, which no task sees.
  */
 import type { BackupRetention, BackupTargetSpec, Config, Secret, Task } from '../../../proto/types.js';
 
@@ -32,8 +33,8 @@ export interface ContainerExecRequest {
 }
 
 /**
- * A base backup of a database, onto which its WAL can be replayed. Each field except `ended` is stored as a snapshot
- * tag.
+ * A base backup of a PostgreSQL database, onto which its WAL can be replayed. Each field except `ended` is stored as a
+ * snapshot tag.
  */
 export interface BaseBackup {
   /** The id of the unbroken WAL history that the backup belongs to. */
@@ -46,7 +47,7 @@ export interface BaseBackup {
   system: string;
   /** The data directory in the container. */
   folder: string;
-  /** The C library of the image , which affects how text is sorted. Older backups do not have it. */
+  /** The C library of the image, which affects how text is sorted. Older backups do not have it. */
   libc?: string;
   /** When the backup finished (RFC 3339). That is the earliest moment that it can restore. */
   ended: string;
@@ -176,13 +177,17 @@ export interface BackupCalls {
       generation: number;
       set?: BackupSetTags;
       /**
-       * Waits at a barrier, so that the tasks are not paused while restic's container is started and removed. The node
-       * sends one byte when the container runs, and waits for the end of the upload, which has only heartbeats. It then
-       * reads the volume, and sends another byte.
+       * Makes the node wait for the caller's signal, so that the volume's tasks need not be paused while restic's
+       * container is started and removed. In order: the node sends one byte once the container runs. The caller sends
+       * only heartbeats as its upload, and ends the upload as the signal. The node then reads the volume, and sends
+       * another byte.
        */
       onCue?: boolean;
       before?: ContainerExecRequest;
-      /** Also runs if the call fails, or its connection ends. */
+      /**
+       * A command that runs after the backup, as `before` runs before it. It also runs if the call fails, or its
+       * connection ends.
+       */
       after?: ContainerExecRequest;
     };
     /** `backups` is the result of `backup-list`, if the node had to list them anyway. */

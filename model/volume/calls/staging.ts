@@ -11,10 +11,12 @@ export const formatStagingVolumeName = (volume: string, { id, attempts }: { id: 
 export interface StagingCalls {
   /**
    * Atomically replaces the volume's data with that of the staging volume. The volume's previous data is set aside as
-   * another volume, whose name is returned in `setAside` ("" if there was no data). Then the volume gets `mark`, a
-   * random id that the node stores beside the files to identify the authoritative copy. The result repeats it, unless
-   * the node is too old to store one. `seed` records which of the files a deploy has uploaded. Throws IN_USE while a
-   * running container mounts the volume.
+   * another volume, whose name is returned in `setAside` ("" if there was no data). Throws IN_USE while a running
+   * container mounts the volume.
+   *
+   * `mark` is a random id that the node then stores beside the files, to identify the authoritative copy of the volume.
+   * The result repeats it, unless the node is too old to store one. `seed` is the record of which of the files came
+   * from a deploy's upload.
    */
   'staging-adopt': {
     request: {
@@ -28,6 +30,6 @@ export interface StagingCalls {
   };
   /** Creates a staging volume that stays empty. */
   'staging-create': { request: { volume: string; staging: string }; result: object };
-  /** Removes all staging volumes of the volume that no call uses. */
+  /** Removes all staging volumes of the volume that no running call is using. */
   'staging-discard': { request: { volume: string }; result: object };
 }

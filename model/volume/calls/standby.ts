@@ -6,13 +6,14 @@ export const REFUSED_EXIT_CODE = 76;
 
 export interface StandbyCalls {
   /**
-   * Promotes the standby to primary: runs the command `promotion` in the standby's task, and replaces the data of
-   * `volume` with that of the standby's own volume, `clone`. Previous data is kept as another volume, whose name is
-   * returned in `setAside`. The call is idempotent, so it can be retried after any interruption.
+   * Promotes the standby to primary. The node runs the command `promotion` in the standby's task, and then replaces the
+   * data of the database's `volume` with that of the standby's own volume, `clone`. The previous data is kept as
+   * another volume, whose name is returned in `setAside`. The call is idempotent, so it can be retried after any
+   * interruption.
    *
-   * The volume gets `mark`: an id stored beside the files, which identifies the authoritative copy, and includes a
-   * number that rises with each new primary. `refused` means that the clone is gone or cannot be marked, that the
-   * command has exited with REFUSED_EXIT_CODE, or that the volume's mark already has that number or a higher one.
+   * The volume gets `mark`: an id stored beside the files, which identifies the authoritative copy. It includes an
+   * epoch, which rises with each new primary. The result is `refused` if the clone is gone or cannot be marked, if the
+   * command exits with REFUSED_EXIT_CODE, or if the volume's mark already has that epoch or a higher one.
    */
   'standby-promote': {
     request: {

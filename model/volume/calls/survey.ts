@@ -21,9 +21,11 @@ export interface VolumeFinding {
 
 export interface SurveyCalls {
   /**
-   * Returns those volumes in `names` that exist, or all volumes if `names` is absent. With `marked`, also returns the
-   * volumes that have a mark. The files of those, and of the volumes in `unread`, are not scanned. Other volumes are
-   * scanned for a short time, or completely with `whole`. `now` is the node's time at the start of the survey.
+   * Returns those volumes in `names` that exist, or all volumes if `names` is absent.
+   * - `marked`: also return the volumes that have a mark, without scanning their files.
+   * - `unread`: volumes whose files are not scanned.
+   * - `whole`: scan the other volumes completely, instead of for a short time.
+   * In the result, `now` is the node's time at the start of the survey.
    */
   'volume-survey': {
     request: { names?: string[]; unread?: string[]; marked?: boolean; whole?: boolean };

@@ -1,8 +1,8 @@
 /**
  * Calls from a manager to nodes that copy a volume into a staging volume (a temporary volume that no task sees) on
  * another node. The manager relays the bytes: what the old node streams to it (a call's download), it streams to the
- * new node (a call's upload). Each pass transfers what has changed since the previous pass. Only the last pass
- * transfers folders, symbolic links and special files.
+ * new node (a call's upload). The copy takes several passes, each of which transfers what has changed since the
+ * previous one. Only the last pass transfers folders, symbolic links and special files.
  */
 import type { MovedSeed } from '../../project/calls.js';
 
@@ -39,8 +39,8 @@ export interface TransferCalls {
   /**
    * On the old node: sends what the scan has found as the call's download, with file owners mapped for the new node's
    * `root`. The download contains the paths to remove, each terminated by a zero byte, then another zero byte, then a
-   * tar file. `digest` is a checksum of the names, kinds, sizes and times of all entries. `seed` records which of the
-   * files a deploy has uploaded.
+   * tar file. `digest` is a checksum of the names, kinds, sizes and times of all entries. `seed` lists those of the
+   * volume's files that a deploy has uploaded from the user's Compose project.
    */
   'transfer-send': {
     request: TransferRef & { root: ContainerRootIds };
@@ -53,14 +53,15 @@ export interface TransferCalls {
   /** On the old node: discards the state of the transfer. */
   'transfer-close': { request: TransferRef; result: object };
   /**
-   * Pulls an image, so that a task need not wait for it. Throws IMAGE_NOT_FOUND if a task could not start. `tagAs` is
-   * an additional name for the image, since a pull by digest leaves no tag, and a plain prune then removes the image.
+   * On the new node: pulls an image, so that a task need not wait for it. Throws IMAGE_NOT_FOUND if a task could not
+   * start. `tagAs` is an additional name for the image, since a pull by digest leaves no tag, and a plain prune then
+   * removes the image.
    */
   'image-prepare': { request: { image: string; login: string; neverPull: boolean; tagAs?: string }; result: object };
   /**
    * Returns how many of these layers the engine has, counted from the base layer, and the id of an image with them.
-   * With `stacks`, only images built for these stacks count. `partial` lists the partial images that have no other
-   * layers; nodes before 0.15.0 omit it.
+   * With `stacks`, only images built for these stacks count. `partial` lists the partial images (see
+   * `image-remove-partial`) that consist only of these layers; nodes before 0.15.0 omit it.
    */
   'image-layers': {
     request: { layers: readonly string[]; stacks?: readonly string[] };

@@ -1,8 +1,9 @@
 /**
- * The backup method `dump`, which users choose in a volume's `x-backup`. It stores the output of their `dump` command,
- * and a restore feeds that to their `load` command once `ready` succeeds. With `load_offline`, the service's program
- * does not run during the load. With `same_dump`, a backup of the whole stack restores all members of a clustered store
- * (such as etcd) from the dump of one.
+ * The backup method `dump`, which users choose in a volume's `x-backup` in a stack file. A backup stores the output of
+ * the user's `dump` command. A restore waits until the `ready` command succeeds, and then feeds that output to the
+ * `load` command. With `load_offline`, the service's program does not run during the load. With `same_dump`, the
+ * restore of a whole stack (a "backup set") loads one member's dump into all members of a clustered database, such as
+ * etcd.
  */
 import { looksClustered } from '../../disruption/members.js';
 import type { BackupMethod } from './method.js';

@@ -1,4 +1,7 @@
-/** The backup methods that store the files of a volume. */
+/**
+ * The two backup methods that copy a volume's files as they are, without a database's own tools: `stop` and `live`.
+ * `summary` describes a method to users.
+ */
 import type { BackupMethod } from './method.js';
 
 export const stopMethod: BackupMethod = {

@@ -15,7 +15,8 @@ export const RECEIVER_ROLE = 'swarm_archive';
 export const postgresMethod: BackupMethod = {
   summary: 'archives base backups and the WAL of PostgreSQL without a pause, for point-in-time recovery',
   options: ['max_log_size', 'test_query'],
-  // WAL is kept as long as the oldest base backup, and half a year of WAL would be large.
+  // The retention is short, because all WAL since the oldest base backup must be kept too, and months of WAL would be
+  // large.
   defaults: { schedule: '@daily', keep: { last: 3, daily: 7 } },
   runsInTask: true,
 
@@ -40,7 +41,10 @@ export const postgresMethod: BackupMethod = {
   },
 };
 
-/** A running database ignores these settings, so an earlier recovery by another tool may have left any of them set. */
+/**
+ * Settings that must be cleared for a restore. An earlier recovery by another tool may have left any of them set,
+ * unnoticed, since a running database ignores them.
+ */
 const RECOVERY_SETTINGS = [
   ...['recovery_target', 'recovery_target_name', 'recovery_target_time', 'recovery_target_xid', 'recovery_target_lsn'],
   ...['recovery_end_command', 'archive_cleanup_command'],

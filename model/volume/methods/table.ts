@@ -1,6 +1,6 @@
 /**
- * The table of all methods that users can choose in a volume's `x-backup`. "Keys" are the options of `x-backup` in a
- * stack file, and a policy is their stored form.
+ * The table of all backup methods that users can choose in a volume's `x-backup` section. "Keys" are the YAML keys of
+ * that section in a stack file, and a `BackupPolicy` is their stored form.
  */
 import type { BackupPolicy } from '../../../proto/types.js';
 import { dumpMethod } from './dump.js';
@@ -40,10 +40,16 @@ export const listOtherMethodsKeys = (method: string): { key: MethodSpecificKey; 
     })),
   );
 
-/** Returns the keys of other methods that are not even needed to restore an earlier backup. */
+/**
+ * Returns the keys of other methods, except those that are still needed to restore a backup that was made with such a
+ * method.
+ */
 export const listUnusableKeys = (method: string): { key: MethodSpecificKey; owner: BackupMethodName }[] =>
   listOtherMethodsKeys(method).filter(({ key, owner }) => !METHODS[owner].restoreKeys?.includes(key));
 
-/** Whether a backup runs commands in a task: those of its method, or the user's `before` and `after` hooks. */
+/**
+ * Whether a backup runs commands in a task: those of its method, or the user's `before` and `after` hooks. A method
+ * that leaves `runsInTask` undefined does so only if there are hooks.
+ */
 export const runsCommands = (policy: BackupPolicy): boolean =>
   getBackupMethod(policy).runsInTask ?? policy.before.length + policy.after.length > 0;

@@ -4,7 +4,10 @@ import { countVotes, openDatabase } from './database.js';
 import { renderResultPage } from './page.js';
 import { send, serve, type ResponderInfo } from './serve.js';
 
-/* The service `result`: shows the current counts on a page that updates itself, and as JSON at /api. */
+/*
+ * The service `result` of the example voting app: shows the current vote counts for the choices `a` and `b` on a page
+ * that updates itself, and as JSON at /api. `info` says which container has answered.
+ */
 
 const POLL_MS = 500;
 

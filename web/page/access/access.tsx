@@ -1,7 +1,8 @@
 /**
  * The Access view: lists who may use the web UI, and shows how to invite somebody. Each entry has a `state`. `local`:
  * signed in to this `swarm ui` process. `team`: signed in to the web UI that the managers serve. `invited`: has a
- * sign-in link that is not used yet. `certificate`: has a client certificate.
+ * sign-in link that is not used yet. `certificate`: has a client certificate. `teamFailure` is the reason if the
+ * managers' entries could not be fetched.
  */
 import './access.css';
 import { Users } from 'lucide-preact';

@@ -11,7 +11,7 @@ import { ToneIcon } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 
 interface Confirmation {
-  /** Only a `good` confirmation is dismissed automatically. */
+  /** Only a `good` toast is dismissed automatically. */
   tone: 'good' | 'warn' | 'bad';
   text: string;
   /** The URL of the view that shows the action's effect. */

@@ -50,7 +50,7 @@ export function ActionDialog({ action: initialAction, onClose }: { action: WebUi
       <Button variant="quiet" onClick={onClose}>
         {phase === 'running' ? 'Close' : 'Cancel'}
       </Button>
-      {/* Focused unless a field takes the focus. `disabled` would drop the focus, hence `aria-disabled`. */}
+      {/* Has the focus unless a field takes it. Uses `aria-disabled`, since `disabled` would drop the focus. */}
       <Button
         variant="primary"
         type="submit"

@@ -1,4 +1,7 @@
-/** The title, button label and input fields of the dialog for each kind of action. */
+/**
+ * The title, button label and input fields of the dialog for each kind of action (a change to the cluster that a user
+ * can make in the web UI).
+ */
 import type { ComponentType } from 'preact';
 import type { WebUiAction, ActionByKind } from '../../protocol/actions.js';
 import { urls } from '../router.js';

@@ -1,4 +1,7 @@
-/** The Alerts view: open problems, alert channels, silences and alert rules. */
+/**
+ * The Alerts view: open problems, alert channels, silences and alert rules. In the action that adds or ends a silence,
+ * an empty `target` means the whole cluster.
+ */
 import './alerts.css';
 import { BellOff } from 'lucide-preact';
 import { ActionButton } from '../actions/action-button.js';

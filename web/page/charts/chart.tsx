@@ -116,6 +116,7 @@ function Legend({ axis, chartSet, chart, colours }: Omit<ChartProps, 'marks'> & 
  */
 function ChartOverlay({ axis, chartSet, chart, clusters }: Omit<ChartProps, 'marks'> & { clusters: MarkCluster[] }) {
   const { period, cursor } = axis;
+  /** Undefined while the user does not point at the chart. Otherwise has the marks under the pointer, if any. */
   const hovered = useSignal<{ cluster: MarkCluster | undefined } | undefined>(undefined);
   const { time, means } = readValuesAtCursor(axis, chartSet, chart);
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLDivElement>): void => {

@@ -7,8 +7,8 @@ import { toFraction } from './period.js';
 const SHOWN_EVENTS_MAX = 3;
 
 /**
- * The tooltip for a group of overlapping marks on a time axis. Each mark stands for an event from the cluster's
- * history, such as a deploy, and the tooltip lists these events.
+ * The tooltip for a group (`MarkCluster`) of overlapping markers on a chart's time axis. Each marker stands for an
+ * event (`happening`) from the swarm's history, such as a deploy, and the tooltip lists these events.
  */
 export const MarkTip = ({ axis, cluster: { from, to, marks } }: { axis: TimeAxis; cluster: MarkCluster }) => (
   <AxisTooltip fraction={toFraction(axis.period, axis.cursor.value ?? from)}>

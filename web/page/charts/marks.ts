@@ -51,7 +51,7 @@ export interface MarkCluster extends AxisPeriod {
 const MARK_PIXELS = 12;
 
 /**
- * Clusters the marks that begin within a few pixels of each other, so the number of clusters is bounded by the width. A
+ * Groups the marks that begin within a few pixels of each other, so the number of groups is bounded by the width. A
  * long mark does not absorb the marks that begin during it.
  */
 export function clusterMarks(marks: readonly TimelineMark[], period: AxisPeriod, width: number): MarkCluster[] {
@@ -72,7 +72,10 @@ export function clusterMarks(marks: readonly TimelineMark[], period: AxisPeriod,
   return clusters;
 }
 
-/** Returns the cluster that begins under the pointer, or else a cluster that spans the pointer's time. */
+/**
+ * Returns the group that begins under the pointer, or else a group that spans the pointer's time. `at` is that time,
+ * and `pixel` is the duration that one pixel stands for.
+ */
 export function findClusterAtPointer(
   clusters: readonly MarkCluster[],
   { at, pixel }: { at: Millis; pixel: Millis },

@@ -13,6 +13,7 @@ import { useCharts } from './use-charts.js';
 
 /** The last hour. An empty `until` means now. */
 const DEFAULT_RANGE = { since: '1h', until: '' };
+/** The most events that are fetched to be marked on the charts. */
 const MARKS_MAX = 200;
 
 export function UsageCard({ kind, name }: { kind: 'service' | 'stack' | 'node'; name: string }) {

@@ -13,7 +13,10 @@ const PLACEHOLDER_CHARTS: UsageChartSet = {
   ],
 };
 
-/** Fetches the usage charts. While a new range loads, the charts of the previous range are still returned. */
+/**
+ * Fetches the charts of resource usage. While a new time range loads, the charts of the previous range are still
+ * returned.
+ */
 export function useCharts(request: ChartsRequest | null): {
   chartSet: UsageChartSet;
   isBusy: boolean;

@@ -1,6 +1,6 @@
 /**
- * The Deploy view: deploys a stack from pasted, dropped or picked files. `draft` holds the user's input, and the result
- * of the server's last validation of it (`lastCheck`, whose `remarks` are the errors and warnings).
+ * The web UI's Deploy view: deploys a stack from pasted, dropped or picked files. `draft` holds the user's input, and
+ * the result of the server's last validation of it (`lastCheck`, whose `remarks` are the errors and warnings).
  */
 import './deploy.css';
 import type { Signal } from '@preact/signals';

@@ -50,8 +50,9 @@ export const buildUpload = (): StackUpload => ({
 });
 
 /**
- * The result of the server's last check, whose `remarks` are the errors and warnings. `of` is the `version` that was
- * checked. The result stays while the next check runs, so that nothing flickers.
+ * The result of the server's last check: `checked`, whose `remarks` are the errors and warnings, or the `failure` of
+ * the call. `of` is the `version` that was checked. The result stays while the next check runs, so that nothing
+ * flickers.
  */
 export const lastCheck = signal<{ of: unknown; checked?: UploadCheckResult; failure?: string } | undefined>(undefined);
 export const isChecking = computed(
@@ -65,7 +66,10 @@ export const isReady = computed(() => {
   );
 });
 
-/** Has the server check the draft after each change. `addMissingFiles` adds the missing files that it can find. */
+/**
+ * Asks the server to check the draft after each change, including a change of `folders`. `addMissingFiles` adds the
+ * missing files that it can find.
+ */
 export function checkOnChange(addMissingFiles: (checked: UploadCheckResult) => Promise<void>): Cancel {
   return effect(() => {
     const [checkedVersion] = [version.value, folders.value];

@@ -1,4 +1,7 @@
-/** The CodeMirror editor for one file. The Tab key is not bound, so it moves the focus as in any other field. */
+/**
+ * The CodeMirror editor for one stack file in the web UI's Deploy view. The Tab key is not bound, so it moves the focus
+ * as in any other field.
+ */
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
@@ -55,7 +58,8 @@ export function Editor({ path, text, diagnostics, jumpTarget, ...handlers }: Edi
         isYaml(path) ? [yaml(), syntaxHighlighting(COLOURS), placeholder('Paste a Compose file here')] : [],
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ 'aria-label': `Text of ${path}`, tabindex: '0' }),
-        // The Deploy view adds a dropped file to the draft. The editor would insert the file's text instead.
+        // Makes the editor ignore dropped files, whose text it would insert. The Deploy view adds them to the files to
+        // deploy instead.
         EditorView.domEventHandlers({ drop: ({ dataTransfer }) => dataTransfer?.types.includes('Files') }),
         EditorView.updateListener.of(({ transactions, state }) => {
           if (transactions.some((transaction) => transaction.docChanged && !transaction.isUserEvent(EXTERNAL_CHANGE)))
@@ -91,7 +95,10 @@ export function Editor({ path, text, diagnostics, jumpTarget, ...handlers }: Edi
   return <div class="deploy-editor" ref={element} />;
 }
 
-/** Tags a change that does not come from the user, so that the file keeps its original bytes. */
+/**
+ * Tags a change that comes from the `text` prop, not from the user. It is not reported to `onText`, so the file keeps
+ * its original bytes.
+ */
 const EXTERNAL_CHANGE = 'given';
 
 function toOffset(doc: Text, { line, column }: UploadLocation): number {

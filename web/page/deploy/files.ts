@@ -80,6 +80,10 @@ export function withPickedFiles(
   picked: readonly DraftFile[],
   checkResult?: UploadCheckResult,
 ): DraftFile[] {
+  /**
+   * Whether a Compose file refers to a file of this name that the draft lacks. Such a file is not itself treated as a
+   * Compose file.
+   */
   const isMissingFile = ({ path }: DraftFile): boolean =>
     checkResult?.wanted.some((missing) => missing.isRequired && getBaseName(missing.path) === path) ?? false;
   const isCompose = (file: DraftFile): boolean => looksLikeCompose(file) && !isMissingFile(file);

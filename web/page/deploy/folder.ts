@@ -1,6 +1,6 @@
 /**
- * A folder that the user has picked or dropped. Only the files that the stack refers to are ever read, so the folder
- * may be a whole repository.
+ * A folder with a stack's files, which the user has picked or dropped in the browser to deploy it. Only the files that
+ * the stack refers to are ever read, so the folder may be a whole repository.
  */
 
 export interface LocalFolder {
@@ -32,7 +32,8 @@ async function readDroppedFolder(folder: FileSystemDirectoryEntry): Promise<Loca
   const find = (path: string): Promise<File | undefined> =>
     new Promise((resolve) => {
       const resolveMissing = (): void => resolve(undefined);
-      // The browser would resolve such a path against the top of the dropped items, as if that were the root directory.
+      // Rejects paths that lead outside the folder. The browser would resolve them against the top of the dropped
+      // items, as if that were the root directory.
       if (/^(\/|\.\.\/)/.test(path)) return resolveMissing();
       folder.getFile(path, {}, (entry) => (entry as FileSystemFileEntry).file(resolve, resolveMissing), resolveMissing);
     });

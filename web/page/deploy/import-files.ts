@@ -52,8 +52,8 @@ async function findFilesInFolder(folder: LocalFolder, paths: readonly string[]):
 }
 
 /**
- * Looks at the folder's top level (`top`), and prefers the default names, such as compose.yml. Otherwise takes the
- * Compose file with the shortest name.
+ * Reads the Compose files at the folder's top level (`top`). Prefers those with the default names, such as compose.yml.
+ * Otherwise takes the Compose file with the shortest name.
  */
 async function readComposeFiles(folder: LocalFolder): Promise<DraftFile[]> {
   const defaults = findDefaultComposeFiles(folder.top);
@@ -97,8 +97,8 @@ export function importFileAs(path: string, file: File): Promise<void> {
 }
 
 /**
- * Searches the user's folders for the files that the server reports as missing. Each folder may be the stack's own
- * folder, or a subfolder of it.
+ * Searches the user's folders for the files that the server reports as missing (`wanted`). Each folder may be the
+ * stack's own folder, or a subfolder of it.
  */
 export async function addMissingFiles({ wanted }: UploadCheckResult): Promise<void> {
   const candidates: UnreadFile[] = [];

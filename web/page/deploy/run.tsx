@@ -58,6 +58,9 @@ function createDeployFlow({ stack, deployment }: DeployDialogProps) {
       );
     },
   };
+  /**
+   * If the user has closed the dialog before the deploy was submitted completely, shows the outcome as a notification.
+   */
   const onEnd = ({ runFailure }: ActionFlowState<UploadDeployRequest, SubmittedDeploy>, isClosed: boolean): void => {
     if (!isClosed) return;
     const text = runFailure

@@ -1,6 +1,7 @@
 /**
- * This tab's summary of the cluster state, which the server keeps up to date through the call `picture`. It is stored
- * in signals, so a component re-renders when a part that it has read changes.
+ * This browser tab's summary of the cluster state, which the server keeps up to date. It is stored in Preact signals,
+ * so a component re-renders when a part that it has read changes. The argument of a `ReactiveTable` returns the keys
+ * under which `listGroup` finds a row.
  */
 import { batch, computed, signal } from '@preact/signals';
 import type { Answers } from '../../../proto/gen/swarm/v1/Answers.js';

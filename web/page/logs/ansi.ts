@@ -10,7 +10,12 @@ export interface StyledSpan {
 /** Matches control characters except the tab, line separators, and bidirectional text overrides. */
 const CONTROL_CHARACTERS = /[^\P{Cc}\t]|[\u2028-\u202e\u2066-\u2069]/gu;
 
+/**
+ * The CSS names of the eight ANSI colours, by their number. Black and white are "", so that they get the theme's text
+ * colour.
+ */
 const HUES = ['', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', ''];
+/** The text styles, by their SGR code. */
 const TEXT_STYLES = ['', 'bold', 'dim', 'italic', 'underline'];
 
 export const escapeControls = (text: string): string =>
@@ -54,6 +59,7 @@ function mapPaletteToHue(index: number): string {
   return index < 232 ? mapRgbToHue([36, 6, 1].map((unit) => Math.floor((index - 16) / unit) % 6)) : 'dim';
 }
 
+/** Returns the nearest ANSI colour, whose number has one bit each for red, green and blue. */
 function mapRgbToHue(rgb: readonly number[]): string {
   const middle = (Math.max(...rgb) + Math.min(...rgb)) / 2;
   return HUES[rgb.reduce((bits, part, index) => bits + (part > middle ? 1 << index : 0), 0)] ?? '';

@@ -14,8 +14,9 @@ export interface Highlighter {
 const [CHARACTERS_MAX, MATCHES_MAX] = [2_000, 20];
 
 /**
- * The managers must have accepted the pattern. Uses RE2 as they do, which runs in linear time. The browser's own RegExp
- * can take years for a pattern such as `(a+)+$`, which a link may contain.
+ * The pattern must be one that the managers have accepted for a search. Unless it is a plain text, it is matched with
+ * RE2, as on the managers, which runs in linear time. The browser's own RegExp can take years for a pattern such as
+ * `(a+)+$`, and anybody can put such a pattern into a link.
  */
 export async function createHighlighter({
   pattern,

@@ -22,7 +22,10 @@ import { LogRow } from './row.js';
 import type { LogRows } from './rows.js';
 import type { Highlighter } from './highlighter.js';
 
-/** In pixels, matching logs.css: the height of a one-line row, and of the space for `before` and `after`. */
+/**
+ * In pixels, matching logs.css: the height of a one-line row, and of the space for the content above and below the rows
+ * (the props `before` and `after`).
+ */
 const [ROW_HEIGHT, EDGE_HEIGHT] = [22, 52];
 /** A scroll position within this many pixels of the end counts as being at the end. */
 const AT_END_TOLERANCE_PIXELS = 4;
@@ -46,6 +49,10 @@ interface LogListProps {
   after: ComponentChildren;
 }
 
+/**
+ * An entry of several lines, such as a stack trace, is one row: `firstLines` has each row's first line, and
+ * `continuations` the other lines.
+ */
 export function LogList({ rows, search, at, isPaused, onPause, onEnd, before, after }: LogListProps) {
   const { firstLines, continuations } = rows;
   const scroller = useRef<HTMLDivElement>(null);

@@ -1,7 +1,7 @@
 /**
  * The Logs view. It shows and searches the merged log of the task, service or stack that the URL selects (the
  * `source`). The server describes that source in a `LogSubject`: its title, its service and stack, and whether it has
- * an HTTP request log.
+ * an HTTP request log. A `LogViewReader` loads and follows the lines. `at` is a time to which the view jumps.
  */
 import './logs.css';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';

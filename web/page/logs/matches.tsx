@@ -1,4 +1,7 @@
-/** A histogram of the matching log lines over time. Clicking, dragging or pressing Enter narrows the time range. */
+/**
+ * A histogram of the matching log lines over time. Clicking, dragging or pressing Enter narrows the time range. `gaps`
+ * are the periods whose lines were lost, which are shaded.
+ */
 import { useSignal } from '@preact/signals';
 import { formatRfc3339, SECOND, type Millis } from '../../../lib/clock.js';
 import type { LogCounts, LogQuery } from '../../protocol/logs.js';

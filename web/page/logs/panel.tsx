@@ -1,9 +1,10 @@
 /**
- * The panel of the log view: the filters at the top, the log lines, and a status bar at the bottom.
- * `reader.lines` holds the loaded part of the log. Its `start` is null if it reaches the beginning of the log, and its
- * `end` is null if it reaches the present. An entry without an `origin` is an event from the cluster's history, and not
- * a task's output. `reader.subject` describes the task, service or stack, and is set when the first response has
- * arrived.
+ * The panel of the web UI's log view: the filters at the top, the log lines, and a status bar at the bottom. Its data
+ * comes from a `LogViewReader`, which loads and follows a log. `reader.subject` describes the task, service or stack,
+ * and is set once the first response has arrived.
+ *
+ * `reader.lines` holds the loaded part of the log. Its `start` is null if that part reaches the beginning of the log,
+ * and its `end` is null if it reaches the present.
  */
 import { ArrowDown, Pause, Play, ScrollText, SearchX } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
@@ -128,6 +129,7 @@ function Body({ reader, rows, at }: { reader: LogViewReader; rows: LogRows; at: 
   );
 }
 
+/** Counts the tasks' output. An entry without an `origin` is an event from the cluster's history instead. */
 const countTaskLines = (lines: readonly BufferedLine[]): number =>
   lines.filter(({ origin }) => origin !== undefined).length;
 

@@ -23,7 +23,7 @@ export interface ParsedLogInput {
 }
 
 /**
- * `of` selects the log: all output, only stderr, or the HTTP requests. Times become log stamps, which are UTC
+ * The field `of` selects the log: all output, only stderr, or the HTTP requests. Times become log stamps, which are UTC
  * timestamps that compare as text.
  */
 export function parseLogInput(source: LogSource, input: LogInput, now: Millis): ParsedLogInput {

@@ -1,7 +1,7 @@
 /**
- * Reads the log of one task, service or stack into a buffer. It loads earlier or later pages on request, and follows
- * new lines as long as the buffer reaches the present. The buffer's `start` and `end` are its edges: a null `start` is
- * the beginning of the log, and a null `end` is the present.
+ * For the web UI's log view: reads the log of one task, service or stack into a buffer. It loads earlier or later pages
+ * on request, and follows new lines as long as the buffer reaches the present. The buffer's `start` and `end` are its
+ * edges: a null `start` is the beginning of the log, and a null `end` is the present.
  */
 import { batch, computed, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
@@ -96,6 +96,10 @@ export class LogViewReader {
     return toward === 'earlier' ? this.lines.start : this.lines.end;
   }
 
+  /**
+   * Loads the page next to one edge of the buffer. A failure that `isPassing` is temporary and is retried, so the page
+   * still counts as loading.
+   */
   #loadPage(toward: PageDirection, onLoaded?: (page: LogPage) => void): void {
     const from = this.#getEdge(toward);
     this.loading.value = toward;

@@ -1,6 +1,7 @@
 /**
  * One row of the log view: a log line with its continuation lines (as in a stack trace), or an event from the cluster's
- * history. An event with the tone `gap` says that lines are missing. A line's `origin` is the task that wrote it.
+ * history. An event's `tone` decides its colour and icon, and the tone `gap` says that lines are missing. A line's
+ * `origin` is the task that wrote it, and `at` is its position in the log.
  */
 import { ChevronDown, ChevronRight, Flag, Scissors } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';

@@ -1,4 +1,7 @@
-/** Groups log lines into rows. A stack trace becomes one row, so a level filter shows or hides it as a whole. */
+/**
+ * Groups log lines into rows. A stack trace becomes one row, so a level filter shows or hides it as a whole. A line
+ * whose entry `is` an 'event' was not logged by a task. It always has its own row, and passes every level filter.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { getPositionTime } from '../../protocol/logs.js';
 import type { BufferedLine } from './lines.js';

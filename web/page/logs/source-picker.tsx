@@ -1,6 +1,6 @@
 /**
- * The Logs view before a source is selected: lists all services by stack. Services that need attention come first, and
- * removed services last.
+ * The Logs view before the user has selected whose log to show: lists all services by stack. Services that need
+ * attention come first, and removed services last.
  */
 import { ScrollText } from 'lucide-preact';
 import { useState } from 'preact/hooks';
@@ -93,7 +93,7 @@ const ServiceLogLinks = ({ list }: { list: readonly ServiceSummary[] }) => (
   </ul>
 );
 
-/** Also links to each stack that has no services left. */
+/** Links to the logs of removed services, and of each stack that has no services left. */
 function RemovedServicesCard({ list }: { list: readonly RemovedService[] }) {
   const existingStacks = new Set(services.list().map(({ stack }) => stack));
   const stacks = [...groupBy(list, ({ stack }) => stack)].flatMap(([stack, [last]]) =>

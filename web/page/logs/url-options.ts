@@ -27,6 +27,7 @@ export function flipToggle(name: LogToggle): void {
   setQueryParams({ [name]: isToggleOn(name) === TOGGLE_DEFAULTS[name] ? nonDefault : undefined });
 }
 
+/** Builds the log query from the URL. `of` selects which log is read, and `at` is the time at which the view opens. */
 export const readLogInput = (): LogInput => ({
   text: getQueryParam('q'),
   isPattern: isToggleOn('regex'),

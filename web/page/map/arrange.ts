@@ -76,7 +76,9 @@ export function groupCards(
 /** How tasks are drawn. `chips`: with their names. `cells`: as small squares. `dense`: as squares, on smaller cards. */
 export type MapScale = 'chips' | 'cells' | 'dense';
 
+/** With more nodes than this, the cards are small. */
 const LARGE_CARDS_MAX = 12;
+/** The most tasks on one node for which tasks are drawn with their names. */
 const CHIPS_MAX = 12;
 /**
  * The limit for staying at `chips` is higher, so that an update that starts new tasks first does not make the scale

@@ -1,6 +1,7 @@
 /**
  * Shows the tasks of a node on the cluster map as chips: small labels with the task's name and state. New and removed
- * chips are animated, so that the user notices them.
+ * chips are animated, so that the user notices them. A `tone` is a status colour, and a task's `version` says whether
+ * it runs the service's current version, an earlier one, or a canary.
  */
 import './chips.css';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';

@@ -71,7 +71,9 @@ function buildHighlightProps({ service = '', stack = '' }: Partial<HighlightTarg
 const LIST_ID = 'map-lights';
 const STACK_PREFIX = 'stack ';
 
-/** Unlike a `select`, a search field finds one of 500 services by any part of its name. */
+/**
+ * The control for many services. Unlike a `select`, a search field finds one of 500 services by any part of its name.
+ */
 export function HighlightSearch() {
   const { service, stack } = getSelectedTarget();
   return (

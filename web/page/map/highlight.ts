@@ -8,7 +8,7 @@ import { getQueryParam, setQueryParams } from '../router.js';
 import { clock } from '../link/time.js';
 import { orderedServices } from './service-order.js';
 
-/** Either name may be "". */
+/** The name of a service or of a stack. The one that does not apply is "". */
 export interface HighlightTarget {
   service: string;
   stack: string;
@@ -55,4 +55,5 @@ function computeServiceIds(getTarget: () => HighlightTarget) {
 export const selectedServiceIds = computeServiceIds(getSelectedTarget);
 const highlightedServiceIds = computeServiceIds(() => hovered.value ?? getSelectedTarget());
 
+/** Whether other services are highlighted, but not this one. If nothing is highlighted, nothing is dimmed. */
 export const isDimmed = (serviceId: string): boolean => highlightedServiceIds.value?.has(serviceId) === false;

@@ -1,6 +1,6 @@
 /**
- * The order and the colours of the services on the cluster map. Unlike the table `services`, this list does not change
- * whenever a task starts.
+ * The order and the colours of the services on the cluster map, the web UI's view of the nodes and their tasks. The
+ * browser's cache `services` changes whenever a task starts. This list does not, which avoids needless rendering.
  */
 import { computed, untracked } from '@preact/signals';
 import { compareNaturally } from '../../../lib/human.js';
@@ -19,6 +19,7 @@ const membershipKey = computed(() =>
     .join('\n'),
 );
 
+/** Depends only on `membershipKey`: it reads that signal, and reads `services` without subscribing. */
 export const orderedServices = computed((): Pick<ServiceSummary, 'id' | 'stack' | 'name'>[] => {
   void membershipKey.value;
   return untracked(() => services.list()).sort(

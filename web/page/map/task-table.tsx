@@ -1,4 +1,4 @@
-/** The table form of the cluster map, with one row for each task. */
+/** The cluster map (the view of which tasks run on which node), shown as a table with one row for each task. */
 import { SearchX } from 'lucide-preact';
 import type { TaskSummary } from '../../protocol/picture.js';
 import { formatTaskName } from '../link/cluster.js';
@@ -32,7 +32,9 @@ const COLUMNS: readonly DataTableColumn<TaskSummary>[] = [
   { header: 'Reason', class: 'wide-only soft', cell: ({ why }) => why },
 ];
 
-/** If a service or stack is selected, lists only its tasks. The card form highlights them instead. */
+/**
+ * If a service or stack is selected, lists only its tasks. When the map is shown as cards, it highlights them instead.
+ */
 export function TaskTable({ tasks }: { tasks: readonly TaskSummary[] }) {
   const rows = tasks.filter(({ serviceId }) => selectedServiceIds.value?.has(serviceId) ?? true);
   return (

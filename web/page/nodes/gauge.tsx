@@ -1,4 +1,7 @@
-/** Gauges for a node's CPU, memory or disk. */
+/**
+ * Gauges for a node's CPU, memory or disk. A `ResourceLoad` has the resource's total, used and reserved amounts. `used`
+ * is undefined if it was not measured.
+ */
 import './gauge.css';
 import { Meter } from '../ui/status.js';
 import { getLoadTone, type ResourceLoad } from './load.js';

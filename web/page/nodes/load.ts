@@ -24,6 +24,7 @@ export interface ResourceLoad {
 /** The health rules for disks and memory use the same threshold. */
 const HIGH_USAGE_FRACTION = 0.9;
 
+/** Returns the colour of a resource's display: neutral ('idle') unless the resource is nearly full. */
 export const getLoadTone = ({ used = 0, total, problemTone }: ResourceLoad): StatusTone =>
   total > 0 && used / total > HIGH_USAGE_FRACTION ? (problemTone ?? 'warn') : 'idle';
 
@@ -31,7 +32,7 @@ export function computeNodeLoads(
   node: NodeSummary,
   lastUsage: NodeUsageSummary | undefined,
 ): Record<'cpu' | 'memory' | 'disk', ResourceLoad> {
-  // Usage is polled, so it may still be there for a node that has just gone down.
+  // Ignore the usage of a node that is down. Usage is polled, so the last values may still be there.
   const { cpu, memory, disk } = (node.isUp && lastUsage) || {};
   const tasks = listNodeTasks(node.id);
   const sumReserved = (resource: 'cpus' | 'memory'): number => tasks.reduce((sum, task) => sum + task[resource], 0);

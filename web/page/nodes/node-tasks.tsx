@@ -26,6 +26,10 @@ export function NodeTasks({ node }: { node: NodeSummary }) {
   const isLoading = node.isUp && !data && !failure;
   const usageByTask = new Map(data?.map((usage) => [usage.id, usage]));
   const order = SORT_OPTIONS.find(([value]) => value === getQueryParam('sort'))?.[0] ?? '';
+  /**
+   * With the sort key "" (by name), all values are equal, which keeps the order of `sortTasks`. Tasks without a
+   * measurement come last.
+   */
   const getSortValue = ({ id }: TaskSummary): number => (order === '' ? 0 : (usageByTask.get(id)?.[order] ?? -1));
   const rows = sortTasks(listNodeTasks(node.id)).sort((a, b) => getSortValue(b) - getSortValue(a));
   const createUsageColumn = (

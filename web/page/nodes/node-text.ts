@@ -14,7 +14,10 @@ export const formatLabels = (labels: Record<string, string>): string[] =>
     .map(([key, value]) => formatLabel(key, value))
     .sort();
 
-/** Returns the texts that the node filter searches. */
+/**
+ * Returns the texts that the node filter searches. `word` is the label of the node's status. The leader is also found
+ * as a manager.
+ */
 export const listNodeSearchTexts = (node: NodeSummary): string[] => [
   node.name,
   node.address,

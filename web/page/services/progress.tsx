@@ -1,7 +1,8 @@
 /**
  * The progress card of a service: an update that is in progress, paused or recently completed, or the last run of a
  * job. The field `of` says whether it is an update, a rollback or a job's run. In the state `holding`, canaries are up
- * and wait for a user to promote them.
+ * and wait for a user to promote them. A `tone` is a status colour, and `bars` are the tasks' rows in the waterfall
+ * chart.
  */
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { ServiceRolloutProgress } from '../../protocol/services.js';

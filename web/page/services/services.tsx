@@ -13,7 +13,10 @@ import { EmptyState, Loading } from '../ui/states.js';
 import { CopyableCommand } from '../ui/text.js';
 import { ServiceTable } from './table.js';
 
-/** A service with canaries counts too, since they may be waiting for a user to promote them. */
+/**
+ * Whether the service has a problem or a warning. A service with canary tasks also needs attention, since they may be
+ * waiting for a user to promote them.
+ */
 const needsAttention = (service: ServiceSummary): boolean =>
   service.activity === 'canary' || ['bad', 'warn'].includes(getServiceStatus(service).tone);
 

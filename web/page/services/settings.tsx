@@ -1,4 +1,7 @@
-/** Lists all settings of a service, under the keys that a stack file uses for them. */
+/**
+ * Lists all settings of a service, under the keys that a stack file uses for them. A null `value` is hidden from this
+ * user's role. A setting with `masked` shows that text until the user reveals the value.
+ */
 import { Eye, EyeOff } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { ServiceSetting } from '../../protocol/services.js';

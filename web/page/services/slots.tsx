@@ -1,6 +1,7 @@
 /**
- * The Tasks card of a service, with a block for each task. If tasks of several versions exist, they are grouped by
- * version. `details.present` has a note for each task, with its start time and the last failure in its slot.
+ * The Tasks card of a service, in the web UI, with a block (a small tile) for each task. If tasks of several versions
+ * exist, they are grouped by version. `details.present` has a note for each task, with its start time and the last
+ * failure in its slot.
  */
 import './slots.css';
 import { ScrollText, Server } from 'lucide-preact';
@@ -91,7 +92,10 @@ const getTaskNodeName = ({ nodeId }: TaskSummary): string => nodes.get(nodeId)?.
 const compareBySlot = (a: TaskSummary, b: TaskSummary): number =>
   a.slot - b.slot || compareNaturally(getTaskNodeName(a), getTaskNodeName(b));
 
-/** If there are many tasks, each gets a small cell, and only those that most need attention get a block. */
+/**
+ * If there are many tasks, each gets a small coloured square (a cell), and only those that most need attention get a
+ * block.
+ */
 function VersionGroup({
   service,
   tasks,

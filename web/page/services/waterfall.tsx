@@ -24,6 +24,7 @@ const STAGES: Record<TaskStage, readonly [word: string, meaning: string]> = {
 
 export function Waterfall({ progress }: { progress: ServiceRolloutProgress }) {
   const { bars, moreBars, since, until, of } = progress;
+  /** `of` says what the chart shows: a job's run, or else an update. */
   const isJob = of === 'run';
   /** Whether all bars start at 0, so that their lengths can be compared. Otherwise, each starts at its real time. */
   const isAligned = getQueryParam('bars') === 'aligned';

@@ -1,4 +1,7 @@
-/** The root component: the sign-in screen, or the navigation with the view that the URL selects. */
+/**
+ * The root component: the sign-in screen, or the navigation with the view that the URL selects. The `…Host` components
+ * render the overlays for the search, for confirming actions, and for terminals.
+ */
 import './shell.css';
 import { Lock, MapPinOff } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';

@@ -1,6 +1,6 @@
 /**
- * The banner that warns that the displayed data may be stale, because the browser has lost the server, or the server
- * has lost the managers.
+ * The banner that warns that the displayed data may be stale, because the browser has lost its connection to the web
+ * UI's server, or that server cannot reach the managers.
  */
 import { computed } from '@preact/signals';
 import { CloudOff } from 'lucide-preact';

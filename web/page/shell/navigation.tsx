@@ -1,4 +1,7 @@
-/** The navigation: a sidebar on wide screens. On a phone it is a bottom bar, and the sidebar opens on request. */
+/**
+ * The web UI's navigation, with a link for each view (`ViewRoute`): a sidebar on wide screens. On a phone it is a
+ * bottom bar, and the sidebar opens on request.
+ */
 import { LogOut, Menu, Moon, Search, Sun } from 'lucide-preact';
 import { useRef, useState } from 'preact/hooks';
 import { groupBy } from '../../../lib/group-by.js';

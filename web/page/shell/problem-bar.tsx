@@ -11,6 +11,7 @@ import { formatCount, toSentenceCase } from '../ui/format.js';
 const PATHS_WITH_ALL_PROBLEMS = ['/', '/alerts'];
 
 export function ProblemBar() {
+  /** The current groups of problems, the worst first. */
   const problemGroups = health.value?.troubles ?? [];
   const [worst] = problemGroups;
   if (!worst || PATHS_WITH_ALL_PROBLEMS.includes(currentPath.value)) return null;

@@ -1,6 +1,7 @@
 /**
  * Shows the rollout of a stack's revision (the version that a deploy has stored) until it ends. If the revision is
- * rolled back, the rollback's progress appears below it.
+ * rolled back, the rollback's progress appears below it. A `tone` is a status colour, and `share` is the completed
+ * fraction.
  */
 import './stacks.css';
 import { parseTime } from '../../../lib/clock.js';
@@ -53,7 +54,7 @@ export function DeployProgress({ stack, revision: number }: { stack: string; rev
   );
 }
 
-/** A `faulty` revision has succeeded, but went wrong later. */
+/** A `faulty` revision was rolled out successfully, but then had a problem such as crashes or HTTP errors. */
 function Headline({ revision }: { revision: StackRevisionSummary }) {
   const { number, state, message, createdAt, endedAt } = revision;
   const elapsed = formatShortDuration(

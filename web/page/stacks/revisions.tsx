@@ -21,7 +21,10 @@ import { stripStackPrefix, describeRevisionOrigin, getStackRevisionStatus } from
 const NAMED_SERVICES_MAX = 3;
 const VERBS = { update: 'changes', create: 'adds', remove: 'removes' } as const;
 
-/** With `keep`, the previous list of changes stays visible while the next one loads. */
+/**
+ * `history` has the revisions, newest first. The option `keep` leaves the previous list of changes visible while the
+ * next one loads.
+ */
 export function StackRevisionsCard({
   stack,
   history,

@@ -34,7 +34,10 @@ export function getStackStatus(
   return services.map(getServiceStatus).sort(compareByUrgency)[0] ?? { tone: 'idle', word: 'No services' };
 }
 
-/** Returns a text such as "5 of 6 tasks". The tasks of jobs are not counted. */
+/**
+ * Returns a text such as "5 of 6 tasks". A service's `up` counts its running tasks, and `wanted` its desired tasks. The
+ * tasks of jobs are not counted.
+ */
 export function formatTaskCount(services: readonly ServiceSummary[]): string {
   const sum = (key: 'up' | 'wanted'): number =>
     services.reduce((total, service) => total + (isJob(service) ? 0 : service[key]), 0);

@@ -35,7 +35,8 @@ export function StackView({ name }: { name: string }) {
   const members = services.list().filter(({ stack }) => stack === name);
   const { revisions = [] } = history.data ?? {};
   const [lastRevision] = revisions;
-  // A stack without services may be in the middle of a restore, which removes all services before it recreates them.
+  // Whether to request the status of the stack's backup sets (`sets.status`). That includes a stack that has revisions
+  // but no services: it may be in the middle of a restore, which removes all services before it recreates them.
   const hasBackups =
     members.length > 0
       ? members.some((service) => service.hasStackBackup)

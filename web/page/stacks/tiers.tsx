@@ -80,8 +80,8 @@ function Tier({ members, ...tierContext }: TierContext & { members: readonly Sta
 }
 
 /**
- * A volume is a link only if the managers have a record of it (`isTracked`). `engineNetworks` are local to an engine,
- * such as "host", and have no view either.
+ * Shows one service. A volume links to its view only if the managers have a record of it (`isTracked`).
+ * `engineNetworks`, such as "host", are local to an engine and never have a view to link to.
  */
 function ServiceTile({ member, stack, networks, hovered }: TierContext & { member: StackMemberSummary }) {
   const service = findServiceByName(member.name);

@@ -22,7 +22,8 @@ import { EventSummary } from './event-summary.js';
 export function EventDetails({ event }: { event: TimelineEvent }) {
   const { time, until, tone, parts, leftOut } = event;
   const [showsEarlierChanges, setShowsEarlierChanges] = useState(false);
-  // For a deploy, use its first failed sub-event, since the change that broke the deploy came after its start.
+  // The event to which "What changed before?" refers. For a deploy, that is its first failed sub-event, since the
+  // change that broke the deploy came after the deploy's start.
   const failure = parts.find((part) => part.tone === 'bad') ?? (tone === 'bad' ? event : undefined);
   return (
     <div class="story-details">

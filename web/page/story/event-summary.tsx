@@ -11,8 +11,9 @@ const ICONS = { changes: CircleSmall, nodes: Server, tasks: CircleSmall, alerts:
 const SCREEN_READER_PREFIXES = { bad: 'Current problem: ', warn: 'Past problem: ', good: '', busy: '', idle: '' };
 
 /**
- * The icon and the text of an event in the cluster's history. An event with `parts` is a deploy, and these are its
- * sub-events. Render it inside an element of the class `story-line`.
+ * The icon and the text of an event in the cluster's history. An event with `parts` is a deploy, and the parts are its
+ * sub-events. `tone` is the severity that selects its colour, where `idle` is neutral. Render it inside an element of
+ * the CSS class `story-line`.
  */
 export function EventSummary({ event, hasNote }: { event: TimelineEvent; hasNote: boolean }) {
   const { kind, text, note, parts, time, until } = event;

@@ -13,9 +13,9 @@ export interface TimelineData extends Pick<TimelineEventsUpdate, 'cutAt' | 'comm
 }
 
 /**
- * Follows the cluster's event history (the timeline). Each update adds and removes events, or with `isWhole` replaces
- * them all. After a transient failure (`isPassing`), the events are kept. When the request changes, the previous
- * response is returned with `isStale` until the new one arrives.
+ * Follows the cluster's event history (the timeline), through the server call `timeline.story`. Each update adds and
+ * removes events, or with `isWhole` replaces them all. After a transient failure (`isPassing`), the events are kept.
+ * When the request changes, the previous response is returned with `isStale` until the new one arrives.
  */
 export function useTimeline(request: TimelineEventsRequest): CallState<TimelineData> & { isStale: boolean } {
   const key = JSON.stringify(request);

@@ -1,4 +1,7 @@
-/** One terminal. Its shell runs as long as this component is mounted. */
+/**
+ * One terminal (xterm.js) in the web UI, with a shell in a task's container. The shell runs as long as this component
+ * is mounted. `onLeave` is called when the user presses the key that moves the focus out of the terminal.
+ */
 import { effect, signal } from '@preact/signals';
 import { FitAddon } from '@xterm/addon-fit';
 import type { Terminal } from '@xterm/xterm';
@@ -16,6 +19,7 @@ import { canOpenShell, openShell, toShellTarget, type ShellState, type ShellTab 
 /** Off by default: screen reader mode slows the terminal down, and a web page cannot detect whether it is needed. */
 export const isScreenReaderMode = signal(false);
 
+/** Returns the status colour for the state of a shell. */
 export function getShellTone(state: ShellState): StatusTone {
   if (state.is === 'exited') return 'idle';
   return ({ starting: 'busy', open: 'good', failed: 'warn' } as const)[state.is];

@@ -1,4 +1,7 @@
-/** The entry points for terminals. The drawer and the emulator are loaded lazily, when the first terminal opens. */
+/**
+ * The web UI's entry points for opening a shell in a task's container. The panel that shows the terminals (the drawer)
+ * and the terminal emulator are loaded lazily, when the first terminal opens.
+ */
 import { SquareTerminal } from 'lucide-preact';
 import { useEffect } from 'preact/hooks';
 import type { TaskSummary } from '../../protocol/picture.js';
@@ -29,7 +32,8 @@ export function TerminalButton({
 const TerminalDrawer = lazy(async () => (await import('./drawer.js')).TerminalDrawer, { isSilent: true });
 
 export function TerminalHost() {
-  // Close all tabs on sign-out, so that the next user does not get new shells in these tasks.
+  // This component unmounts on sign-out. Close all terminal tabs then, so that the next user does not get new shells in
+  // these tasks.
   useEffect(() => () => void (shellTabs.value = []), []);
   return shellTabs.value.length > 0 ? <TerminalDrawer /> : null;
 }

@@ -24,9 +24,11 @@ const PAGE_SIZE = 50;
 
 interface EventsByDayProps {
   timeline: TimelineData;
+  /** The time range that the view shows: `period` as absolute times, and `range` as the user has chosen it. */
   axis: TimeAxis;
   subject: string;
   kind: TimelineEntryKind | '';
+  /** Which events are hovered or expanded, and which one to scroll to. */
   selection: TimelineSelection;
 }
 

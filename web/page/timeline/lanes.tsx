@@ -57,8 +57,8 @@ export function TimelineLanes({ axis, marks, kind, cutAt, selection }: LanesProp
 }
 
 /**
- * A condition that has begun and ended, such as a node being down, is never red, even if its node has a new problem.
- * `to` is Infinity while it lasts.
+ * Returns the colour of a mark. A condition that has begun and also ended, such as a node being down, is shown as a
+ * warning and never red, even if its node has a new problem. `to` is Infinity while the condition lasts.
  */
 function getMarkTone({ happening, to }: TimelineMark): { tone: StatusTone } {
   return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : getEventTone(happening) };

@@ -1,7 +1,7 @@
 /**
  * The Timeline view: changes, failures and resource usage on one time axis, and the same events as a list below. Each
  * kind of event has a row (a lane) on the axis, in which the events appear as marks. `subject` filters them by the name
- * of a service, stack or node.
+ * of a service, stack or node. If there were too many events, those before `cutAt` were left out.
  */
 import { DAY } from '../../../lib/clock.js';
 import './timeline.css';

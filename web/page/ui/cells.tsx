@@ -1,4 +1,7 @@
-/** Draws a task as a small square. Each phase has its own shape as well as a colour. */
+/**
+ * Draws a task as a small square. Each phase (the task's state as the web UI shows it, such as running or failed) has
+ * its own shape as well as a colour. `version` says which version of its service the task runs.
+ */
 import './cells.css';
 import { groupBy } from '../../../lib/group-by.js';
 import type { TaskSummary } from '../../protocol/picture.js';

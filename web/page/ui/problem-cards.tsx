@@ -155,6 +155,10 @@ function OtherProblems({ problems }: { problems: ReportedProblemGroup['problems'
   );
 }
 
+/**
+ * The buttons of a card. `way_back` is the rollback that the managers suggest, if any. A task without a `nodeId` has no
+ * node yet, and its `why` explains that.
+ */
 function ProblemActions({
   group,
   kind,

@@ -1,8 +1,7 @@
 /**
- * The backups section of a volume's view. The list of stored backups is loaded only on request, since a node must start
- * restic to read it. A backup is "suspect" if it was empty or had shrunk, and so does not count as good. The `target`
- * is the storage for backups, such as an S3 bucket. `log` is the state of PostgreSQL's WAL archiving, and its `span` is
- * the time range in which any moment can be restored.
+ * The backups section of a volume's page in the web UI. The list of stored backups is loaded only on request, since a
+ * node must start restic to read it. The "target" is the storage for backups, such as an S3 bucket. A backup is
+ * "suspect" if it was empty or much smaller than the last good one, and so does not count as good.
  */
 import { Archive, List } from 'lucide-preact';
 import { useState } from 'preact/hooks';
@@ -25,6 +24,10 @@ const METHOD_DESCRIPTIONS = {
   postgres: 'A PostgreSQL base backup, with WAL archiving.',
 };
 
+/**
+ * `log` is the state of PostgreSQL's WAL archiving, if the volume has it. Its `span` is the time range within which any
+ * point in time can be restored.
+ */
 export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
   const { id, policy, lastBackupAt, lastBackupBytes, suspectBackup, checkedAt, tests, log } = volume;
   const [isListed, setListed] = useState(false);

@@ -1,7 +1,9 @@
 /**
- * Components that the list of volumes and the view of a single volume share. A volume's `home` is the node with its
- * true copy, which is the authoritative copy that tasks use. `standing` is the state of that node. It does not matter
- * for a volume with a driver or driver options (`hasDriver`), which every node may reach.
+ * Components that the list of volumes and the view of a single volume share.
+ *
+ * Several nodes may have a copy of a local volume. Tasks use the authoritative one, the "true copy". `home` is the node
+ * that has it, and `home.standing` is that node's state: up, down or removed. This state does not matter for a volume
+ * with a driver or driver options (`hasDriver`), since every node may reach such a volume.
  */
 import type { DataOperationSummary, VolumeNodeLocation, VolumeSummary } from '../../protocol/volumes.js';
 import { urls } from '../router.js';

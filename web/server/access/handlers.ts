@@ -11,7 +11,10 @@ import type { WebUiCallContext } from '../context.js';
 import { defineLiveQuery, emptySchema, type CallHandlerMap } from '../call-handler.js';
 import { listLocalSignIns, fetchClusterGrants } from './holders.js';
 
-/** Sign-ins are polled at least every second, since they cause no change in the cached cluster state (the mirror). */
+/**
+ * Polls at least every second, since a sign-in causes no change in the cached cluster state (`context.mirror`) that
+ * would trigger a refresh.
+ */
 const REFRESH_INTERVAL = { minMs: 500, maxMs: 1_000 };
 
 export const accessHandlers: CallHandlerMap<AccessCalls> = {

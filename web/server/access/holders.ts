@@ -4,7 +4,10 @@ import { normalizeRole } from '../../../model/access/roles.js';
 import type { AccessEntry } from '../../protocol/access.js';
 import type { WebUiCallContext } from '../context.js';
 
-/** `team` means signed in to the web UI that the managers serve, as opposed to a user's `local` process. */
+/**
+ * The state that the user list shows for each kind of credential. `team` means signed in to the shared web UI that the
+ * managers serve. `local` is a sign-in to a `swarm ui` process that a user runs.
+ */
 const STATE_BY_CREDENTIAL = { link: 'invited', sign_in: 'team', certificate: 'certificate' } as const;
 
 /** Returns the sign-ins that only this `swarm ui` process knows. */

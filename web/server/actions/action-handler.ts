@@ -9,7 +9,10 @@ import type { WebUiCallContext } from '../context.js';
 import type { InputSchema } from '../call-handler.js';
 import { computeBasis } from './basis.js';
 
-/** `run` stores the changes that `plan` shows. It writes only over the object versions that were read for the plan. */
+/**
+ * `run` stores the changes that `plan` shows. It overwrites an object only if that object has not changed since it was
+ * read for the plan.
+ */
 export interface PreparedAction {
   plan: ActionPlan;
   run(): Promise<ActionResult>;

@@ -8,8 +8,8 @@ import { swarmError } from '../../../lib/errors.js';
 import type { ActionPlan } from '../../protocol/actions.js';
 
 /**
- * `inputs` must cover what the user agrees to. They must not include tasks, or a crashing service could never be
- * changed.
+ * `inputs` must cover everything that the user agrees to. They must not include tasks: the tasks of a crashing service
+ * change all the time, so its plan would always be outdated.
  */
 export const computeBasis = (inputs: unknown): string =>
   createHash('sha256').update(JSON.stringify(inputs)).digest('base64url');

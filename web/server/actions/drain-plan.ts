@@ -1,4 +1,7 @@
-/** Describes what a drain would do to a node's tasks, based on the scheduler's forecast. */
+/**
+ * Describes, for the web UI's confirmation of a drain, what it would do to the node's tasks, based on the scheduler's
+ * forecast.
+ */
 import { hasCode } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { compareNaturally } from '../../../lib/human.js';

@@ -19,9 +19,10 @@ import { variableActions } from './variables.js';
 import { volumeActions } from './volumes.js';
 
 /**
- * Handles the calls that plan and run the web UI's actions. A plan is a dry run for the user to confirm. Its `basis` is
- * a hash of the state that it was made from, and a run is refused if that has changed. The compiler requires a handler
- * for each kind of action.
+ * Handles the calls that plan and execute the web UI's actions, such as a rollback. A plan is a dry run for the user to
+ * confirm. It comes with a hash of the state that it was made from (`basis`), and the action is refused if that state
+ * has changed since. The compiler requires a handler for each kind of action. 'deploy' is the lowest role that may make
+ * these calls.
  */
 const ACTION_HANDLERS: ActionHandlers<WebUiAction['kind']> = {
   ...serviceActions,

@@ -48,6 +48,7 @@ export async function computeSpecDifferences(
   );
 }
 
+/** `command` is the equivalent CLI command, `service` is the stored service, and `spec` is its new specification. */
 export interface ServiceUpdateInput {
   command: string;
   service: Service;

@@ -1,6 +1,6 @@
 /**
  * The web UI's actions for `swarm service scale` and `swarm service update`. Each returns a plan for the user to
- * confirm, and a function that runs it.
+ * confirm, and a function that runs it. `cluster` is the managers' API, and `call` has the options for each request.
  */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';

@@ -1,6 +1,8 @@
 /**
- * The web UI's action for `swarm ui revoke` and `swarm access revoke`. It also ends the local sign-ins of `swarm ui`,
- * for which there is no command.
+ * The web UI's action that ends someone's access: a sign-in, an unused sign-in link or a client certificate, as `swarm
+ * ui revoke` and `swarm access revoke` do. It also ends the local sign-ins of `swarm ui`, for which there is no
+ * command. `prepare` returns the plan that the user confirms, and `run` carries it out. A `holder` is one such
+ * credential with its user.
  */
 import * as v from 'valibot';
 import { listLocalSignIns, fetchClusterGrants } from '../access/holders.js';

@@ -1,6 +1,7 @@
 /**
- * Converts the plan of a stack's deploy or rollback to the form that the web UI shows. Its `basis` is a hash of the
- * steps and of the stack's last change by a user: a run is refused if the hash has changed by then.
+ * Converts the plan of a stack's deploy or rollback to the form that the web UI shows for confirmation. The plan's
+ * `basis` is a hash of its steps and of the stack's last change by a user. When the user confirms, the action is
+ * refused if that hash has changed, so only what was shown is carried out.
  */
 import { maskDifferences } from '../../../model/access/passwords.js';
 import { describeDowntime } from '../../../model/disruption/format.js';
@@ -15,6 +16,7 @@ import type { PlannedChange, ActionPlan } from '../../protocol/actions.js';
 import type { WebUiCallContext } from '../context.js';
 import { computeBasis } from './basis.js';
 
+/** The most tasks that the plan lists by name for one change. */
 export const TASKS_NAMED_MAX = 6;
 
 /**

@@ -80,8 +80,8 @@ async function prepareVariableChange(
     'variable',
     variable,
   );
-  // Each preview generates a different id for the new value, so the hash that detects an outdated plan uses the
-  // displayed differences instead.
+  // The inputs of the hash with which the server detects that a plan is outdated. The id of the new value is left out,
+  // because each preview generates a different one. The displayed differences are used instead.
   const basisInputs = [secretIdBefore, changes.map((entry) => [entry.name, entry.differences])];
   return {
     plan: createPlan(command, basisInputs, {

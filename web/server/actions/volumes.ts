@@ -1,7 +1,8 @@
 /**
  * The web UI's actions for `swarm volume move` and `restore`. Each returns a plan for the user to confirm, and a
  * function that runs it. `mirror` is the server's cache of the cluster state. A volume's `generation` rises whenever
- * its data moves or is replaced, which makes a plan outdated.
+ * its data moves or is replaced, which makes a plan outdated: the second argument of `createPlan` lists the values on
+ * which the plan depends.
  */
 import * as v from 'valibot';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';

@@ -82,6 +82,10 @@ async function readWithStoredVariables(upload: StackUpload, context: WebUiCallCo
     : readUploadIsolated({ ...upload, name, stored }, clock, call.signal);
 }
 
+/**
+ * Returns the deploy twice: `plan` for the user to review, and `planned` for its execution. `deployInput` is undefined
+ * if the files have errors.
+ */
 async function prepareDeploy(
   request: UploadDeployRequest,
   context: WebUiCallContext,

@@ -1,4 +1,7 @@
-/** The child process that reader.ts starts. It parses one uploaded stack, sends the result, and exits. */
+/**
+ * The child process that parses a stack uploaded to the web UI. reader.ts starts it for one upload. It sends the
+ * result, and exits.
+ */
 import { getPriority, setPriority } from 'node:os';
 import { getErrorMessage } from '../../../lib/errors.js';
 import { setOwnOomScore } from '../../../lib/oom-score.js';

@@ -1,6 +1,6 @@
 /**
- * Parses and checks an uploaded stack, as `swarm stack deploy` does with local files. This may take long, so it runs
- * only in the child process of main.ts.
+ * Parses and checks an uploaded stack, as `swarm stack deploy` does with local files. This may take long, so the web
+ * UI's server runs it in a child process (main.ts).
  */
 import { dirname } from 'node:path';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -26,7 +26,10 @@ export interface UploadReadResult {
    * missing (`wanted`).
    */
   checked: UploadCheckResult;
-  /** Set if the stack can be deployed. */
+  /**
+   * Set if the stack can be deployed. `localValues` are the uploaded values that the deploy ignores, because the
+   * variables stored in the cluster take precedence.
+   */
   ready?: { specs: StackSpecs; env: Map<string, string>; localValues: LocalValue[] };
 }
 

@@ -1,7 +1,7 @@
 /**
- * Parses an uploaded stack in a child process, with time and memory limits. Parsing is one long synchronous step, and a
- * few lines of aliases, includes or variables can expand to gigabytes. The server may be a manager, which must neither
- * block on that nor run out of memory.
+ * Parses stack files that a user has uploaded to the web UI (the "page" in limits and error codes) in a child process,
+ * with time and memory limits. Parsing is one long synchronous step, and a few lines of aliases, includes or variables
+ * can expand to gigabytes. The server may be a manager, which must neither block on that nor run out of memory.
  */
 import { fork } from 'node:child_process';
 import { join } from 'node:path';

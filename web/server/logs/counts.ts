@@ -1,7 +1,7 @@
 /**
  * Counts the matches of a log query in equal time buckets, for the histogram of the log view. An empty `since` or
  * `until` means no bound. The search request calls the buckets `spans`, and `gaps` are the times whose lines are
- * missing.
+ * missing. The callback of `searchLogs` returns whether to continue.
  */
 import { parseTime, SECOND, type Millis } from '../../../lib/clock.js';
 import { toLogStamp } from '../../../lib/log-stamp.js';

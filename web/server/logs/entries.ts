@@ -1,6 +1,6 @@
 /**
- * Converts log lines, and entries of the cluster's event history (the timeline), to the entries of the log view. Each
- * entry gets a position: a timestamp with a tie-breaker, which sorts as text.
+ * Converts log lines, and entries of the cluster's event history (the timeline), to the entries of the web UI's log
+ * view. Each entry gets a position: a timestamp with a tie-breaker, which sorts as text.
  */
 import { FIRST_STAMP, parseLogStamp } from '../../../lib/log-stamp.js';
 import { maskTimelineEntry } from '../../../model/access/passwords.js';
@@ -50,14 +50,14 @@ const SHOWN_TIMELINE_TYPES = [
 export interface LogEventQuery extends Partial<Pick<TimelineRequest, 'since' | 'until' | 'limit' | 'follow'>> {
   source: LogSource;
   /**
-   * Whether the reader gets the task's own log lines, and so does not need the last lines that the timeline has saved.
+   * Whether the browser gets the task's own log lines, and so does not need the last lines that the timeline has saved.
    */
   hasLines: (taskId: string) => boolean;
 }
 
 /**
  * Calls `onEntry` for each timeline entry that names the source (the task, service or stack whose log is shown).
- * `event` is undefined if the entry should not be shown.
+ * `event` is undefined if the entry should not be shown. Entries of the type 'gap' are skipped.
  */
 export function readEvents(
   { cluster, call, user }: Pick<WebUiCallContext, 'cluster' | 'call' | 'user'>,

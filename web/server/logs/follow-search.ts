@@ -35,9 +35,13 @@ export async function followSearch(
   channel: CallChannel<LogChunk>,
 ): Promise<never> {
   const { clock, call, mirror } = context;
+  /**
+   * The time from which the next search starts. It equals `nextPageStart` while the search is still paging through a
+   * backlog.
+   */
   let since = pickLater(query.since, toLogStamp(Math.min(searchedAt, clock.now()) - LINE_DELAY_MAX_MS));
   let sentPositions = new Set<LogEntryPosition>();
-  // Notices are never removed, since the lines that were missed are not sent later.
+  // Notices are never removed, since the missing lines that they report are not sent later.
   const notices = new Set<string>();
   for (let caughtUpAt = clock.monotonic(); ;) {
     const polledAt = clock.now();

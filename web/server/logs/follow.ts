@@ -2,7 +2,7 @@
  * Streams new log lines from the engines, and new events of the cluster's history, to a browser tab. They are batched
  * at a rate that the tab can display.
  * The `source` is the task, service or stack whose log is shown. A position (`at`) is a timestamp with a tie-breaker,
- * and sorts as text. Notices tell the user why lines are missing. `mirror` is the server's cache of the cluster state.
+ * and sorts as text. `mirror` is the server's cache of the cluster state.
  */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
@@ -32,8 +32,8 @@ const [BATCH_LINES, BATCH_BYTES] = [1_000, 256 * 1024];
 export const LAG_MAX_MS: Millis = 10_000;
 const EVENTS_MAX = 200;
 /**
- * An empty list of notices is sent only after this time. Until then the tab keeps those of its previous call, so that
- * the managers have time to repeat them.
+ * Notices are messages that tell the user why lines are missing. An empty list of them is sent only after this time.
+ * Until then the tab keeps the notices of its previous call, so that the managers have time to repeat them.
  */
 const NOTICE_GRACE_MS: Millis = 3_000;
 const RETRY_DELAY_MS: Millis = 1_000;
@@ -52,7 +52,10 @@ export async function followLog(
 /** The state of one task within one log stream from the managers. */
 interface TaskStreamState {
   positioner: LinePositioner;
-  /** The position of the last line that the tab had before this stream. Cleared once the stream has passed it. */
+  /**
+   * The position of the last line that the tab had before this stream. Lines up to it are skipped. Undefined once the
+   * stream has passed it.
+   */
   resumeAfter: LogEntryPosition | undefined;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Handles the calls of the web UI's log view. A position identifies a log entry: it is a timestamp of 30 characters,
- * followed by a tie-breaker.
+ * Handles the calls of the web UI's log view. Each handler names the lowest role that may call it (`view`), and the
+ * schema of its request. A position identifies a log entry: it is a timestamp of 30 characters, followed by a
+ * tie-breaker.
  */
 import * as v from 'valibot';
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
@@ -15,9 +16,13 @@ import { readLogPage } from './page.js';
 const REMOVED_MAX = 200;
 
 const positionSchema = v.pipe(v.string(), v.maxLength(800), v.regex(POSITION_PATTERN));
+/** One end of a time range: a timestamp, or "" for no limit. */
 const boundSchema = v.union([v.literal(''), v.pipe(v.string(), v.length(30), v.regex(POSITION_PATTERN))]);
 
-/** The pattern is validated by the managers. */
+/**
+ * `of` selects the tasks' output, only their stderr, or the reverse proxy's request log. The search pattern is
+ * validated by the managers.
+ */
 const logQuerySchema = v.object({
   source: v.object({ kind: v.picklist(['service', 'stack', 'task']), name: nameSchema }),
   of: v.picklist(['output', 'stderr', 'requests']),

@@ -15,8 +15,8 @@ import type { WebUiCallContext } from '../context.js';
 import { toLogsTarget, computeTail } from './source.js';
 
 /**
- * Returns the matches among the last lines that the engines have, oldest first. Throws PAGE_SEARCH_TOO_NEW for a
- * regular expression or the log of HTTP requests, which need a newer manager.
+ * Returns the matches among the last log lines that the nodes' Docker engines have, oldest first. Throws
+ * PAGE_SEARCH_TOO_NEW for a regular expression or the log of HTTP requests, which need a newer manager.
  */
 export async function searchEngines(
   query: LogQuery,

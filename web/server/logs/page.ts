@@ -1,8 +1,10 @@
 /**
- * Reads one page of a log, before or after a position (a timestamp with a tie-breaker). A page has the lines that the
- * nodes retain, notices about gaps in them, and the events of the same period from the cluster's history (the
- * timeline). Its `edge` is the position at which the next page begins, or null if there is none. The `source` is the
- * task, service or stack whose log is read.
+ * Reads one page of the log of a task, service or stack (the `source`), before or after a position. A position is a
+ * timestamp with a tie-breaker. `context.mirror` is the server's cache of the cluster state.
+ *
+ * A page has the lines that the nodes retain, notices about gaps in them, and the events of the same period from the
+ * cluster's history (the timeline). Its `edge` is the position at which the next page begins, or null if there is no
+ * next page.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { FIRST_STAMP, LAST_STAMP, incrementLogStamp, parseLogStamp } from '../../../lib/log-stamp.js';
@@ -83,8 +85,8 @@ export async function readLogPage(request: LogPageRequest, context: WebUiCallCon
 }
 
 /**
- * Widens the range to whole timestamps. It may end between lines with the same timestamp, whose positions can be
- * computed only if all of them are read.
+ * Widens the range to whole timestamps. A range may end between lines with the same timestamp, and their positions can
+ * be computed only if all of these lines are read. "" means no bound.
  */
 const toTimeBounds = ({ start, end }: PositionRange): { since: string; until: string } => ({
   since: start === FIRST_STAMP ? '' : getPositionTime(start),

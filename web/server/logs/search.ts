@@ -1,6 +1,6 @@
 /**
- * Has the managers search the logs that the nodes retain. The nodes evaluate the pattern, since that could block this
- * thread for seconds.
+ * Has the managers search the logs that the nodes retain, for the web UI's log view. Results are returned in pages of
+ * about PAGE_LINES lines. The nodes evaluate the pattern, since doing that here could block this thread for seconds.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -32,7 +32,8 @@ export interface SearchMetadata {
 
 /**
  * Passes each response to `onResponse`, until that returns false. `spans` asks for the number of matches in that many
- * time buckets. A `limit` of 0 means none.
+ * time buckets. A `limit` of 0 means no limit. If the managers are too old to search, the logs are read from the
+ * engines instead.
  */
 export async function searchLogs(
   query: LogQuery,
@@ -104,7 +105,7 @@ export async function findLines(
   };
   const metadata = await searchLogs(query, { newest_first: toward === 'earlier', limit }, context, ({ lines = [] }) => {
     lines.forEach(addLine);
-    return limit > 0 || page.next === undefined; // the metadata may come last
+    return limit > 0 || page.next === undefined; // with a limit, read on: the metadata may come last
   });
   if (page.next === undefined && limit > 0 && page.stored.length === limit) return findLines(query, toward, context, 0);
   /** Each line gets a position: its timestamp with a tie-breaker, which identifies it. */

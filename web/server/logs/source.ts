@@ -1,6 +1,6 @@
 /**
- * Resolves a log source (a task, service or stack) against the server's cache of the cluster state (`MirrorState`). The
- * source may have been removed, since logs and events outlive it.
+ * Resolves a log source (a task, service or stack) against the web UI server's cache of the cluster state
+ * (`MirrorState`). The source may have been removed, since logs and events outlive it.
  */
 import { shortenId } from '../../../lib/human.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -46,6 +46,7 @@ export const toLogsTarget = ({ kind, name }: LogSource): Pick<ServiceLogsRequest
 type TaskOrigins = ReadonlyMap<string, LogOrigin>;
 const NO_ORIGINS: TaskOrigins = new Map();
 
+/** Describes the tasks that wrote the lines among `entries`. Entries that are events of the cluster have no task. */
 export function listLogTasks(
   entries: readonly LogEntry[],
   query: LogQuery,
@@ -56,6 +57,10 @@ export function listLogTasks(
   return [...ids].map((id) => describeLogTask(id, query, state, origins));
 }
 
+/**
+ * Returns the name and node to show for a task's lines. If the query is for the reverse proxy's request log (`of` is
+ * 'requests'), the node's name is shown instead of a task's.
+ */
 export function describeLogTask(
   id: string,
   { source, of }: LogQuery,

@@ -32,6 +32,7 @@ export function buildNodeDetails(node: Node, state: MirrorState): NodeDetails {
   };
 }
 
+/** Returns the drain's deadline, and in `left` the tasks that have not left the node yet, each with the reason. */
 function computeDrainProgress(node: Node, state: MirrorState): DrainProgress {
   const services = new Set(
     listRemainingTasks(node.id, [...state.tasks.byNode(node.id)]).map(({ service_id }) => service_id),
@@ -46,8 +47,9 @@ function computeDrainProgress(node: Node, state: MirrorState): DrainProgress {
 }
 
 /**
- * Returns the volumes that have a copy on the node. The state `true` marks the authoritative copy, which tasks use. It
- * is on the volume's `node_id`.
+ * Returns the volumes that have a copy on the node. Several nodes may have a volume of the same name. `copy` is the
+ * string 'true' for the authoritative copy, which tasks use, and which is on the volume's `node_id`. Otherwise it is
+ * the state of that node's copy.
  */
 export function listNodeVolumes(nodeId: string, volumes: readonly Volume[]): NodeVolumeCopy[] {
   return volumes

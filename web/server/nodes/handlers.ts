@@ -1,6 +1,7 @@
 /**
- * Handles the web UI's calls about nodes. The calls that end in `.use` return resource usage. `mirror` is the server's
- * cache of the cluster state.
+ * Handles the web UI's calls about nodes. The calls that end in `.use` return resource usage. A live query sends its
+ * result again when it changes, and 'view' is the lowest user role that may call it. `mirror` is the server's cache of
+ * the cluster state.
  */
 import * as v from 'valibot';
 import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';

@@ -32,6 +32,7 @@ export async function fetchNodeUsage({ cluster, call, clock, mirror }: WebUiCall
   });
 }
 
+/** Returns the latest measured usage, with the capacity at that time. A minute without a sample has the mean NaN. */
 function findLatestSample(line: UsageLine | undefined): ResourceUtilization | undefined {
   const index = line?.means.findLastIndex((mean) => !Number.isNaN(mean)) ?? -1;
   const [used, total] = [line?.means[index], line?.limits[index]];

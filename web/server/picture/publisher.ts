@@ -1,6 +1,7 @@
 /**
- * Maintains the cluster summary (the call `picture`): a slim copy of nodes, services, tasks and health. It is computed
- * once from the mirror, the server's cache of the cluster state, and its changes are published to all browser tabs.
+ * Maintains the cluster summary (which browsers request under the name `picture`): a slim copy of nodes, services,
+ * tasks and health. It is computed once from the mirror, the server's cache of the cluster state, and its changes are
+ * published to all browser tabs.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cancel, Millis } from '../../../lib/clock.js';
@@ -27,8 +28,8 @@ const BATCH_DELAY_MS: Millis = 100;
  */
 const HEALTH_INTERVAL: RefreshInterval = { minMs: 200, maxMs: 2_000 };
 /**
- * A health call that takes longer is reported as an outage. An election is faster, and so is the call, unless the
- * manager is waiting for a leader.
+ * A health call that takes longer is reported as an outage. The call is slow only while the manager waits for a leader,
+ * and a normal election takes less time than this.
  */
 const HEALTH_TIMEOUT_MS: Millis = 3_000;
 

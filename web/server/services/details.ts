@@ -48,7 +48,10 @@ export function buildServiceDetails(service: Service, state: MirrorState, role: 
   };
 }
 
-/** Gets all settings by comparing the spec with none. The `deploy` keys come last, as in most stack files. */
+/**
+ * Lists all settings of the spec, as its differences from no spec at all. A value is null if the user's role may not
+ * see it. The keys under `deploy` come last, as in most stack files.
+ */
 function listSettings(spec: ServiceSpec, role: Role): ServiceSetting[] {
   const rank = ({ key }: ServiceSetting): number => Number(key.startsWith('deploy.'));
   return diffServiceSpecs(null, spec)
@@ -74,8 +77,8 @@ function listNotes(service: Service): string[] {
 }
 
 /**
- * All scheduled times up to `settled` have been handled, so the next one follows it. It is unknown while the status is
- * of an earlier schedule.
+ * Returns the schedule with its next time. `status.settled` is the time up to which the schedule has been handled, so
+ * the next time is the first one after it. The next time is null while `status` still belongs to an earlier schedule.
  */
 function toScheduleSummary(
   cron: string,
@@ -107,8 +110,8 @@ function toPortSummary({ host_ip: ip, published_port, target_port, protocol, pub
 }
 
 /**
- * Only local volumes have a view, since the managers track only those. A templated name has none, since it stands for
- * several volumes.
+ * Only local volumes have a view in the web UI, since the managers track only those. A templated name has none, since
+ * it stands for several volumes.
  */
 function listMounts(template: TaskSpec): MountSummary[] {
   const local = listLocalVolumes(template);

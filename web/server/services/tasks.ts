@@ -1,7 +1,7 @@
 /**
- * Builds the details of a service's tasks for the web UI: recent failures, start times, and terminated tasks. They add
- * to the cluster summary that each browser tab keeps, which has only the current tasks (`isInSummary`). `MirrorState`
- * is the server's cache of the cluster state.
+ * Builds the details of a service's tasks for the web UI: recent failures, start times, and terminated tasks. These
+ * details supplement the cluster summary that each browser tab keeps, which has only the current tasks (`isInSummary`).
+ * `MirrorState` is the server's cache of the cluster state.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -50,7 +50,10 @@ export function buildServiceTaskDetails(
   };
 }
 
-/** A canary has its own history, separate from that of the other tasks in its slot. */
+/**
+ * Returns the key under which a task is grouped with its predecessors: its slot. A canary (a task of a new version that
+ * runs beside the old task) is grouped separately.
+ */
 const getHistoryKey = (task: Task): string => `${getSlotKey(task)}${task.canary ? '/canary' : ''}`;
 const getTaskImage = ({ spec }: Task): string => formatFamiliarImage(spec.container_spec.image);
 const getEndTime = ({ status, updated_at }: Task): string =>

@@ -1,8 +1,8 @@
 /**
- * Handles the web UI's stack calls. They return what `swarm stack ls`, `history` and `diff` show, and the dependencies
- * between a stack's services. A revision is a numbered version of a stack, which a deploy or a rollback stores. In a
- * diff, the number 0 is an empty stack, and null is the current services. Tiers group the services by their start
- * order. `mirror` is the server's cache of the cluster state.
+ * Handles the web UI's stack calls. They return what `swarm stack ls`, `history` and `diff` show, and a stack's
+ * services in tiers by their start order. A revision is a numbered version of a stack, which a deploy or a rollback
+ * stores. `mirror` is the server's cache of the cluster state. A live query sends its result again when it changes.
+ * `view` is the role that a call needs.
  */
 import * as v from 'valibot';
 import { nextTurn } from '../../../lib/clock.js';
@@ -51,8 +51,8 @@ export const stackHandlers: CallHandlerMap<StackCalls> = {
       const { variables } = await fetchStoredVariables(context, stack);
       const services = listMirroredStackServices(stack, context.mirror.state);
       /**
-       * Only a user who may change the stack's variables may see their values. The action is only a probe for that
-       * right, and is not run.
+       * Only a user who may change the stack's variables may see their values. To test for that right, ask whether the
+       * user could remove a variable. Nothing is removed.
        */
       const canSeeValues = canRunAction(context.user, { kind: 'remove-variable', stack, name: '' }, () => stack);
       return variables.map((entry) =>
@@ -94,6 +94,7 @@ export const stackHandlers: CallHandlerMap<StackCalls> = {
         listNetworks(context),
         mirror.waitUntilLoaded(call.signal),
       ]);
+      /** In a diff, revision 0 stands for an empty stack, and a `to` of null for the current services. */
       const getRevisionSpecs = (revisionNumber: number) =>
         revisionNumber === 0 ? [] : getRevisionByNumber(revisions, stack, revisionNumber).services;
       const next =
@@ -117,8 +118,8 @@ const toServiceChanges = ({ action: verb, name: service }: ServiceDiff): StackSe
   verb === 'unchanged' ? [] : [{ verb, name: service }];
 
 /**
- * A volume `isTracked` if the managers keep a record under its name. They do not for a templated name. `engineNetworks`
- * are local to an engine, such as "host".
+ * A volume `isTracked` if the managers record, under this name, which node has its data. They do not if the name is a
+ * template. `engineNetworks` are local to an engine, such as "host".
  */
 function toStackMember({ spec }: Service): StackMemberSummary {
   const { networks, container_spec: container } = spec.task_template;

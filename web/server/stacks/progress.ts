@@ -83,6 +83,10 @@ export async function streamDeployProgress(
   }
 }
 
+/**
+ * Builds one progress message. `names` and `verdicts` are parallel lists of the services. In the result, `share` is a
+ * service's progress from 0 to 1, and `rollback` is the number of the revision that rolls this one back, or 0.
+ */
 function buildProgress(revision: StackRevision, { rollback, names, verdicts }: DeployState) {
   const byName = new Map(names.map((name, index) => [name, verdicts[index]]));
   const services = revision.steps.map(({ service: name, removes }, index): ServiceProgress => {
@@ -101,6 +105,10 @@ function buildProgress(revision: StackRevision, { rollback, names, verdicts }: D
 
 function toServiceProgress(verdict: ConvergenceVerdict): Omit<ServiceProgress, 'name'> {
   const { phase, running, wanted, message } = verdict;
+  /**
+   * `pause` describes a wait that the update's own settings cause, such as its delay. `awaited` describes any other
+   * wait.
+   */
   const waitReason = verdict.pause ?? verdict.awaited;
   const text = formatProgressSummary(verdict);
   if (hasSucceeded(verdict)) return { phase: 'done', text, share: 1, remarks: [] };

@@ -1,4 +1,7 @@
-/** Handles the call `terminal`, which opens a shell in a task and connects it to a browser tab. */
+/**
+ * Handles the web UI's call `terminal`, which opens a shell in a task and connects it to a browser tab. The tab sends
+ * typed `keys`, its terminal's `size`, and a `confirmation` of the output that it has received, for flow control.
+ */
 import * as v from 'valibot';
 import type { TerminalCalls } from '../../protocol/terminal.js';
 import { nameSchema, type CallHandlerMap } from '../call-handler.js';

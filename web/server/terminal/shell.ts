@@ -1,6 +1,10 @@
 /**
- * Starts a shell in the container of a task, together with a guard process that hangs up the shell when the connection
- * closes. The requests go to the Docker API of this host's swarmd.
+ * Starts an interactive shell in the container of a task, for the web UI's terminal. The requests go to the Docker API
+ * of this host's swarmd.
+ *
+ * An engine leaves an exec running when its client disconnects. So a second exec, the "guard", hangs up the shell when
+ * the connection closes. The shell prints its pid as its first line, and that is passed to the guard. Another line
+ * tells the guard that the shell has exited.
  */
 import { addAbortSignal, type Duplex } from 'node:stream';
 import { EngineFailure, toUnreachableError } from '../../../engine/client.js';
@@ -18,8 +22,8 @@ import type { WebUiCallContext } from '../context.js';
 import { GUARD_SCRIPT, SHELL_SCRIPT } from './scripts.js';
 
 /**
- * The engine requires a detach sequence, and holds back its first key. The default begins with Ctrl-P, which shells
- * use, so an unlikely sequence is set.
+ * The engine requires a key sequence for detaching, and delays the first key of that sequence when it is typed. The
+ * default begins with Ctrl-P, which shells use, so an unlikely sequence is set.
  */
 const DETACH_KEYS = 'ctrl-@,ctrl-^,ctrl-@,ctrl-_';
 const FIRST_LINE_BYTES_MAX = 400;

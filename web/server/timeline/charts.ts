@@ -12,7 +12,10 @@ import { parseTimeField } from './read-timeline.js';
 const POINTS_PER_LINE = 300;
 const TOP_SERVICES_MAX = 5;
 
-/** `names` selects the measures that the chart shows, and gives the label of each line. */
+/**
+ * `names` selects the measures that the chart shows, and gives the label of each line. The label is "" in a chart with
+ * a single line.
+ */
 type ChartDefinition = Pick<UsageChart, 'title' | 'unit'> & { names: Partial<Record<StoredMeasure, string>> };
 
 const BASE_CHARTS = [

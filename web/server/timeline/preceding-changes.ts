@@ -36,6 +36,7 @@ export async function findPrecedingChanges(
   );
   const until = formatRfc3339(failure.time + CLOCK_SKEW_MS);
   const since = formatRfc3339(failure.time - LOOKBACK_MS);
+  /** An empty `subjects` selects all objects, and a `since` of "" selects all times. */
   const readChanges = (subjects: string[], since: string) =>
     readTimelineHistory(context, { types: [...POSSIBLE_CAUSE_TYPES], subjects, since, until, limit: ENTRIES_MAX });
   // Query the related objects separately: in a busy cluster, the latest entries overall may include none of theirs.

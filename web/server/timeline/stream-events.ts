@@ -46,6 +46,10 @@ async function streamUntilFull(
   channel: CallChannel<TimelineEventsUpdate>,
 ): Promise<'full' | 'over'> {
   const { clock, call } = context;
+  /**
+   * An empty `subject` or `kind` selects all. The kind 'edits' selects changes, without those that recur automatically,
+   * such as backups.
+   */
   const query = {
     subjects: request.subject === '' ? [] : [request.subject],
     types: request.kind === '' ? [] : request.kind === 'edits' ? listEditTypes() : listEntryTypes(request.kind),
@@ -91,8 +95,8 @@ async function streamUntilFull(
 }
 
 /**
- * Reads the latest entries of all types, and before them only changes, so that a crash loop cannot push out the change
- * that caused it.
+ * Reads the latest entries of all types. For the time before them, reads only the entries that record changes, so that
+ * the many entries of a crash loop cannot push out the change that caused it.
  */
 async function readInitialEntries(
   context: WebUiCallContext,

@@ -1,6 +1,8 @@
 /**
  * Converts grouped entries of the cluster's event history (the timeline) to the events that the web UI shows. The
- * entries of a deploy become sub-events (`parts`) of one event. Pure.
+ * entries of a deploy become sub-events (`parts`) of one event. An event's `tone` says whether it is good, bad or
+ * neutral, and `leftOut` counts the differences or parts that are not shown. An entry of the type `gap` stands for
+ * missing history. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToWidth } from '../../../lib/human.js';
@@ -90,8 +92,8 @@ const EDGE_BY_TYPE: ReadonlyMap<string, readonly [state: string, is: 'begin' | '
 ]);
 
 /**
- * Returns which condition (`of`) the entry begins or ends. A node that has left the cluster on purpose (the fact
- * `left`) begins none.
+ * Returns which condition (`of`) the entry begins or ends. A node that has left the cluster on purpose (the entry's
+ * `facts` have `left`) begins none.
  */
 function findEdge({ type, subject, facts }: TimelineEntry): TimelineEvent['edge'] {
   const [state, is] = EDGE_BY_TYPE.get(type) ?? [];

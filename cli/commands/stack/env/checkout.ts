@@ -1,8 +1,11 @@
 /**
- * The cluster can store the variables of a stack. This module checks a change of them against the local stack files
- * (the "checkout"). The files are optional, but show where each variable is used, and so whether it can be sealed (only
- * tasks get its value) or must be plain (readable, so that any key of a stack file can use it). The visibility
- * 'as_before' keeps a variable as it is, and seals a new one.
+ * The cluster can store the variables of a stack, in place of a .env file. A stored variable is either sealed (only
+ * tasks get its value) or plain (readable, so that any key of a stack file can use it). This module checks a request to
+ * change variables against the local stack files, if there are any: they show where each variable is used, and so
+ * whether it can be sealed.
+ *
+ * In a request, `set` lists the variables to set. The visibility 'as_before' keeps a variable sealed or plain as it is,
+ * and seals a new one. `checkout` has the services as the local files define them with the new values.
  */
 import type { Command } from 'commander';
 import { SwarmError } from '../../../../lib/errors.js';
@@ -49,8 +52,8 @@ export function resolveEnvFileName(path: string, input: LoadInput | undefined): 
 }
 
 /**
- * For an import: makes a variable plain if sealing it would change the result of a deploy, and warns about the
- * remaining differences. `text` is the content of the env file.
+ * For `swarm stack env import`: makes a variable plain if sealing it would change the result of a deploy, and warns
+ * about the remaining differences. `text` is the content of the env file.
  */
 export async function reviewImportedVariables(
   app: App,

@@ -1,8 +1,10 @@
 /**
  * `swarm stack env import`: stores the variables of an env file in the cluster, so that deploys of the stack no longer
- * need the file. A stored variable is sealed (only tasks get its value) or plain (any key of a stack file can use it).
- * The visibility 'as_before' keeps a variable as it is, and seals a new one. The local stack files (the "checkout")
- * show which variables must be plain.
+ * need the file.
+ *
+ * A stored variable is either sealed (only tasks get its value) or plain (it can be used anywhere in a stack file).
+ * With the visibility 'as_before', an existing variable stays sealed or plain, and a new one is sealed. `readCheckout`
+ * reads the local stack files, which show where a variable must be plain.
  */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../../lib/errors.js';

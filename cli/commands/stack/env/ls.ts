@@ -1,6 +1,7 @@
 /**
- * `swarm stack env ls`: lists the variables that the cluster stores for a stack, and the services that use them
- * (`users`). Only tasks get the value of a sealed variable, so it is null here.
+ * `swarm stack env ls`: lists the variables that the cluster stores for a stack. For each, `users` are the services
+ * that use it, and `pending` those that keep another value until the next deploy. A "sealed" variable is secret: only
+ * tasks get its value, so `value` is null here.
  */
 import { parseTime, type Millis } from '../../../../lib/clock.js';
 import { truncateToWidth, formatHumanDuration } from '../../../../lib/human.js';

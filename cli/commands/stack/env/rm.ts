@@ -1,4 +1,7 @@
-/** `swarm stack env rm`: removes variables that the cluster stores for a stack, and deploys the change. */
+/**
+ * `swarm stack env rm`: removes variables (as in a Compose .env file) that the cluster stores for a stack, and deploys
+ * the change.
+ */
 import { validateStackName } from '../../../../model/stack/name.js';
 import { parseVariableName } from '../../../../model/variables/names.js';
 import type { AddCommand } from '../../shared.js';

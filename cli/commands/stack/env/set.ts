@@ -1,8 +1,8 @@
 /**
  * `swarm stack env set`: stores variables of a stack in the cluster, and deploys the change. A stored variable is
  * sealed (only tasks get its value) or plain (any key of a stack file can use it). The visibility 'as_before' keeps a
- * variable as it is, and seals a new one. The local stack files (the "checkout"), if there are any, show which
- * variables must be plain.
+ * variable as it is, and seals a new one. If the stack's files are at hand (the "checkout"), they are read to find out
+ * which variables must be plain.
  */
 import { Option } from 'commander';
 import { swarmError } from '../../../../lib/errors.js';
@@ -40,7 +40,8 @@ Examples:
   );
   command.action(
     app.action<Options>(async ([operand = '', ...assignments], options) => {
-      // Checked first, because the error for an invalid stack name would print the variable's value.
+      // The user has left out the stack. Checked before the stack name is validated, because that error would print the
+      // variable's value.
       if (operand.includes('=')) throw swarmError('USAGE', { why: 'name the stack before the variables' });
       const stack = validateStackName(operand);
       const request = {

@@ -1,12 +1,14 @@
-/** Detects health and readiness checks that call their own service by its name, as `wget http://api/` does. Pure. */
+/**
+ * Detects health and readiness checks that call their own service by its DNS name, as `wget http://api/` does. Pure.
+ */
 import { fillPlaceholders } from '../../../../model/variables/placeholders.js';
 import type { TaskSpec } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/kinds.js';
 
 /**
- * Whether the health check or the readiness command has one of these names in an argument, or in an environment
- * variable that an argument refers to. A container's `variables` are values that are stored as secrets, and fill
- * placeholders in these texts.
+ * Whether the health check or the readiness command has one of the service's DNS `names` in an argument, or in an
+ * environment variable that an argument refers to. Both may contain placeholders for the container's `variables`, whose
+ * values are stored as secrets. The placeholders are filled in first.
  */
 export function isCheckedByName(
   { container_spec: container, ready }: TaskSpec,

@@ -1,8 +1,10 @@
 /**
- * Before a task is stopped, the leader asks each manager whether the nodes of its sessions have applied the network
- * changes up to a store index. This class receives that question (`InForceQuestion`), waits for those nodes, and then
- * answers. It also waits until their HTTP proxies have no open request to the question's `task_ids`, for which `drain`
- * is the time limit.
+ * Confirms to the leader that no node sends traffic to a task any more, so that the task can be stopped. Runs on each
+ * manager, for the nodes whose agents are connected to it (its sessions).
+ *
+ * The leader sends a question (`InForceQuestion`) with a raft index. This class waits until those nodes have applied
+ * the network changes up to that index, and until their HTTP proxies have no open request to the question's `task_ids`
+ * (`drain` limits that wait). Then it answers.
  */
 import type { Cancel, Clock } from '../../../../lib/clock.js';
 import type { Log } from '../../../../lib/log.js';
@@ -31,7 +33,7 @@ export class NetworkConfirmer {
     this.#options = options;
   }
 
-  /** Sends no answer after the question's timeout, since the stop that depends on it begins then anyway. */
+  /** Sends no answer after the question's timeout, since the leader then stops the task without waiting for one. */
   handleQuestion({ id, index, network_ids, task_ids, drain }: InForceQuestion): void {
     const { view, clock, log, applied, listSessions, sendAnswer } = this.#options;
     const pendingSessions = new Set<SessionOutbox>();

@@ -14,7 +14,10 @@ import type { StoreView } from '../../../store/kinds.js';
 /** This many early failures in a row are a crash loop. A single failure is common while a database starts. */
 const CRASH_LOOP_THRESHOLD = 2;
 
-/** A task with one of these reasons waits until a host returns, or a person acts. */
+/**
+ * A task whose status has one of these reason codes (such as a missing volume or bind-mount path) waits until a host
+ * returns, or a person acts.
+ */
 const BLOCKING_REASONS: readonly (TaskReason | undefined)[] = [
   'no_node',
   'node_down',
@@ -26,10 +29,10 @@ const BLOCKING_REASONS: readonly (TaskReason | undefined)[] = [
 ];
 
 /**
- * Whether some task of the service should run, and is not stuck or excluded from traffic. One-off tasks (`run`), and
- * tasks that an update has created before their turn (`prepared_ahead`), do not count. A task that has just exited or
- * lost its node still counts. So the proxies already have the result when the task stops getting traffic, and it stays
- * true until the orchestrator has decided about the replacement.
+ * Whether some task of the service should run, and is not stuck or excluded from traffic. One-off tasks of `swarm run`
+ * (`task.run`), and tasks that an update has created before their turn (`prepared_ahead`), do not count. A task that
+ * has just exited or lost its node still counts. So the proxies already know to queue requests when that task stops
+ * getting traffic. They keep queuing until the orchestrator has decided about its replacement.
  */
 export function isTaskExpected(service: Service, view: StoreView): boolean {
   if (service.stopped) return false;
@@ -51,7 +54,7 @@ export function isTaskExpected(service: Service, view: StoreView): boolean {
  */
 function isStuck(task: Task): boolean {
   if (BLOCKING_REASONS.includes(getTaskReason(task.status)) || isPortOverdue(task)) return true;
-  // Nothing replaces a task that has stopped being ready.
+  // A running task that has stopped being ready is stuck, since nothing replaces it.
   if (task.status.state === 'running') return isRunningButNotReady(task);
   const crashes = hasTerminated(task) ? (hasCrashed(task) ? task.crashes + 1 : 0) : task.crashes;
   return crashes >= CRASH_LOOP_THRESHOLD;

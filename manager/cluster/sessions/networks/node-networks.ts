@@ -66,7 +66,10 @@ export class NodeNetworkCursor {
   has(networkId: string): boolean {
     return this.#networks.has(networkId);
   }
-  /** Whether the agent has not read for so long that the changes since then are no longer kept. */
+  /**
+   * Whether the agent has read nothing for so long that some group's log no longer has all the changes that the agent
+   * lacks.
+   */
   get hasFallenBehind(): boolean {
     for (const group of this.#groups) if (!this.#projection.findLog(group)?.hasChangesSince(this.#index)) return true;
     return false;
@@ -103,8 +106,9 @@ export class NodeNetworkCursor {
   }
 
   /**
-   * A node that names a group which it does not need starts from scratch, so it cannot learn the keys of other groups'
-   * records.
+   * Continues from the position that the agent has asked for, if possible. If that position names a group that the node
+   * does not need, the node starts from scratch instead. Otherwise it would be sent the removals of that group's
+   * records, and so learn their keys.
    */
   #tryResume(): boolean {
     const resumePosition = this.#resumePosition;

@@ -1,8 +1,11 @@
 /**
- * Compresses network records with a dictionary (the format is in proto/packed-records.ts). A "word" is a value that
- * records share, such as a node id: it is sent once in a session, and then referred to by number. Each version of a
- * record is packed once for all sessions. The records of a group are contiguous in memory, so a session gets a few long
- * byte ranges that all sessions share.
+ * Compresses ("packs") the network records that a manager streams to agents: the endpoints of tasks, and the peer
+ * nodes. The format is in proto/packed-records.ts.
+ *
+ * A value that many records share, such as a node id, is a "word" in a dictionary. It is sent once in an agent's
+ * session, and then referred to by number. Each version of a record is packed once for all sessions. Related records,
+ * such as those of one network, lie side by side in a buffer (a "page"), so a session can send a few long byte ranges
+ * without copying them.
  */
 import { limits } from '../../../../lib/limits.js';
 import { RecordPacker, type PackedRecord, type DictionaryWord } from '../../../../proto/packed-records.js';
@@ -23,7 +26,7 @@ interface StoredItem extends PageRange {
   words: readonly DictionaryWord[];
 }
 
-/** The packed records of one group. */
+/** Stores related packed records, such as those of one network, side by side in pages. */
 export class PackedPages {
   #page = Buffer.alloc(0);
   #used = 0;
@@ -118,7 +121,9 @@ export class SessionPacker {
     }
     return true;
   }
-  /** Returns what was added since the last call. Each piece consists of whole items. */
+  /**
+   * Returns the bytes that were added since the last call. Each piece consists of whole records or word definitions.
+   */
   take(): Uint8Array[] {
     this.#endRange();
     return this.#items.splice(0);

@@ -1,8 +1,9 @@
 /**
- * The projection: the records that nodes need to configure overlay networks and their HTTP proxies, derived from the
- * store. Records come in groups, each of which goes to the same nodes: one group for each network, PEERS for the nodes'
- * addresses, and PROXY for routes. The projection is built once from the whole store, and then updated by the events of
- * each commit, at a cost in proportion to what they change. Every manager derives the same records for a store index.
+ * Maintains the "projection": the records that nodes need to configure overlay networks and their HTTP proxies, derived
+ * from the store. Records come in groups, each of which goes to the same nodes: one group for each network, PEERS for
+ * the nodes' addresses, and PROXY for routes. The projection is built once from the whole store, and then updated by
+ * the events of each commit, at a cost in proportion to what they change. Every manager derives the same records for a
+ * store index.
  */
 import { getClusterEncryptionMode, isBehindNat } from '../../../../model/network/encryption.js';
 import { isNetworkUsable } from '../../../../model/network/needs.js';
@@ -79,7 +80,7 @@ export class NetworkProjection {
   #ingressId: string | undefined;
   #needsWireguard = false;
   #index: number;
-  /** A log that is created now knows all changes of its group after this index. */
+  /** A group's change log that is created now is complete after this store index. */
   #knownSince: number;
   #changes = createEmptyChanges();
 
@@ -330,7 +331,7 @@ export class NetworkProjection {
   }
   #removeRecord(record: ProjectedRecord): void {
     const [log, id] = [this.#ensureLog(record.group), getRecordId(record)];
-    // The port may already belong to another service, by the same commit.
+    // Keeps a record that has been replaced: the same commit may have given a published port to another service.
     if (!isSameMessage(log.get(id)?.value, record.value)) return;
     log.remove(id, this.#index);
     this.#countRecord(record, -1);

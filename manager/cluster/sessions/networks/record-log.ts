@@ -1,8 +1,9 @@
 /**
- * The change log of one group of network records (endpoints, services, peers and routes that go to the same nodes), in
- * the order of their last changes. Removed records stay for a while as tombstones. So finding the changes since any
- * recent store index costs time in proportion to their number, and needs no state for each node. Each version of a
- * record is encoded once, for all nodes.
+ * Managers send each node the records that it needs to set up its networks. This is the change log of one group of
+ * network records (endpoints, services, peers and routes that go to the same nodes), in the order of their last
+ * changes. Removed records stay for a while as tombstones. So finding the changes since any recent store index costs
+ * time in proportion to their number, and needs no state for each node. Each version of a record is encoded once, for
+ * all nodes.
  */
 import type { NetworkChangesInput } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import { getCodec } from '../../../../proto/messages.js';
@@ -32,7 +33,10 @@ class LogEntry implements PackableRecord {
   /** Whether nodes other than `homeNodeId` need this version. `wasShared`: whether they may have an earlier version. */
   readonly isShared: boolean;
   readonly wasShared: boolean;
-  /** Whether this version or an earlier one can receive connections. `replaces`: whether an earlier one could. */
+  /**
+   * `hasServed`: whether this version or an earlier one can receive connections. `replaces`: whether an earlier version
+   * could, so that this one may replace something in use. That is always assumed for the reverse proxy's records.
+   */
   readonly hasServed: boolean;
   readonly replaces: boolean;
   isLatest = true;
@@ -54,8 +58,9 @@ class LogEntry implements PackableRecord {
   }
 
   /**
-   * Adds what the node needs of this entry. An endpoint has one value for its own node (`record.own`) and one for the
-   * others, which do not get it while it `isLocal`. `hasEarlier`: the node may have an earlier version.
+   * Adds to `changes` what the node needs of this entry. An endpoint has two values: `record.own` for the node on which
+   * its task runs, and `record.value` for all other nodes. While `record.isLocal` is set, the other nodes do not get
+   * the endpoint at all. `hasEarlier`: the node may have an earlier version.
    */
   addTo(changes: EncodedChanges, nodeId: string, hasEarlier: boolean, pages: PackedPages): void {
     const { record } = this;
@@ -84,6 +89,7 @@ export class RecordLog {
   /** Sorted by index. Some are no longer the latest of their record. */
   #entries: LogEntry[] = [];
   readonly #latest = new Map<string, LogEntry>();
+  /** Caches the compressed form of the records. */
   readonly #pages = new PackedPages();
   #knownSince: number;
   #changedAt: number;

@@ -1,8 +1,10 @@
 /**
- * Derives from one stored object the records with which nodes configure their overlay networks (proto/dispatcher.proto,
- * NetworkChanges). An endpoint is a task's address in a network. It is `serving` if it gets new connections, and
- * `replaced` if its node is down and its open connections should be cut. Its `lasting_names` are DNS names that the
- * task's successor inherits. One-off tasks (`task.run`) never serve. Pure.
+ * Converts an object of the cluster store (a task, service, node or network) into the records with which nodes
+ * configure their overlay networks (proto/dispatcher.proto, NetworkChanges). Pure.
+ *
+ * An endpoint is a task's address in a network. It is `serving` if it gets new connections, and `replaced` if its node
+ * is down and its open connections should be cut. Its `lasting_names` are DNS names that the task's successor inherits.
+ * One-off tasks (those with `task.run`) never serve.
  */
 import { limits } from '../../../../lib/limits.js';
 import { readStackLabel } from '../../../../model/labels.js';
@@ -46,7 +48,10 @@ export type RecordGroup = string;
 export const PEERS: RecordGroup = 'peers';
 export const PROXY: RecordGroup = 'proxy';
 
-/** `own`: the value for the endpoint's own node. `isLocal`: other nodes do not need the endpoint yet. */
+/**
+ * For an endpoint, `own` is the variant of `value` that goes to the endpoint's own node, and `isLocal` means that other
+ * nodes do not need the endpoint yet. The last five kinds are for the HTTP reverse proxy, and are built elsewhere.
+ */
 export type ProjectedRecord = { group: RecordGroup } & (
   | { kind: 'endpoints'; value: NetworkEndpoint; own: NetworkEndpoint; isLocal: boolean }
   | { kind: 'services'; value: NetworkService }
@@ -105,13 +110,13 @@ export const isReadyAndDesired = (task: Task): boolean => canServe(task) && task
 const canServe = ({ status, run }: Task): boolean => !run && isReadyForPeers({ status }) && !status.withdrawn;
 
 /**
- * Whether all nodes send new connections to the task. As a rule, its node must be up, and must have reported the task
- * since it was last down (else the task is `unheard`). The task's own node ignores that rule: if the task runs, local
- * clients can use it.
+ * Whether all nodes send new connections to the task. As a rule, its node must be up, and must have reported the task's
+ * status since the node was last down (until then, `status.unheard` is set). The task's own node ignores that rule: if
+ * the task runs, local clients can use it.
  *
- * While the host of a node that is down answers, its tasks keep their clients until they or their data are replaced.
- * Some never are, such as a database with its volume. Nobody reports their health, so any other task that serves is
- * preferred.
+ * A node may be down while its host still answers on the network (`host_reachable`). Its tasks then keep serving until
+ * they or their volumes are replaced. Some tasks are never replaced, such as a database that is tied to its volume. But
+ * nobody reports the health of these tasks, so they serve only if no other task of the service does.
  */
 export function isServing(task: Task, view: StoreView): boolean {
   const node = view.nodes.get(task.node_id);
@@ -138,7 +143,7 @@ function isServedElsewhere({ service_id }: Task, view: StoreView): boolean {
   return false;
 }
 
-/** Returns the service's names and virtual addresses, and the ports that it publishes through the routing mesh. */
+/** Returns the service's DNS names and virtual addresses, and the ports that it publishes through the routing mesh. */
 export function buildServiceRecords(service: Service, view: StoreView): ProjectedRecord[] {
   const { spec, endpoint } = service;
   const ingress = findIngressNetwork(view);
@@ -196,7 +201,7 @@ function listAliases(networkId: string, aliases: readonly string[], olderTasks: 
 }
 
 /**
- * Returns the node's peer record, and the endpoints of its containers that were started by hand. `needsWireguard`: some
+ * Returns the node's peer record, and the endpoints of its standalone containers (`docker run`). `needsWireguard`: some
  * network is encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes needlessly.
  */
 export function buildNodeRecords(node: Node, view: StoreView, needsWireguard: boolean): ProjectedRecord[] {

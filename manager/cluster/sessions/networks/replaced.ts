@@ -1,20 +1,20 @@
 /**
- * Decides which tasks lose their connections before they are terminal, because their node is down and they have been
- * replaced (`NetworkEndpoint.replaced`). Pure.
+ * Decides when the cluster cuts the network connections to a task whose node is down. That happens once the task has
+ * been replaced, without waiting for it to reach a terminal state. Pure.
  */
 import { isDesiredToRun } from '../../../../model/task/state.js';
 import type { Task } from '../../../../proto/types.js';
 import { hasTerminated, mayHaveContainer, isOnLostNode, listSlotTasks } from '../../../rules/tasks/task.js';
 import type { StoreView } from '../../../store/types.js';
 
-/** Whether the task is "abandoned": it must stop, but its node is down and cannot get the order. */
+/** Whether the task is "abandoned": its desired state is to stop, but its node is down and cannot be told. */
 const isAbandoned = (task: Task, view: StoreView): boolean =>
   !isDesiredToRun(task) && !hasTerminated(task) && isOnLostNode(task, view);
 
 /**
- * Whether an abandoned task has been replaced: its successor in the slot has a node, or it gets no successor. Until
- * then, the task may be all that its clients have, since perhaps only the managers cannot reach it. The successor need
- * not run yet: a lock that the old task holds may keep it from becoming healthy.
+ * Whether an abandoned task has been replaced: its successor in the slot is assigned to a node, or it gets no
+ * successor. Until then its connections are kept, since clients may still reach the task although the managers cannot.
+ * The successor need not be running yet: the old task may hold a lock that keeps the successor from becoming healthy.
  */
 export function isReplaced(task: Task, view: StoreView): boolean {
   if (!isAbandoned(task, view)) return false;

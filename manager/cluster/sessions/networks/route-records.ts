@@ -1,6 +1,7 @@
 /**
  * Derives from stored objects the records that configure the HTTP reverse proxy on each node (proto/route.proto): its
- * settings, each service's routes (host and path), the targets (tasks that get requests), and TLS certificates. Pure.
+ * settings, each service's routes (host and path), the targets (tasks that get requests), and TLS certificates. A
+ * record's `group` selects the nodes that get it. Pure.
  */
 import { millisToNanos } from '../../../../lib/clock.js';
 import { findSystemImage } from '../../../../model/image/system-images.js';
@@ -37,8 +38,11 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
 
 /**
  * Returns the record with a service's routes. `expects_task` tells proxies to queue requests, since a task will soon
- * serve. If the routes have rules that older proxies cannot enforce, the record gets the key "ID.guarded". Those
- * proxies then find no targets for it, instead of serving it without the rules.
+ * serve.
+ *
+ * The routes may have rules that proxies of older versions cannot enforce. The record's key is then "ID.guarded"
+ * instead of the service's id. An older proxy finds no targets under that key, and so does not serve the routes without
+ * their rules.
  */
 export function buildRouteRecords(service: Service, view: StoreView): ProjectedRecord[] {
   const { name, labels, sticky } = service.spec;
@@ -64,7 +68,10 @@ export function buildRouteRecords(service: Service, view: StoreView): ProjectedR
   return [{ group: PROXY, kind: 'routes', value }];
 }
 
-/** Nodes before 0.11.0 refuse a wildcard with `acme`. To a proxy, all sources of certificates are the same. */
+/**
+ * Sends a wildcard route with `tls: 'acme'` as 'internal', because nodes before 0.11.0 refuse that combination. This is
+ * harmless: a proxy treats all sources of certificates alike.
+ */
 const toProxyRoute = (route: Route): Route =>
   route.tls === 'acme' && isWildcard(route.host) ? { ...route, tls: 'internal' } : route;
 
@@ -113,6 +120,10 @@ const isLostTarget = (task: Task, view: StoreView): boolean =>
 export const isRouted = (task: Task, view: StoreView): boolean =>
   task.route_ports.length > 0 || (view.services.get(task.service_id)?.spec.routes.some(leadsToTasks) ?? false);
 
+/**
+ * Returns the certificate and key for a host name: from the user's secret, or else the issued one. Until one is issued,
+ * the host's former certificate is used.
+ */
 export function buildCertificateRecords(host: string, view: StoreView): ProjectedRecord[] {
   const [route] = listHostRoutes(host, view.services);
   if (!route || route.tls === 'none') return [];

@@ -1,10 +1,10 @@
 /**
- * Distributes network records (endpoints, services, ports and peers, derived from the store by the `projection`) to the
- * agents that have a session with this manager. Records come in groups that go to the same nodes.
+ * Distributes network records (endpoints, services, ports and peers, derived from the cluster store by the
+ * `projection`) to the agents that have a session with this manager. Records come in groups that go to the same nodes.
  *
- * Also delays each task's stop order until its endpoints are withdrawn, that is, until no node sends it new
- * connections. For that, this manager sends the leader a "question". The leader passes it to all managers, and sends
- * the "answer" once their nodes have applied the change.
+ * Also delays the instruction to stop a task until its endpoints are withdrawn, that is, until no node sends it new
+ * connections. For that, this manager sends the leader a "question". It asks whether the change is in force everywhere.
+ * The leader passes the question to all managers, and sends the "answer" once their nodes have applied the change.
  */
 import { must } from '../../../../lib/assert.js';
 import type { Clock, Millis } from '../../../../lib/clock.js';
@@ -111,9 +111,9 @@ export class NetworkDistributor {
     };
   }
   /**
-   * Returns the tasks of a full set as the agent must see them: a task that waits for its withdrawal keeps the desired
-   * state `running`. A node that was disconnected may still send its own clients to endpoints that the others have
-   * removed, so its confirmation is always needed.
+   * Returns the tasks of a session's first, full set of assignments as the agent must see them: a task that waits for
+   * its withdrawal keeps the desired state `running`. A node that was disconnected may still send its own clients to
+   * endpoints that the others have removed, so its confirmation is always needed.
    */
   prepareFullSet(session: SessionOutbox, tasks: readonly Task[]): Task[] {
     this.#awaitingFullSet.delete(session);
@@ -151,7 +151,7 @@ export class NetworkDistributor {
     const networkIds = [...new Set(tasks.flatMap(listNetworkIds))];
     const routedIds = this.#listRoutedTaskIds(tasks);
     const onWithdrawn = (): void => session.send({ withdrawal_ack: {} });
-    // A host that shuts down does not wait as long as open requests may take.
+    // No time for draining open requests or for serving on (`linger`): a host that shuts down cannot wait that long.
     const times = { drain: 0, linger: 0, timeout: limits.endpoint_withdrawal_ms };
     this.#withdrawals.begin(
       [{ id: session.nodeId, networkIds, routedIds, ...times, onWithdrawn }],
@@ -264,9 +264,9 @@ const listNetworkIds = ({ networks }: Task): string[] => networks.map(({ network
  * Returns how long a stopping task still receives requests. Zero if no other task could take them, or if its version is
  * being rolled back: waiting would then do harm.
  *
- * Traefik polls the list of tasks every 15 seconds, and sends requests to their addresses until the next poll: no name,
- * virtual address or event tells it that a task will stop. So tasks behind Traefik linger: they keep serving for that
- * time after they have left the list.
+ * Traefik polls the list of tasks every 15 seconds, and sends requests to their addresses until the next poll: no DNS
+ * name, virtual address or event tells it that a task will stop. So tasks behind Traefik linger: they keep serving for
+ * that time after they have left the list.
  */
 function computeLingerTime(task: Task, view: StoreView): Millis {
   const service = view.services.get(task.service_id);

@@ -12,8 +12,9 @@ import { expandTemplate } from '../../../../model/template/template.js';
 import type { Node, Service, Task } from '../../../../proto/types.js';
 
 /**
- * Returns the task's hostname, and "1.tasks.db" for each name that its service has in the network. For a global
- * service, that is "h1.tasks.agent". It is not "db-1", because hosts outside the cluster have such names.
+ * Returns the task's own hostname, and a name such as "1.tasks.db" (slot 1 of the service db) for the service's name
+ * and each of its aliases in the network. A global service has no slots (slot 0), so its names begin with the node's
+ * hostname: "h1.tasks.agent". The form "db-1" is avoided, because hosts outside the cluster have such names.
  */
 export function listStableNames(task: Task, networkId: string, node: Node | undefined): string[] {
   const aliases = task.spec.networks.find(({ target }) => target === networkId)?.aliases ?? [];

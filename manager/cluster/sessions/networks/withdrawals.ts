@@ -1,14 +1,15 @@
 /**
- * Connection draining ("withdrawal"): delays a task's stop order until no node sends it new connections. Every node
- * first removes the task's endpoint. This manager sends the leader a "question", which the leader answers once the
- * nodes of all managers have done so. SIGTERM follows a moment later, so that connections which are still opening
- * succeed. A routed task (one behind the HTTP proxies) also waits until the proxies have no open request to it.
+ * Connection draining ("withdrawal"): delays the order to stop a task until no node sends it new connections. The steps
+ * are:
+ * 1. All nodes are told to remove the task from their load balancing.
+ * 2. This manager asks the leader whether that change is in force everywhere (a "question").
+ * 3. The leader answers once all nodes have confirmed it. For a routed task (one behind the HTTP proxies), the proxies
+ *    must also have no open request to it.
+ * 4. SIGTERM follows a moment later, so that connections which are still opening succeed.
  *
  * The state is only in this manager's memory: another manager starts over, and an agent that has received a stop order
- * does not undo it.
- *
- * A node whose host or engine stops waits in the same way, for all its tasks at once. So an `id` is a task's or a
- * node's.
+ * does not undo it. A node whose host or engine stops waits in the same way, for all its tasks at once. So an `id` is a
+ * task's or a node's.
  */
 import type { Cancel, Clock, Millis, Nanos } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
@@ -20,8 +21,8 @@ import type { StoreView } from '../../../store/types.js';
 import { computeMinPeriod, MANAGER_LOSS_PERIODS } from '../timing.js';
 
 /**
- * The cap on a routed task's extra wait after the answer. The task still needs some, since it may have clients that do
- * not come through the proxy.
+ * The cap on a routed task's extra wait after the leader's answer. The task still needs some extra wait, since it may
+ * have clients that do not come through the proxy.
  */
 const ROUTED_EXTRA_WAIT_MAX: Millis = 2_000;
 
@@ -54,9 +55,10 @@ interface PendingWithdrawal extends EndpointWithdrawal {
 }
 
 /**
- * Returns how long to wait for the answer to a question. A node that has lost its manager still serves clients, and in
- * a large cluster it takes longer to notice the loss. The timeouts for a task's termination do not grow with the
- * cluster, so this timeout is capped, and runs concurrently with the drain.
+ * Returns how long to wait for the leader's answer. This is the longer of two times. The first is a fixed timeout, plus
+ * the time for open requests of routed tasks. The second is how many heartbeat periods a node needs to notice that it
+ * has lost its manager, since it keeps serving clients meanwhile. That time grows with the cluster, but the timeouts
+ * for a task's termination do not, so it is capped.
  */
 export const computeWithdrawalTimeout = (
   question: Pick<InForceQuestion, 'task_ids' | 'drain'>,
@@ -96,8 +98,9 @@ export class WithdrawalTracker {
     for (const { question } of this.#questions.values()) this.#options.sendQuestion(question);
   }
   /**
-   * Waits a little longer before the stop: nodes that confirm slowly are equally slow to finish opening a connection.
-   * For a routed task that wait is capped, since its confirmation also includes the time for open requests.
+   * Schedules the stop after the leader's answer. It waits once more for as long as the answer took, since nodes that
+   * confirm slowly are equally slow to finish opening a connection. For a routed task that wait has a low cap, since
+   * the answer has also waited for open requests.
    */
   handleAnswer(questionId: number): void {
     const { clock } = this.#options;

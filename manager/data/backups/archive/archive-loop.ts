@@ -24,8 +24,8 @@ import type { ArchiveMemory } from './state.js';
 const needsReconciliation = (volume: Volume): boolean => volume.backup_status.archive !== null || needsArchive(volume);
 
 /**
- * The fields of each kind of object whose change triggers a reconciliation. Most of the loop's own writes do not. A
- * volume's `generation` rises whenever its data is replaced.
+ * The `pick…Fields` functions select the fields whose change triggers a reconciliation. They leave out most of the
+ * fields that this loop writes itself. A volume's `generation` rises whenever its data is replaced.
  */
 const pickVolumeFields = ({ in_use, policy, generation, backup_status }: Volume) => ({
   in_use,
@@ -68,6 +68,10 @@ export class ArchiveLoop extends KeyedLoop<ArchiveReconcileOptions> {
     const memory = this.#memoryByVolume.get(id) ?? {};
     this.#memoryByVolume.set(id, memory);
     try {
+      /**
+       * The delay until the next reconciliation, or 'on change' if only a change of a watched object should trigger
+       * one.
+       */
       const wait = await this.jobs.run((signal) => reconcileArchive(this.options, volume, memory, signal));
       if (wait !== 'on change') this.enqueueAfter(id, wait);
     } catch (error) {

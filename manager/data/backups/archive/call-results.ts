@@ -20,8 +20,10 @@ import type { ArchiveCall, ArchiveCallResult, ArchiveState, ArchiveStep } from '
 /**
  * The calls: `seal` fingerprints the WAL of a terminated task, `examine` queries the database, `ship` stores WAL,
  * `close` stores the end of an old chain, `clear` cleans up the node of an earlier receiver, `list` and `forget` find
- * and delete obsolete parts, and `release` drops the replication slot. A step's `next` is the delay until the next
- * reconciliation.
+ * and delete obsolete parts, and `release` drops the replication slot.
+ *
+ * In the returned step, `status` changes the stored status of the archive, while `progress` and `memory` change what
+ * the loop remembers. `next` is the delay until the next reconciliation.
  */
 export function handleCallResult(state: ArchiveState, outcome: ArchiveCallResult): ArchiveStep {
   const { status } = state;
@@ -63,7 +65,8 @@ export function handleCallFailure(
 ): ArchiveStep {
   if (call && isBestEffortCall(call)) return {};
   if (call?.kind === 'clear') return { progress: { failure: truncateReason(reason) } };
-  // Without the fingerprint (a checksum of the WAL), nothing proves that the next task continues the chain.
+  // Without the fingerprint (a checksum of the WAL), nothing proves that the next task continues the chain. So the
+  // database's `identity` is cleared, which makes a new chain begin.
   if (call?.kind === 'seal')
     return task ? { status: { identity: '', began_because: truncateReason(reason) }, memory: { isSealed: true } } : {};
   // Commands fail when their task stops. That is not an error, so just reconcile again.
@@ -90,8 +93,8 @@ function handleShipResult(
 ): ArchiveStep {
   const { report } = state.progress;
   if (report?.receiver === 'current') {
-    // The receiver has all of the database's WAL, so the WAL in the target belongs to a history that the database has
-    // left.
+    // The receiver has all of the database's WAL, but lacks some that the backup target has. So the database has gone
+    // back in time, and a new chain must begin.
     if (result.lacksArchived) return { status: startNewChain(state, report, 'rewound'), next: 0 };
     if (result.next < report.segment)
       return createFailureStep(

@@ -1,6 +1,7 @@
 /**
- * Decides whether a database continues its volume's "chain", and starts a new chain if not. A chain is one unbroken
- * history of write-ahead log (WAL) in the backup target. Pure.
+ * Part of the continuous backup of PostgreSQL. A "chain" is one unbroken history of a database's write-ahead log (WAL)
+ * in the backup target. This file decides whether the database continues its volume's chain, and starts a new chain if
+ * not. `status` is the stored state of the chain, and `report` is what the database has just said about itself. Pure.
  */
 import { formatRfc3339 } from '../../../../lib/clock.js';
 import { generateBase36 } from '../../../../lib/id.js';
@@ -23,9 +24,10 @@ const BREAK_REASONS = {
 export type ChainBreak = keyof typeof BREAK_REASONS;
 
 /**
- * Returns why the database cannot continue the chain, or undefined if it can. `baseRepository` holds its base backups.
- * The volume's `generation` rises whenever its data is replaced, and `report.history` says whether the database still
- * has the WAL that the chain is known to contain.
+ * Returns why the database cannot continue the chain, or undefined if it can. `status.chain` is "" before the first
+ * chain, and `status.identity` is "" after a chain was ended. `baseRepository` is the restic repository with the base
+ * backups. The volume's `generation` rises whenever its data is replaced, and `report.history` says whether the
+ * database still has the WAL that the chain is known to contain.
  */
 export function findChainBreak(
   { volume, status, progress }: ArchiveState,
@@ -40,8 +42,8 @@ export function findChainBreak(
     return 'target';
   // The segment is compared too, because a chain from an older version has no fingerprint (WAL checksum) yet.
   if (report.history === 'other' || report.segment < status.next_segment) return 'rewound';
-  // Under heavy load, a database may have removed the segment that would prove its history. That is only a gap if its
-  // task has changed.
+  // 'unknown' means that the database has already removed the WAL segment that would prove its history, which happens
+  // under heavy load. That counts as a gap only if the database now runs in another task.
   return report.history === 'unknown' && status.task_id !== progress.task?.id ? 'gap' : undefined;
 }
 
@@ -68,9 +70,10 @@ export function startNewChain(
 }
 
 /**
- * Records that the volume contains a different database than before, or its former one again. `facts.system` is
- * PostgreSQL's system identifier. An image creates an empty database whenever it finds no data, and backups of that
- * would look as good as any.
+ * Returns the status fields which record that the volume contains a different database than before, or which clear that
+ * record if the former database is back. `facts.system` is PostgreSQL's system identifier. This matters because a
+ * PostgreSQL image creates an empty database whenever it finds no data, and backups of the empty database would look
+ * healthy.
  */
 export function detectDatabaseReplacement(
   { volume, status, now }: ArchiveState,

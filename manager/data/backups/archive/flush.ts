@@ -1,7 +1,8 @@
 /**
- * Node calls that store a database's write-ahead log (WAL) in its backup target, shared by the archive loop and by
- * restores. The WAL comes from the "receiver", a service that streams it into a spool volume. The archive's `chain`
- * names the current unbroken history of WAL, and its `fingerprint` is a checksum that proves that history.
+ * Asks nodes to store a database's write-ahead log (WAL) in its backup target (the storage for backups). Used by the
+ * continuous archiving and by restores. The WAL comes from the "receiver", a service that streams it from the database
+ * into a spool volume. The archive's `chain` names the current unbroken history of WAL, and its `fingerprint` is a
+ * checksum that proves that history.
  */
 import { formatRfc3339, type Clock } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -73,7 +74,8 @@ export async function shipWal(
   const { nodeId = status.node_id, ...overrides } = shipment;
   const request = {
     repository: toArchiveRepository(getOwnRepository(view, getArchiveTarget(view, status.target), volume.id)),
-    // Only the first shipment may create the repository. Later, a missing repository may mean an unmounted folder.
+    // Only the first shipment may create the repository. If it is missing later, the target's folder may just be
+    // unmounted.
     create: status.stored_until === '',
     spool: getSpoolVolumeName(volume.id, nodeId),
     chain: status.chain,
@@ -104,7 +106,7 @@ export async function flushArchive(caller: ArchiveCaller, volume: Volume): Promi
 
 /**
  * Returns the database's report if the receiver has all of its WAL. Returns undefined otherwise, and also if the
- * database is not ready, does not respond, or has another WAL history than the archive.
+ * database is not ready (the result has `awaits`), does not respond, or has another WAL history than the archive.
  */
 async function examineIfReceiverCurrent(caller: ArchiveCaller, volume: Volume): Promise<DatabaseReport | undefined> {
   const status = getArchiveStatus(volume);

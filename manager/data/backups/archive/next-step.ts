@@ -1,11 +1,12 @@
 /**
- * Decides the next step in the reconciliation of a database's write-ahead log (WAL) archive. A "receiver" service
- * streams the WAL to another node, which ships it to the backup target in "parts". A "chain" is one unbroken history of
- * WAL, and a "fingerprint" is a checksum that proves that history.
+ * Decides the next step in archiving a PostgreSQL database's write-ahead log (WAL). A "receiver" service streams the
+ * WAL into a spool volume on another node. That node uploads ("ships") it to the backup storage (the "target"), as
+ * restic snapshots called "parts". A "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that
+ * proves that history. The archive belongs to one `generation` of the volume, which rises whenever its data is
+ * replaced.
  *
- * The archive belongs to one `generation` of the volume, which rises whenever its data is replaced. Each rule returns a
- * step until its part of the state is as desired, so the reconciliation may safely stop after any step. Pure:
- * reconcile.ts executes the steps, and call-results.ts handles the results of calls.
+ * Each rule returns a step until its part of the state is as desired, so the reconciliation may safely stop after any
+ * step. Pure: reconcile.ts executes the steps, and call-results.ts handles the results of calls.
  */
 import { formatRfc3339 } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -62,7 +63,12 @@ export const needsArchive = ({ in_use, policy: { backup } }: Volume): boolean =>
 export const findArchivedTask = (view: StoreView, volume: Volume): Task | undefined =>
   needsArchive(volume) ? findServingTask(view, volume, volume.policy.backup?.service ?? '') : undefined;
 
-/** Throws ARCHIVE_FAILED, and the validation errors of creating a service. */
+/**
+ * Returns the next step. The state's `status` is stored in raft, `memory` is kept by the leader between
+ * reconciliations, and `progress` lasts for one reconciliation. If the database's task has changed meanwhile, the
+ * reconciliation starts again at once (`next: 0`). Throws ARCHIVE_FAILED, and the validation errors of creating a
+ * service.
+ */
 export function decideArchiveStep(state: ArchiveState): ArchiveStep {
   const { view, volume, progress } = state;
   const { backup: policy } = volume.policy;

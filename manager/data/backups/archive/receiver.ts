@@ -1,6 +1,8 @@
 /**
- * Defines the WAL receiver of a database: the service that streams the write-ahead log into a spool volume on another
- * node, from where it is shipped to the backup target. Covers its node, its service and its password. Pure.
+ * Defines the WAL receiver of a PostgreSQL database: a service that streams the write-ahead log (WAL) into a spool
+ * volume on another node, from where it is shipped to backup storage (the "backup target"). This file chooses the
+ * receiver's node, and builds its service and the secret with its password. A database is identified by the id of its
+ * data volume. Pure.
  */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../../../lib/errors.js';
@@ -32,7 +34,10 @@ import type { StoreChange, StoreView } from '../../../store/types.js';
 import type { WalArchiver, ReceiverPlan, DatabaseReport } from '../driver.js';
 import { pickBestNode } from '../nodes.js';
 
-/** Holds a digest of all settings that the service was created with. If they change, the service is recreated. */
+/**
+ * A label of the receiver's service, with a digest of all settings that the service was created with. If they change,
+ * the service is recreated.
+ */
 const PLAN_LABEL = `${ARCHIVE_LABEL}.plan`;
 const PASSWORD_FILE = 'password';
 
@@ -49,8 +54,8 @@ export function getReceiverName(volumeId: string): string {
 }
 
 /**
- * A volume whose name contains the node id is not tracked by the managers, so the spool does not pin the receiver to a
- * node.
+ * The name contains the node id, because the managers do not track such volumes. A tracked volume would pin the
+ * receiver to the node that has it.
  */
 export const getSpoolVolumeName = (volumeId: string, nodeId: string): string =>
   `${getReceiverName(volumeId)}-${nodeId}`;
@@ -114,7 +119,8 @@ export function chooseReceiverNode(view: StoreView, volume: Volume, database: Ta
     (node.id === database.node_id || !areReceiversOff(node.spec.labels)) &&
     !status.left_nodes.includes(node.id);
   // The receiver's node gets all data and the target's password. The service's own nodes and the managers are already
-  // trusted with these, so they are preferred.
+  // trusted with these, so they are preferred. The criteria are in order of importance, and each one that is true
+  // counts against a node.
   const rank = (node: Node): number[] =>
     [
       node.spec.availability === 'drain',

@@ -1,7 +1,8 @@
 /**
- * Reconciles the write-ahead log (WAL) archive of one database: commits the writes of each step, and makes its node
- * call. A "receiver" service streams the WAL into a spool volume on another node, which ships it to the backup target
- * in pieces ("parts"). A "chain" is one unbroken history of WAL. The decisions are in next-step.ts and call-results.ts.
+ * Reconciles the write-ahead log (WAL) archive of one PostgreSQL database. In a loop, it decides the next step, commits
+ * the step's changes to the cluster store, makes the step's remote call to a node, and commits the result. A "receiver"
+ * service streams the WAL into a spool volume on another node, which ships it to the backup target in pieces ("parts").
+ * A "chain" is one unbroken history of WAL. The decisions are in next-step.ts and call-results.ts.
  */
 import type { Millis } from '../../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../../lib/errors.js';
@@ -31,8 +32,9 @@ import type {
 export type ArchiveReconcileOptions = LoopOptions & { callNode: CallNode };
 
 /**
- * Returns when the next reconciliation is due. Throws VOLUME_CHANGED if another copy of the volume becomes the
- * authoritative one meanwhile, which changes its `generation`.
+ * Resolves to the time at which the next reconciliation is due. `memory` is the state that the leader keeps in memory
+ * between reconciliations. Throws VOLUME_CHANGED if another copy of the volume becomes the authoritative one meanwhile,
+ * which changes its `generation`.
  */
 export const reconcileArchive: typeof executeSteps = (options, volume, memory, signal) =>
   withResticPool(options, `archive ${volume.id}`, (pooled) => executeSteps(pooled, volume, memory, signal));
@@ -86,9 +88,14 @@ async function executeSteps(
 }
 
 /**
- * `examine` queries the database, and `release` drops its replication slot. `seal` computes a checksum of the
- * receiver's WAL. `ship` stores that WAL, `close` does so at the end of a chain, and `clear` on the node of an earlier
- * receiver. `list` and `forget` find and delete obsolete parts.
+ * Makes the remote call of a step:
+ * - `examine` queries the database.
+ * - `release` drops the database's replication slot.
+ * - `seal` computes a checksum of the receiver's WAL.
+ * - `ship` uploads that WAL to the backup target.
+ * - `close` uploads it at the end of a chain.
+ * - `clear` uploads what is left on the node of an earlier receiver.
+ * - `list` and `forget` find and delete obsolete parts.
  */
 async function performCall(caller: ArchiveCaller, volume: Volume, call: ArchiveCall): Promise<ArchiveCallResult> {
   const { view, callNode, signal } = caller;

@@ -1,9 +1,10 @@
 /**
- * The state of one reconciliation of a database's write-ahead log (WAL) archive, and the steps that change it.
- * next-step.ts and call-results.ts decide on this state.
+ * The types for the loop that archives a PostgreSQL database's write-ahead log (WAL): the state of one reconciliation,
+ * and the steps that change it.
  *
- * A "receiver" service streams the WAL to another node, which ships it to the backup target in "parts". A "chain" is
- * one unbroken history of WAL, and a "fingerprint" is a checksum that proves that history.
+ * A "receiver" service streams the WAL to another node, which uploads ("ships") it to the backup storage (the "target")
+ * in batches called "parts". A "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum by which that
+ * history is recognized.
  */
 import type { Millis } from '../../../../lib/clock.js';
 import type { Random } from '../../../../lib/random.js';
@@ -16,9 +17,12 @@ import type { DatabaseReport, ReplicationSettings } from '../driver.js';
 
 /** What a leader remembers between reconciliations. Losing it only repeats work. */
 export interface ArchiveMemory {
-  /** Identifies what the last shipment has stored. */
+  /** Identifies the WAL that was last shipped, so that the same WAL is not shipped again. */
   shipped?: string;
-  /** Whether the status has the fingerprint of all WAL that the receiver got from the terminated task. */
+  /**
+   * After the database's task has terminated: whether the archive status has the fingerprint of all WAL that the
+   * receiver got from that task.
+   */
   isSealed?: boolean;
   /** Since when the database or its receiver has not been ready, in monotonic time. */
   waitsSince?: Millis | undefined;
@@ -32,7 +36,7 @@ export interface ArchiveProgress {
   /** The task whose WAL is archived. Undefined if no task is serving, or the volume no longer needs an archive. */
   task: Task | undefined;
   report?: DatabaseReport;
-  /** Whether the chain has been chosen for `report`. */
+  /** Whether it has been decided which chain the database's WAL, as described in `report`, belongs to. */
   isJoined?: boolean;
   /** Parts that no base backup needs. */
   needless?: string[];
@@ -60,7 +64,7 @@ interface ArchiveCallSchema {
   seal: { call: object; result: NodeCallResult<'archive-fingerprint'> };
   /** Queries the state of the database's WAL. `awaits` says why the database is not ready yet. */
   examine: { call: { task: Task; settings: ReplicationSettings }; result: DatabaseReport | { awaits: string } };
-  /** Stores the end of a chain in its own target, before another chain begins. */
+  /** Ships the last WAL of a chain to the target that this chain has used, before another chain begins. */
   close: { call: object; result: unknown };
   /** Ships the receiver's WAL to the target. `content` is the new value of `ArchiveMemory.shipped`. */
   ship: { call: { content: string; segmentsMax?: number }; result: NodeCallResult<'archive-ship'> };
@@ -70,7 +74,7 @@ interface ArchiveCallSchema {
   list: { call: object; result: { parts: ArchivePart[]; backups: StoredBackup[] } };
   /** Deletes parts, by their restic snapshot ids. */
   forget: { call: { snapshots: string[] }; result: unknown };
-  /** Drops the replication slot and the role. */
+  /** Drops the replication slot and the PostgreSQL role that the receiver has used. */
   release: { call: { task: Task }; result: unknown };
 }
 
@@ -92,6 +96,6 @@ export interface ArchiveStep {
   progress?: Partial<ArchiveProgress>;
   memory?: ArchiveMemory;
   call?: ArchiveCall;
-  /** Ends the reconciliation. The next one is due after this time, or only after a change in the store. */
+  /** Ends the reconciliation. The next one is due after this time, or only after a change in the cluster store. */
   next?: Millis | 'on change';
 }

@@ -34,6 +34,10 @@ function toScriptError({ code, output }: { code: number; output: string }): Swar
   );
 }
 
+/**
+ * `examine` reports the state of the database's WAL. With `settings`, it first configures the database for the
+ * receiver. `release` undoes that configuration.
+ */
 const archiver: WalArchiver = {
   async examine(database, settings) {
     const statements =
@@ -67,7 +71,10 @@ const archiver: WalArchiver = {
     ),
 };
 
-/** The image is the user's, so its psql may print anything. */
+/**
+ * Parses and validates the JSON that the examination's SQL prints. The image is the user's, so its psql may print
+ * anything.
+ */
 function parseExamination(output: string): ArchiveExamination {
   try {
     const examination = JSON.parse(output) as ArchiveExamination;
@@ -94,6 +101,11 @@ function parseExamination(output: string): ArchiveExamination {
   }
 }
 
+/**
+ * `system` is PostgreSQL's system identifier. `position` is where the WAL ends, `segment` the WAL file with that
+ * position, and `end` the offset in that file. `current` says whether the receiver has all of the WAL, and is null if
+ * it is not connected.
+ */
 function buildReport(
   { task, volume, fingerprint: knownFingerprint }: ArchivedDatabase,
   examination: ArchiveExamination,
@@ -132,13 +144,13 @@ function buildReport(
 
 /**
  * PostgreSQL flushes its WAL up to the end of a record or of a page. So a position at a page boundary may be within a
- * record.
+ * record, and is not reported as `recordEnd`.
  */
 const PAGE_BYTES_MIN = 1024n;
 
 /**
- * Returns whether the database has the WAL that the fingerprint describes. `matches` is null if it lacks the segment's
- * file, which proves nothing if the segment is an old one.
+ * Returns whether the database has the WAL that the fingerprint describes. `matches` is null if the database lacks the
+ * segment's file, which proves nothing if the segment is an old one.
  */
 function compareHistory({ segment, matches }: ArchiveExamination, fingerprint: string): DatabaseReport['history'] {
   const knownFingerprint = parseFingerprint(fingerprint);

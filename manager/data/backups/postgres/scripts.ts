@@ -102,8 +102,8 @@ exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --ch
 
 /**
  * The WAL receiver. Streams the WAL forever, and pauses while too much of it waits to be shipped to the backup target.
- * It uses no replication slot itself: the leader advances the slot when the target has a segment, so losing a receiver
- * loses no WAL.
+ * The receiver uses no replication slot itself. Instead, the swarm's leader advances the database's slot once the
+ * target has a segment, so losing a receiver loses no WAL.
  */
 export const RECEIVER_SCRIPT = `
 name=$1 host=$2 port=$3 folder=$4 from=$5 segment_bytes=$6 limit_kb=$7

@@ -1,7 +1,8 @@
 /**
  * Builds the psql input for the scripts in scripts.ts, which set up and examine the archiving of the write-ahead log
- * (WAL). The "receiver" is the service that streams the WAL. A "fingerprint" is a checksum of a piece of WAL, by which
- * the leader recognizes the same history later. All statements are idempotent. Pure.
+ * (WAL). The "receiver" is the service that streams the WAL from the database, to archive it. A "fingerprint" is a
+ * checksum of a piece of WAL, by which the leader recognizes the same history later. All statements are idempotent.
+ * Pure.
  */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { limits } from '../../../../lib/limits.js';
@@ -29,7 +30,9 @@ export function computeScramVerifier(password: string): string {
 
 /**
  * Returns SQL that creates a replication role. It also limits the WAL that any slot may retain, so it must run before
- * the role's slot is created.
+ * the role's slot is created. The limit is `logBytes`. If that is 0, an existing limit stays, or else it is a quarter
+ * of the free disk space, within bounds. The calling script sets the psql variables `free_kb` and `edited` (whether it
+ * has changed pg_hba.conf).
  */
 export function buildReplicationRoleSql(
   name: string,
@@ -79,11 +82,13 @@ function buildAdvanceSlotSql(segment: string): string {
 /** The JSON that the SQL of `buildExaminationSql` prints. */
 export interface ArchiveExamination {
   version: number;
+  /** The database's system identifier. */
   system: string;
   folder: string;
   /** Optional, since only a warning depends on it. */
   libc?: string;
   port: number;
+  /** The position (LSN) up to which the WAL is flushed. */
   position: string;
   segment: string;
   /** The offset of `position` in `segment`. */
@@ -103,8 +108,9 @@ export interface ArchiveExamination {
 }
 
 /**
- * The position of the last written byte. Newer versions count the end of a segment as part of the next one, which no
- * receiver has yet. PostgreSQL 13 cannot subtract a number from a position, hence the conversion.
+ * The position of the last written WAL byte. It is used instead of the position after it, because newer versions of
+ * PostgreSQL count the end of a segment as part of the next segment, which no receiver has yet. PostgreSQL 13 cannot
+ * subtract a number from a position, hence the conversion.
  */
 const LAST_BYTE = `(SELECT to_hex(at >> 32) || '/' || to_hex(at & 4294967295) FROM (SELECT (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint AS at) AS last)::pg_lsn`;
 

@@ -17,8 +17,8 @@ const CLONE_FILE = 'swarm_clone.';
 
 /**
  * The standby's main command. Clones the primary if necessary, and then streams its WAL. After a promotion it only
- * sleeps, since the data is about to be handed to the new primary's task. `hot_standby` is off so that it can also
- * replay the WAL of a primary with higher limits than its own.
+ * sleeps, since the data is about to be handed to the new primary's task. `hot_standby` is off so that the standby can
+ * also replay the WAL of a primary with higher limits (such as `max_connections`) than its own.
  */
 export const STANDBY_SCRIPT = `
 set -e
@@ -92,8 +92,8 @@ grep -q '^ready' "$PGDATA/postmaster.pid" && ! has_standby &&
   { sed -n 4p "$PGDATA/postmaster.pid"; rule; } | tr '\\n' '|'`;
 
 /**
- * Removes the rule with the token $1 (a random id that each rule contains), without a database connection. It checks
- * the token again just before the rename, since the sync may have taken long.
+ * Removes the rule whose text contains the random token $1, without a database connection. It checks for the token
+ * again just before it replaces the settings file, since `sync` may have taken long.
  */
 export const RELEASE_OFFLINE_SCRIPT = `${OFFLINE_PREAMBLE}
 set -e
@@ -109,10 +109,10 @@ const DISCONNECT_CLIENTS_SQL = `SELECT pg_terminate_backend(pid) FROM pg_stat_ac
   WHERE backend_type = 'client backend' AND application_name <> 'swarm'`;
 
 /**
- * Runs a query, and feeds a watchdog in the primary's container, which works without swarmd. A primary that hears from
- * neither the leader nor its standby may have been replaced, and its clients would wait for their commits forever. So
- * the watchdog closes their connections. It does not stop the server, since no manager might be there to start it
- * again.
+ * Runs the leader's query, and resets the timer of a watchdog in the primary's container. The script starts the
+ * watchdog if necessary, and the watchdog works without swarmd. A primary that hears from neither the leader nor its
+ * standby may have been replaced, and its clients would wait for their commits forever. So the watchdog closes their
+ * connections. It does not stop the server, since no manager might be there to start it again.
  */
 export const QUERY_WITH_WATCHDOG_SCRIPT = `${QUERY_SCRIPT} || exit
 ${OFFLINE_PREAMBLE}

@@ -33,7 +33,8 @@ import * as sql from './statements.js';
 export type PrimaryExec = ArchivedDatabase['run'];
 
 /**
- * What a query of the primary has found. It also has the primary's `rule`, and `replica` if the standby is streaming.
+ * What a query of the primary has found. The inherited fields are the primary's `rule`, and `replica`, which describes
+ * the standby if it is streaming.
  */
 export interface PrimaryExamination extends PrimaryReport {
   port: number;
@@ -48,7 +49,10 @@ export interface PrimaryExamination extends PrimaryReport {
   obstacle: string;
   /** An opaque proof of the primary's WAL history up to now, for a later examination, or "" if unknown. */
   history: string;
-  /** Whether the primary lacks the known history, or its standby is ahead. `replica` is then undefined. */
+  /**
+   * Whether the primary's WAL does not continue the history of the earlier examination, or its standby is ahead of it.
+   * `replica` is then undefined.
+   */
   hasDiverged: boolean;
   /**
    * Roughly how much disk space a clone needs. 0 if not measured, because a standby streams or the primary has a rule.
@@ -111,7 +115,7 @@ function toExamination(raw: sql.RawPrimaryExamination, known: WalHistory | undef
   const current = { ...raw, digest: raw.digest ?? '' };
   const hasDiverged = raw.is_ahead || (known !== undefined && !continuesHistory(current, known, raw.matches));
   const flushed = parseWalOffset(raw.flushed ?? raw.position);
-  // The standby's position was read last, so it may be the higher one.
+  // The query reads the standby's position after the primary's, so the difference may be negative.
   const lagBytes = Math.max(0, Number(parseWalOffset(raw.position) - flushed));
   const isCaughtUp = lagBytes <= limits.standby_join_lag_bytes;
   const replica = clone && isValidName(clone) && !hasDiverged ? { clone, flushed, isCaughtUp } : undefined;
@@ -138,7 +142,7 @@ function explainSettingsObstacle({ setting, weak_mode: mode }: sql.RawPrimaryExa
   );
 }
 
-/** The image is the user's, so its psql may print anything. */
+/** Parses and validates psql's output. The image is the user's, so its psql may print anything. */
 function parseExamination(output: string): sql.RawPrimaryExamination {
   try {
     const values = JSON.parse(output) as unknown[];
@@ -168,8 +172,8 @@ function parseExamination(output: string): sql.RawPrimaryExamination {
 }
 
 /**
- * Makes commits wait for the rule's clone. Returns the WAL position from which on they do, or 'refused' if another rule
- * is set.
+ * Sets the rule, so that commits wait for its clone. Returns as `barrier` the WAL position from which on they do, or
+ * 'refused' if another rule is set.
  */
 export async function requireStandby(exec: PrimaryExec, rule: SyncRule): Promise<StandbyCallResult> {
   const position = await runSql(exec, QUERY_SCRIPT, sql.buildRequireSql(rule));

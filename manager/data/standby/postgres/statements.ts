@@ -1,7 +1,7 @@
 /**
  * Builds the psql input that manages a synchronous standby on its PostgreSQL primary. The "rule" is our value of
- * `synchronous_standby_names`, which makes commits wait for one "clone" (the standby's copy of the data). All
- * statements are idempotent. Pure.
+ * `synchronous_standby_names`, which makes commits wait for one standby. It names the standby by its "clone": the id of
+ * the standby's copy of the data, with which it connects. All statements are idempotent. Pure.
  */
 import { limits } from '../../../../lib/limits.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
@@ -16,14 +16,17 @@ import type { SyncRule } from '../pair.js';
 
 const SETTING = 'synchronous_standby_names';
 const FROM_STANDBY_SLOTS = `pg_replication_slots WHERE starts_with(slot_name, '${STANDBY_ROLE}_')`;
-/** The value that the next start would use. The running server may not have read it yet. */
+/**
+ * The value of `synchronous_standby_names` in the configuration files, which the next start would use. The running
+ * server may not have read it yet.
+ */
 const STORED_SETTING = `coalesce((SELECT setting FROM pg_file_settings WHERE name = '${SETTING}' ORDER BY seqno DESC LIMIT 1), '')`;
 /** Makes comparing and changing the setting atomic. */
 const LOCK = `SELECT pg_advisory_lock(hashtext('${STANDBY_ROLE}'));`;
 
 /**
- * No standby ever has the second name in the list. It only stores the token (a unique id of this rule) in the same
- * write as the rule.
+ * Formats the rule as a list of two standby names. No standby ever has the second name: it only serves to store the
+ * token (a unique id of this rule) in the same write as the rule.
  */
 const formatRuleSetting = ({ clone, token }: SyncRule): string => quoteLiteral(`"${clone}", ${STANDBY_ROLE}_${token}`);
 
@@ -32,7 +35,10 @@ export function parseRule(setting: string): SyncRule | undefined {
   return clone && token ? { clone, token } : undefined;
 }
 
-/** Returns SQL that creates the standby's role, and a replication slot that keeps the WAL for it. */
+/**
+ * Returns SQL that creates the standby's role, and a replication slot that keeps the WAL for the standby with this id.
+ * It drops the unused slots of earlier standbys.
+ */
 export function buildAdmissionSql(id: string, password: string): string {
   const slot = quoteLiteral(`${STANDBY_ROLE}_${id}`);
   return `
@@ -47,6 +53,7 @@ SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELE
 export interface RawPrimaryExamination {
   /** The value of `synchronous_standby_names`. */
   setting: string;
+  /** A value of `synchronous_commit` in use with which commits do not wait for the standby's disk, or "". */
   weak_mode: string;
   folder: string;
   mount: string;
@@ -72,7 +79,10 @@ export interface RawPrimaryExamination {
   logical_slots: string[];
 }
 
-/** The innermost mount point above the data folder. The task's specification would not show a VOLUME of the image. */
+/**
+ * The mount point of the file system that contains the data folder. It is read inside the container, because the task's
+ * specification does not show a VOLUME that the image declares.
+ */
 const DATA_MOUNT_POINT = `(SELECT max(point COLLATE "C")
   FROM regexp_split_to_table(pg_read_file('/proc/self/mounts'), chr(10)) AS line, split_part(line, ' ', 2) AS point
   WHERE starts_with(current_setting('data_directory') || '/', rtrim(point, '/') || '/'))`;
@@ -87,8 +97,8 @@ function buildDigestBeforeSql(segment: string, end: string | number): string {
 }
 
 /**
- * The size of the database. This visits every file, so it is skipped while a clone streams, and while commits wait for
- * a lost standby.
+ * The size of the database, or 0 if it is not measured. Measuring visits every file, so it is skipped while a standby
+ * streams, and while commits wait for a lost standby.
  */
 const DATA_BYTES = `CASE WHEN current_setting('${SETTING}') <> '' OR EXISTS (SELECT FROM pg_stat_replication WHERE usename = '${STANDBY_ROLE}') THEN 0
   ELSE (SELECT sum(pg_database_size(oid)) FROM pg_database) + pg_size_bytes(current_setting('min_wal_size')) END`;
@@ -167,8 +177,11 @@ SELECT coalesce(min(mode), '') AS weak_mode FROM (
 
 /**
  * Returns SQL that sets the rule, and prints the WAL position after which all commits wait for the standby. It prints
- * nothing if another rule is set. Commits begin to wait only when the checkpointer has read the setting. A new session
- * that has the setting shows that the checkpointer was signalled, and it reads the setting between two checkpoints.
+ * nothing if another rule is set.
+ *
+ * Commits begin to wait only when the checkpointer process has read the new setting. The SQL ensures that in two steps.
+ * It reconnects: if the new session has the setting, the checkpointer has been signalled too. Then it runs two
+ * checkpoints, since the checkpointer reads the setting between checkpoints.
  */
 export const buildRequireSql = (rule: SyncRule): string => `
 \\o /dev/null
@@ -190,6 +203,7 @@ SELECT ${STORED_SETTING} IN ('', ${formatRuleSetting(rule)}) AS is_free \\gset
   SELECT pg_current_wal_flush_lsn();
 \\endif`;
 
+/** Returns SQL that removes the rule if it is still set, so that commits no longer wait for the standby. */
 export const buildReleaseSql = (rule: SyncRule): string => `
 ${LOCK}
 SELECT 'ALTER SYSTEM RESET ${SETTING}' WHERE ${STORED_SETTING} = ${formatRuleSetting(rule)} \\gexec

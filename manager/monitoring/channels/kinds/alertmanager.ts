@@ -10,8 +10,9 @@ import type { ChannelDriver, ChannelMessage } from '../types.js';
 const PATH = '/api/v2/alerts';
 
 /**
- * Alertmanager resolves an alert by itself after this time. A firing alert lasts long, so that a short outage of the
- * managers causes no false all-clear. A test outlasts the usual wait before a group's first message.
+ * How long after it was sent Alertmanager resolves an alert by itself, by the kind of message. A firing alert lasts
+ * long, so that a short outage of the managers causes no false all-clear. A test alert must last longer than
+ * Alertmanager's usual `group_wait`, or no notification would be sent.
  */
 const ALERT_LIFETIMES: Readonly<Record<ChannelMessage['kind'], Millis>> = {
   firing: 3_600_000,
@@ -31,7 +32,8 @@ export const alertmanager: ChannelDriver = {
     const alert = {
       labels: { ...labels, alertname: rule, severity, swarm },
       annotations: { summary: title, description: text },
-      // `since` may be by the clock of another manager, and an alert that ends before it starts is refused.
+      // `since` may come from the clock of another manager, and so lie in the future. Alertmanager refuses an alert
+      // that ends before it starts.
       startsAt: formatRfc3339(Math.min(parseTime(since) || attempt.now, attempt.now)),
       // An outage of the managers is reported only after it is over, and Alertmanager notifies nobody of an alert that
       // has ended before it arrives. So that report gets the short lifetime of a test.

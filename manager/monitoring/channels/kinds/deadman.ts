@@ -2,8 +2,9 @@ import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
 import type { ChannelDriver } from '../types.js';
 
 /**
- * A dead man's switch: a service that raises the alarm when the pings stop, such as Healthchecks or a push monitor of
- * Uptime Kuma.
+ * The alert channel for a dead man's switch: an outside service that the cluster pings periodically, and that raises
+ * the alarm when the pings stop. Examples are Healthchecks and a push monitor of Uptime Kuma. `unknownUrlText` is the
+ * body of a successful response that really means that the ping URL is unknown.
  */
 export const deadman: ChannelDriver = {
   protocols: HTTP_PROTOCOLS,

@@ -44,7 +44,7 @@ async function send({
   const { from, to, tls } = parseSettings(url);
   const secure = url.protocol === 'smtps:';
   const server = { host: getUrlHost(url), port: Number(url.port) || (secure ? 465 : 587) };
-  const socket = connect({ ...server, ...connection }).on('error', () => undefined); // it is aborted after each attempt
+  const socket = connect({ ...server, ...connection }).on('error', () => undefined); // aborted after each attempt
   await once(socket, 'connect');
   const transport = createTransport({
     ...server,
@@ -95,6 +95,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   ESOCKET: NO_TLS,
 };
 
+/** A 5xx status of SMTP is permanent (`refused`). Any other failure may be temporary (`failed`). */
 function toFailure({ code = '', responseCode: status }: SmtpError): DeliveryFailure {
   const cause = CAUSES[code] ?? 'the mail server has not taken the message';
   return { result: (status ?? 0) >= 500 ? 'refused' : 'failed', why: `${cause} (${status ?? code})` };

@@ -7,7 +7,7 @@ export const slack: ChannelDriver = {
   recognizes: ({ hostname }) => hostname === 'hooks.slack.com',
   minInterval: 1_000,
   send(attempt) {
-    // Even without markup, "<!channel>" would notify everybody.
+    // Escape Slack's control characters. Even with markup turned off, "<!channel>" would notify everybody.
     const text = attempt.message.text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
     const body = JSON.stringify({ text, mrkdwn: false, unfurl_links: false, unfurl_media: false });
     return sendHttpRequest(attempt, { body, goneStatuses: [404, 410] });

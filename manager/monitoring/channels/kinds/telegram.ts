@@ -14,7 +14,7 @@ export const telegram: ChannelDriver = {
     BOT_PATH.test(pathname) && searchParams.get('chat_id')
       ? undefined
       : 'it must end with /botTOKEN/sendMessage?chat_id=ID',
-  minInterval: 3_000, // 20 a minute in a group
+  minInterval: 3_000, // Telegram allows 20 a minute in a group
   send(attempt) {
     const { searchParams: query, pathname } = attempt.url;
     const url = new URL(attempt.url);

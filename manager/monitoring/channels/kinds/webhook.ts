@@ -8,12 +8,15 @@ const SECRET_PREFIX = 'whsec_';
 
 export const generateSigningSecret = (random: Random): string =>
   SECRET_PREFIX + Buffer.from(random.bytes(32)).toString('base64');
-/** Standard Webhooks asks for 24 to 64 bytes. */
+/**
+ * Whether the text is a valid signing secret. The Standard Webhooks specification asks for 24 to 64 bytes, in base64.
+ */
 export const isSigningSecret = (text: string): boolean => /^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/.test(text);
 
 /**
- * Sends alerts as JSON, signed as Standard Webhooks specifies. It is the kind of every URL that no other kind
- * recognizes.
+ * The alert channel that sends alerts as JSON, signed as Standard Webhooks specifies. It is the fallback for every URL
+ * that no other kind of channel recognizes, so it recognizes none itself. HTTP status 410 tells it that the receiver is
+ * gone for good.
  */
 export const webhook: ChannelDriver = {
   protocols: HTTP_PROTOCOLS,

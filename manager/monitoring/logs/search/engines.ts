@@ -1,7 +1,7 @@
 /**
- * Searches a task's logs in its Docker Engine. Used for nodes of older versions, which keep no lines themselves. With
- * `spans` above 0, a search asks for a histogram: the number of matches in each of that many equal periods. `sieve`
- * filters lines by the search's pattern.
+ * Searches a task's logs in its Docker Engine. Used for nodes of older versions, which store no log lines themselves.
+ * With `spans` above 0, a search asks for a histogram: the number of matches in each of that many equal periods.
+ * `sieve` filters lines by the search's pattern.
  */
 import { parseTime } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
@@ -59,7 +59,8 @@ async function* readMatchingLines(
   const { since: begin, until } = parseLogTimeRange(search.filter);
   const purgedBefore = findPurgeCutoff(dependencies.store.view.cluster()?.log_purges ?? [], task.service_name);
   const since = purgedBefore > begin ? purgedBefore : begin;
-  // The engine applies `tail` before our filters, so it can only be used without them. -1 means all lines.
+  // The engine applies `tail` before our filters, so `tail` can only be used if there are no filters. -1 means all
+  // lines.
   const canUseTail = search.newest_first && search.spans === 0 && pattern === '' && end === '' && stdout && stderr;
   const tail = canUseTail && getLineLimit(search) < Infinity ? getLineLimit(search) : -1;
   for await (const batch of readExistingLines(

@@ -9,10 +9,15 @@ import { limits } from '../../../../lib/limits.js';
 import { SLICE_MS } from '../../../../lib/slices.js';
 import type { LogLineMatcher } from '../../../../model/logs/pattern.js';
 
-/** Returns the lines that match. Throws LOG_PATTERN_SLOW, and then for all later calls too. */
+/**
+ * Returns the lines that match. Throws LOG_PATTERN_SLOW if matching times out. All later calls of the filter then throw
+ * it too.
+ */
 export type LogLineFilter = <Line extends { data: Buffer }>(lines: readonly Line[]) => Promise<Line[]>;
 
-/** All calls of one filter together take one slice in each turn of the event loop. */
+/**
+ * Concurrent calls of one filter are queued, so together they run only one time slice in each turn of the event loop.
+ */
 export function createLineFilter(pattern: LogLineMatcher, clock: Clock): LogLineFilter {
   let queue: Promise<unknown> = Promise.resolve();
   const filterInSlices: LogLineFilter = async (lines) => {
@@ -38,7 +43,10 @@ export function createLineFilter(pattern: LogLineMatcher, clock: Clock): LogLine
 
 let runner: { script: Script; context: object } | undefined;
 
-/** Only the timeout of a script can stop a match in the middle of a long line. */
+/**
+ * Runs `work` inside a `node:vm` script, since only a script's timeout can interrupt a match in the middle of a long
+ * line.
+ */
 function runWithTimeout(work: () => void): void {
   const { script, context } = (runner ??= { script: new Script('work()'), context: createContext() });
   try {

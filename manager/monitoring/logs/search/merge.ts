@@ -1,5 +1,5 @@
 /**
- * Merges sorted streams of lines. It holds one batch of each stream, and reads the next only when that batch is
+ * Merges sorted streams of log lines. It holds one batch of each stream, and reads the next only when that batch is
  * consumed.
  */
 import type { LogStamp } from '../../../../lib/log-stamp.js';

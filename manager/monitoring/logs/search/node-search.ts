@@ -36,7 +36,7 @@ export async function* searchNodeLogs(
 ): AsyncGenerator<PartialSearchResponse> {
   const validate = createResponseValidator(view, nodeId, search);
   const responses = new PassThrough({ objectMode: true, highWaterMark: 0 });
-  // A destroyed stream never calls back a writer that waits for room.
+  // Wakes a writer that waits for room when the stream closes, since a destroyed stream never calls that writer back.
   let resume = (): void => undefined;
   responses.on('close', () => resume());
   const download = createSearchDecoder(async (response) => {

@@ -49,10 +49,13 @@ const EMPTY_RESPONSE: SearchLogsResponse = { origins: [], lines: [], gaps: [], m
 export class LogSearchRun {
   readonly #dependencies: LogSearchDependencies;
   readonly #search: ValidatedLogSearch;
+  /** The client that has requested the search, and receives its responses. */
   readonly #reader: LogReader<SearchLogsResponse>;
   /** The targets that are being read, by the controller that aborts each. */
   readonly #openTargets = new Map<AbortController, SearchTarget>();
-  /** For a histogram: the number of matches in each span, summed over the latest counts of all targets. */
+  /**
+   * For a histogram: the number of matches in each time bucket ("span"), summed over the latest counts of all targets.
+   */
   readonly #counts: number[];
   /** Failures are reported once, since all tasks of a node fail for the same reason. */
   readonly #reportedFailures = new Set<string>();
@@ -119,7 +122,10 @@ export class LogSearchRun {
     return { places: [...nodeTargets, ...engineTargets], older: olderNodes };
   }
 
-  /** Sends the lines in messages of limited size, up to the limits of the request. */
+  /**
+   * Sends the lines in messages of limited size. `limit` caps all lines, and `task_limit` those of each task. 0 means
+   * no limit.
+   */
   async #sendLines(parts: AsyncIterable<LogLine[]>): Promise<void> {
     const { limit, task_limit } = this.#search;
     const sent = new Map<string, number>();
@@ -137,7 +143,10 @@ export class LogSearchRun {
     }
   }
 
-  /** Yields the lines of a target. The rest of its responses goes to the reader at once, and so does its failure. */
+  /**
+   * Yields the lines of a target, for merging. Everything else in its responses goes to the client at once, and so does
+   * its failure.
+   */
   async *#readTarget(target: SearchTarget): AsyncGenerator<LogLine[]> {
     const { store, clock } = this.#dependencies;
     const { id: nodeId } = target.node;
@@ -160,10 +169,11 @@ export class LogSearchRun {
       for await (const { origins = [], lines = [], gaps = [], missing = [], counts = [] } of target.read(signal)) {
         const visible = dropPurged(origins, lines);
         const total = counts.length > 0 ? this.#updateCounts(lastCounts, (lastCounts = counts)) : [];
-        // The gaps of purges come from the store instead, so that each is reported once.
+        // Drop the gaps that a node reports for purges. The first response has already listed those from the cluster
+        // store.
         const metadata = { origins, gaps: gaps.filter(({ cause }) => cause !== 'purged'), missing, counts: total };
         if (visible.length === 0 && isEmpty(metadata)) continue;
-        cancel(); // a slow reader is not the node's fault
+        cancel(); // pause the timeout while the client is slow
         await this.#sendResponse(metadata);
         yield visible;
         cancel = startTimeout();
@@ -180,7 +190,10 @@ export class LogSearchRun {
     }
   }
 
-  /** Returns a filter for the lines of one target. A node that has just come back may not know of a purge yet. */
+  /**
+   * Returns a filter that drops purged lines, since a node that has just come back may not know of a purge yet.
+   * `origins` describe the tasks that wrote the lines.
+   */
   #createPurgeFilter(): (origins: SearchLogsResponse['origins'], lines: LogLine[]) => LogLine[] {
     const purges = this.#dependencies.store.view.cluster()?.log_purges ?? [];
     const { since } = parseLogTimeRange(this.#search.filter);
@@ -200,7 +213,10 @@ export class LogSearchRun {
     return [...this.#counts];
   }
 
-  /** The store knows of a dead node long before its connection ends. */
+  /**
+   * Aborts the searches on nodes that the cluster store lists as unreachable. The store knows of a dead node long
+   * before the node's connection ends.
+   */
   #abortUnreachableTargets(): void {
     for (const [stop, { node }] of this.#openTargets) {
       const unreachableError = findNodeAwayError(this.#dependencies.store.view, node.id, getNodeName(node));

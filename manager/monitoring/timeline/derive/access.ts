@@ -1,6 +1,7 @@
 /**
- * Derives entries of the cluster's event history (the timeline) for grants: the stored records of sign-in links,
- * sign-ins and client certificates. A grant is updated only when its link is used. Hashes are not recorded.
+ * Derives entries of the cluster's event history (the timeline) from changes of grants. A grant is the stored record of
+ * a sign-in link, a sign-in or a client certificate. It is updated only when its link is used, so an update becomes
+ * "grant.used". The hash of a grant's token is never put into an entry.
  */
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 

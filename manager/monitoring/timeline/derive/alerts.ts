@@ -1,7 +1,7 @@
 /**
- * Derives entries of the cluster's event history (the timeline) for incidents (open alerts), silences and alert
- * channels. `facts` are an entry's details, and those that are false are left out. Only a channel's name is recorded,
- * since its URL is a secret.
+ * Turns changes of incidents (open alerts), silences (muted alerts) and alert channels (where alerts are sent) into
+ * entries of the cluster's event history, the timeline. `facts` are an entry's details, and those that are false are
+ * left out. Only a channel's name is recorded, since its URL is a secret.
  */
 import { isSameMessage } from '../../../../proto/objects.js';
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';

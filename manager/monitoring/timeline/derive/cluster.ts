@@ -1,7 +1,10 @@
 /**
  * Derives entries of the cluster's event history (the timeline) from changes of the cluster object. For its tokens and
- * keys, only the fact of a change is recorded. The diff rules say how a changed setting is shown: `at(name, format)`
- * gives its name and its format, `message` groups nested fields, and `hidden` omits one.
+ * keys, only the fact of a change is recorded.
+ *
+ * The rules below say how a changed setting is shown. `at(name, format)` gives its display name and its format,
+ * `message` groups nested fields, and `hidden` omits a setting. The format `always` shows any value, even zero or
+ * false.
  */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { getNodeName } from '../../../../model/node/name.js';
@@ -35,7 +38,7 @@ const settingsDiffRules = message<ClusterSpec & Pick<Cluster, 'feature_level'>>(
   }),
   node_cert_expiry: at('cert_expiry', duration),
   encryption_config: message({ auto_lock_managers: at('autolock') }),
-  // The URLs and options of external CAs may contain credentials.
+  // Show only the protocol, because the URLs and options of external CAs may contain credentials.
   external_cas: at(
     'external_ca',
     list(({ protocol }) => protocol),

@@ -57,6 +57,10 @@ export function deriveCommitEntries(
   );
 }
 
+/**
+ * Returns the entries for the write of one object. A task with `run` is a one-off task of `swarm run`. Writes of the
+ * last three kinds are internal bookkeeping, and get no entry.
+ */
 function deriveEventEntries(event: StoreEvent, context: DerivationContext): TimelineEntryDraft[] {
   switch (event.kind) {
     case 'task':
@@ -104,8 +108,8 @@ function deriveEventEntries(event: StoreEvent, context: DerivationContext): Time
 }
 
 /**
- * The first entry of a write carries its Docker API event. A write without any entry gets one for that purpose, of the
- * type `touched`, which the timeline does not show.
+ * `docker events` is served from the timeline, so the first entry of a write carries the write's Docker API event. If
+ * the write has no entry, it gets one of the type `touched` to carry the event. The timeline does not show that type.
  */
 function withDockerEvent(write: StoreEvent, drafts: TimelineEntryDraft[]): TimelineEntryDraft[] {
   const event = toDockerEvent(write);
@@ -117,6 +121,10 @@ function withDockerEvent(write: StoreEvent, drafts: TimelineEntryDraft[]): Timel
 
 const truncate = (text: string): string => truncateToBytes(text, limits.timeline_text_bytes_max);
 
+/**
+ * Truncates an entry to the size limits. `facts` are its named details, and `differences` the changed settings with
+ * their old and new values.
+ */
 function toEntryInput({ facts = {}, differences = [], ...rest }: TimelineEntryDraft): TimelineEntryInput {
   const more_differences = Math.max(0, differences.length - limits.timeline_differences_max);
   const nonEmptyFacts = Object.entries({ ...facts, more_differences }).filter(([, value]) => value);

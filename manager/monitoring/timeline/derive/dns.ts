@@ -1,7 +1,7 @@
 /**
  * Derives entries of the cluster's event history (the timeline) for DNS zones, in which the cluster publishes its
- * nodes' addresses. A takeover is a user's permission to replace the existing records of a name. Credentials, and the
- * records that others own, are not recorded.
+ * nodes' addresses. A takeover is a user's permission to replace the existing records of a DNS name. Credentials, and
+ * the records that others own, are not recorded.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { listPublishedAddresses } from '../../../../model/dns/addresses.js';

@@ -1,4 +1,7 @@
-/** Converts a store write into an event of the Docker API. */
+/**
+ * Converts a write to the cluster store into an event of the Docker API (`docker events`). Returns undefined if clients
+ * get no event for it.
+ */
 import {
   buildDockerEvent,
   toEventView,

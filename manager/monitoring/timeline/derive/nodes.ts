@@ -63,6 +63,7 @@ const getSettings = ({ spec: { name, labels }, description }: Node) => ({
   version: description?.swarm_version,
   engine_version: description?.engine.engine_version,
 });
+/** Tells `diffSettings` how to compare the settings: `labels` key by key. */
 const settingsDiffRules = message<ReturnType<typeof getSettings>>({ labels: at('labels', mapping()) });
 
 function describeStateChange({ status: old }: Node, { status: current }: Node): TimelineEntryDraft[] {

@@ -53,8 +53,8 @@ export function deriveSecretOrConfigEntries(event: SecretOrConfigEvent): Timelin
 }
 
 /**
- * Records the versions of the variables, and never a value. The set's id is the name of its stack, and each version is
- * stored as a secret.
+ * Records which versions of a stack's variables have changed, and never a value. A `variable_set` holds all stored
+ * variables of one stack, and its id is the stack's name. Each version of a variable is stored as a secret.
  */
 export function deriveVariableEntries(event: StoreEventOfKind<'variable_set'>, view: StoreView): TimelineEntryDraft[] {
   const { action, object } = event;
@@ -68,7 +68,10 @@ export function deriveVariableEntries(event: StoreEventOfKind<'variable_set'>, v
   return changed.length === 0 ? [] : [{ type: 'variables.updated', subject, stack: object.id, differences: changed }];
 }
 
-/** A network that is removed stays until its last task has ended. Its specification never changes. */
+/**
+ * A removed network stays in the cluster store (`pending_delete`) until its last task has ended, so the entry is made
+ * when the removal is requested. There are no entries for updates, since a network's specification never changes.
+ */
 export function deriveNetworkEntries(event: StoreEventOfKind<'network'>): TimelineEntryDraft[] {
   const { action, object } = event;
   const common = getSubjectFields('network', object);

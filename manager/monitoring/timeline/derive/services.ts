@@ -1,8 +1,8 @@
 /**
- * Derives entries of the cluster's event history (the timeline) for services, their updates and their tasks, and for
- * the deploys of stacks. An entry's `facts` are its details. A revision is a stored version of a service. A stack
- * revision records one deploy, which is carried out in `steps`. For a rollback, `restores` is the number of the
- * revision that it returns to.
+ * Turns changes in the cluster store into entries of the cluster's event history (the timeline). This file covers
+ * services, their updates and their tasks, and the deploys of stacks. An entry's `facts` are its details. A revision is
+ * a stored version of a service. A stack revision records one deploy, which is carried out in `steps`. For a rollback,
+ * `restores` is the number of the revision that it returns to.
  */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { withNetworkNames } from '../../../../model/network/targets.js';
@@ -118,6 +118,10 @@ function describeCanaryProgress(old: Service, current: Service): TimelineEntryDr
   return phase && phase !== 'starting' && phase !== getCanaryPhase(old) ? [{ type: `canary.${phase}` }] : [];
 }
 
+/**
+ * Returns an entry if a job has begun a new iteration. `run_skipped` means that a rollback has restored the job without
+ * running it again.
+ */
 function describeJobStart(old: Service | undefined, { job_status: run, run_skipped }: Service): TimelineEntryDraft[] {
   const isNew = run && run.job_iteration?.index !== old?.job_status?.job_iteration?.index;
   return isNew && !run_skipped ? [{ type: 'job.started' }] : [];
@@ -132,7 +136,7 @@ function findDeployInCommit({ events }: DerivationContext, stack: string): Stack
   return undefined;
 }
 
-/** An update belongs to the deploy that made its version, as long as that deploy lasts. */
+/** Returns the number of the deploy that has caused the service's update, if that deploy is still in progress. */
 function findOwningDeploy(
   { spec, stack_revision: number }: Service,
   { view }: DerivationContext,
@@ -164,12 +168,18 @@ export function deriveDeployEntries(event: StoreEventOfKind<'stack_revision'>): 
   return [...start, { ...common, type: `deploy.${state === 'untried' ? 'succeeded' : state}`, facts }];
 }
 
-/** Most writes of a cluster are task writes and pass through here. Nearly all return at the first or second check. */
+/**
+ * Must be cheap, since most writes to the cluster store are task writes. For nearly all of them, both functions return
+ * at their first or second check.
+ */
 export function deriveTaskEntries(event: StoreEventOfKind<'task'>, context: DerivationContext): TimelineEntryDraft[] {
   return [...describeOomKills(event, context), ...describeTaskExit(event, context)];
 }
 
-/** The kill that ends a task is the reason of its failure, and has no entry of its own. */
+/**
+ * Counts the OOM kills that the task has survived. A kill that ends the task appears as the reason of its failure
+ * instead.
+ */
 function describeOomKills(event: StoreEventOfKind<'task'>, { view }: DerivationContext): TimelineEntryDraft[] {
   const { status } = event.object;
   if (event.action !== 'update' || status.oom_kills === 0) return [];

@@ -52,7 +52,8 @@ function describeVolumeChange(old: Volume | undefined, current: Volume, view: St
       facts: { from: getNodeNameOrId(view, old.node_id), to: getNodeNameOrId(view, current.node_id) },
     });
   const ended = current.history.find(({ id }) => id === old?.operation?.id);
-  // An operation that is part of a stack's backup or restore (its `stack` is not empty) has the stack's entry instead.
+  // An operation that is part of a whole stack's backup or restore (its `stack` is not empty) gets no entry here, since
+  // the stack gets one.
   if (ended?.stack === '' && ended.state !== 'running')
     entries.push({ type: `volume.${ended.state}`, facts: toFacts(ended) });
   if (current.operation?.stack === '' && current.operation.id !== old?.operation?.id)
@@ -69,6 +70,7 @@ function describeStandbyChange(old: Volume, current: Volume, view: StoreView): T
     : [];
 }
 
+/** The fields of a backup target whose values must not appear when the timeline shows what has changed. */
 const targetDiffRules = message<BackupTargetSpec>({
   name: hidden,
   credentials: hidden,

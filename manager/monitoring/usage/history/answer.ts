@@ -2,7 +2,7 @@
  * Answers a query for resource usage from the history on disk, one block after the other. The fine tier has blocks of
  * an hour in steps of a minute; the coarse tier has blocks of a day in steps of half an hour. A series is the data of
  * one node or service, with one point (a row of numbers) for each step. A measure is one quantity, such as CPU or
- * requests per second. A `UsagePlace` is a block's time range, with how many minutes of each step it covers.
+ * requests per second. A line is the values of one measure of one series, as in a chart.
  */
 import { formatRfc3339, nextTurn, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
@@ -93,6 +93,10 @@ export async function runUsageQuery(
   };
 }
 
+/**
+ * Returns the blocks that overlap the period. A `UsagePlace` is a block's time range, and its `covered` has the number
+ * of measured minutes in each step.
+ */
 const filterOverlapping = (ranges: readonly UsagePlace[], from: Millis, until: Millis): UsagePlace[] =>
   ranges.filter(({ start, step, covered }) => start < until && start + covered.length * step > from);
 

@@ -1,10 +1,11 @@
 /**
- * The history of resource usage on this manager's disk.
+ * Stores the history of resource usage on this manager's disk, as a small time-series database.
  *
- * It has two tiers of blocks (fine: an hour in steps of a minute; coarse: a day in steps of half an hour), and a
- * journal. Each new minute is one record of the journal. When a minute of another hour arrives, the journal is flushed
- * into the blocks of both tiers. Readers see the journal as if it had been flushed already. A `UsagePlace` is a block's
- * time range, with how many minutes of each step it covers.
+ * The data is kept in blocks, in two tiers: a fine block is an hour in steps of a minute, and a coarse block is a day
+ * in steps of half an hour. Each new minute is first appended to a journal. When a minute of another hour arrives, the
+ * journal is flushed into the blocks of both tiers. Reads include the journal.
+ *
+ * A `UsagePlace` is a block's time range. Its `covered` says how many minutes of each step have data.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import type { HistoryDb, OpenHistoryDb } from '../../../../lib/history/sealed-db.js';
@@ -143,7 +144,10 @@ export class UsageArchive {
     index.journal = undefined;
   }
 
-  /** On a disk that is nearly full, both tiers shrink by the same share. */
+  /**
+   * Trims both tiers to their size limits. If the disk is nearly full (`room()` is negative), both also shrink by the
+   * same fraction.
+   */
   async #trim({ fine, coarse }: ArchiveIndex): Promise<void> {
     const [stored, room] = [fine.bytes + coarse.bytes, this.#store.db.room()];
     const share = room < 0 && stored > 0 ? Math.max(stored + room, limits.history_kept_bytes) / stored : undefined;

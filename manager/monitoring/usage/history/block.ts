@@ -1,7 +1,11 @@
 /**
- * A block holds the usage of all nodes and services in a span of time: a minute, an hour of minutes, or a day of half
- * hours. Each series has one point (point.ts) for each step. A `UsagePlace` is a block's time range, and its `covered`
- * says how many minutes of each step are known.
+ * The data structure of the resource usage history. A block holds the usage of all nodes and services over one period:
+ * a single minute, an hour in steps of a minute, or a day in steps of half an hour. Each node or service has a series
+ * in the block, with one point for each step. A point is `POINT_WIDTH` 16-bit numbers, of which `MINUTES_COLUMN` says
+ * how many minutes of data it summarizes.
+ *
+ * A `UsagePlace` is a block's time range. Its `covered` has one byte for each step: the number of minutes of that step
+ * for which there is data.
  */
 import { MINUTE, nextTurn, type Millis } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -119,8 +123,8 @@ export class UsagePointBlock implements UsagePlace {
   }
 
   /**
-   * Merges in a block that has the same step, and lies inside this one. Of two points for the same time, the one with
-   * more minutes stays, else the first. So nothing counts twice, however often it arrives.
+   * Merges in a block that has the same step, and lies inside this one. Of two points for the same time, the one that
+   * summarizes more minutes stays; in a tie, this block's stays. So nothing counts twice, however often it arrives.
    */
   async merge(other: UsagePointBlock, isWanted: (key: string) => boolean = () => true): Promise<this> {
     const offset = (other.start - this.start) / this.step;
@@ -182,7 +186,7 @@ export const parseSeriesNames = ({ keys, stacks }: UsageBlock): SeriesNames => (
 const joinLines = (texts: readonly string[]): string =>
   texts.map((text) => (text.includes('\n') ? text.replaceAll('\n', ' ') : text)).join('\n');
 
-/** Adds the minutes that `inner` covers to those that `place` covers. */
+/** Adds the minutes that `inner` covers to those that `range` covers. */
 export function mergeCoverage(place: UsagePlace, inner: UsagePlace): void {
   const offset = (inner.start - place.start) / place.step;
   inner.covered.forEach(

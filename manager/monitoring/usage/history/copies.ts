@@ -1,8 +1,8 @@
 /**
  * Fetches the blocks of the resource usage history that other managers have and this one lacks. A block holds the usage
- * in a time range, at one of two resolutions ("tiers"): minutes or half hours. A manager cannot know what it lacks, so
- * it asks after its start and after a gap, and then with backoff: `fetch` always returns false, which means "not
- * complete".
+ * in a time range, at one of two resolutions ("tiers"): minutes or half hours. A manager cannot tell by itself whether
+ * it lacks a block. So it asks the others when it starts and after a gap in its data, and keeps asking at growing
+ * intervals. That is why `fetch` always returns false, which means "not complete".
  */
 import { MINUTE, SECOND } from '../../../../lib/clock.js';
 import type { HistoryFetcher } from '../../../../lib/history/catch-up.js';

@@ -3,8 +3,9 @@
  * The data is kept in blocks, at two resolutions ("tiers"). A `UsagePlace` identifies a block by its start and its
  * step.
  *
- * Owns: the archive, and the exchange with the other managers. Watches: the usage that the leader sums up for each
- * minute. Writes: only to its own database. Never: needs a majority; stops the manager; sends a minute again.
+ * Owns: the stored blocks (`UsageArchive`), and the exchange with the other managers. Watches: the usage that the
+ * leader sums up for each minute. Writes: only to its own database. Never: needs a majority; stops the manager when it
+ * fails; resends a minute's data (a manager that missed it fetches it instead).
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';
@@ -32,7 +33,10 @@ export class UsageHistory implements UsagePeerCalls {
   readonly #options: UsageHistoryOptions;
   readonly #archive: UsageArchive;
   readonly #catchUp: HistoryCatchUp<UsagePeerCalls>;
-  /** The latest minute that has arrived since the start. */
+  /**
+   * The start time of the latest minute whose data has arrived since this manager started. A jump means that minutes
+   * were missed.
+   */
   #latestMinute: Millis = -Infinity;
 
   /** Must be created before the keys that encrypt the manager's databases can change. */
@@ -47,7 +51,10 @@ export class UsageHistory implements UsagePeerCalls {
     return this.#catchUp.wake();
   }
 
-  /** Stores a minute that this manager has summed up as the leader, and sends it to the others. Never rejects. */
+  /**
+   * Stores one minute's usage, which this manager has summed up as the leader, and sends it to the other managers.
+   * Never rejects.
+   */
   async record(minute: MinuteUsage): Promise<void> {
     const { view, log } = this.#options;
     try {

@@ -1,7 +1,7 @@
 /**
  * Turns a minute's usage sums into a block of the resource usage history. The block has one data point for each node,
- * each service, and each service's HTTP requests, under the names and with the limits that they have now. `covered`
- * says that its one minute is known. Pure.
+ * each service, and each service's HTTP requests, under their current names and with their current resource limits.
+ * `covered` flags each time step that was measured, and this block has a single step. Pure.
  */
 import { MINUTE } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
@@ -39,14 +39,17 @@ export function buildMinuteBlock({ at, nodes, services, requests }: MinuteUsage,
   }
   for (const [id, minute] of requests) {
     const service = view.services.get(id);
-    // Without a stack: older managers would add the series to that of the stack.
+    // Leave `stack` empty: older managers would add this series to the stack's resource usage.
     if (service)
       block.chunks.set(buildSeriesKey('requests', service.spec.name), { stack: '', points: buildRequestPoint(minute) });
   }
   return block;
 }
 
-/** Sums the limits of the tasks that run. If none runs, as between two crashes, returns the limit of one task. */
+/**
+ * Sums the limits of the tasks that run. If none runs, as between two crashes, returns the limit of one task. A sum is
+ * NaN if some task has no limit.
+ */
 function sumServiceLimits(service: Service, view: StoreView): MeasureValues {
   const running = [...view.tasks.byService(service.id)].filter(({ status }) => status.state === 'running');
   const specs = running.length > 0 ? running.map(({ spec }) => spec) : [service.spec.task_template];

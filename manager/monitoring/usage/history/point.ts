@@ -2,7 +2,8 @@
  * A point is the resource usage of one node or service in one step of time, in 36 bytes. Pure.
  *
  * It is a row of 16-bit numbers, little-endian: the minutes that were measured, the mean of each measure (such as CPU
- * or memory), each measure's peak, and the limits. A zero is a missing value.
+ * or memory), each measure's peak, and the limits. Except for the minutes, the numbers are encoded by `encodeValue`;
+ * the code 0 means that the value is missing.
  */
 import { RESOURCE_MEASURES, type ResourceMeasure } from '../../../../model/usage/history.js';
 
@@ -41,7 +42,8 @@ const MISSING_CODE = 0;
 const ZERO_CODE = 1;
 /**
  * A value is encoded as a float with 6 bits of exponent and 10 of fraction: from 2^-16 to 2^48, exact to 1 part in
- * 2,048.
+ * 2,048. The code is the bits of a 32-bit float without the lowest 13, and with its exponent shifted so that it begins
+ * at 2^-16.
  */
 const DROPPED_BITS = 13;
 const LOWEST_EXPONENT_OFFSET = (127 - 16) << 10;
@@ -68,7 +70,7 @@ export function decodeValue(code: number): number {
 export class PointAggregator {
   /** Laid out like points. The columns of means hold weighted sums. */
   readonly #values: Float64Array;
-  /** The minutes behind each value. 0: the value is missing. */
+  /** The number of measured minutes that each value covers. 0 means that the value is missing. */
   readonly #minutes: Uint32Array;
 
   constructor(count: number) {
@@ -76,7 +78,7 @@ export class PointAggregator {
     this.#minutes = new Uint32Array(count * POINT_WIDTH);
   }
 
-  /** Adds the point of one step in `points`. */
+  /** Adds the point at index `step` of `points` to the bucket. */
   add(bucket: number, points: Uint16Array, step: number): void {
     const [values, weights] = [this.#values, this.#minutes];
     const minutes = points[step * POINT_WIDTH + MINUTES_COLUMN] ?? 0;

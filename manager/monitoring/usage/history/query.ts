@@ -1,6 +1,7 @@
 /**
- * Parses a request for resource usage, and finds the series and the time steps that it asks for. A stored series has a
- * key such as "service/web". Pure.
+ * Parses a request for the history of resource usage, and finds the time series and the time steps that it asks for. A
+ * stored series has a key of its kind and name, such as "service/web". The kind `requests` has a service's HTTP request
+ * counts. Pure.
  */
 import { DAY, MINUTE, parseTime, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';
@@ -94,13 +95,16 @@ export interface SelectedSeries {
   keys: string[];
 }
 
-/** Returns the keys of the stored request series that belong to a selected series. */
+/** Returns the keys of the stored series of HTTP request counts that belong to a selected series. */
 export const listRequestKeys = ({ kind, keys }: SelectedSeries, stored: ReadonlyMap<string, string>): string[] =>
   kind === 'node'
     ? []
     : keys.map((key) => buildSeriesKey('requests', parseSeriesKey(key).name)).filter((key) => stored.has(key));
 
-/** `stored`: the keys that the history has for the time, each with its stack. Throws NOT_FOUND, AMBIGUOUS. */
+/**
+ * Returns the series that the query asks for. `stored` maps the key of each series that the history has for the queried
+ * time to its stack, or "" if it has none. Throws NOT_FOUND, AMBIGUOUS.
+ */
 export function selectSeries(
   { ref, kinds }: UsageQuery,
   stored: ReadonlyMap<string, string>,
@@ -157,7 +161,10 @@ export function selectSeries(
   );
 }
 
-/** Returns the keys that the service or node with this id may have. Nodes that share a name have their ids as names. */
+/**
+ * Returns the keys that the service or node with this id may have. If several nodes have the same name, their series
+ * are stored under their ids.
+ */
 function listKeysForId(view: StoreView, ref: string, kinds: readonly SeriesKind[]): string[] {
   const service = kinds.includes('service') && tryResolve(() => resolveService(view, ref));
   if (service) return [buildSeriesKey('service', service.spec.name)];

@@ -1,9 +1,12 @@
 /**
- * Stores the blocks of one tier (resolution) of the usage history. A block holds the data points of all series (nodes
- * and services) in a time range, its `place`. A chunk is the part of a block that belongs to one series.
+ * Stores the history of resource usage at one time resolution, which is called a tier. The tier's `step` is the time
+ * between two data points.
  *
- * It is stored as a summary, a list of its series' names, and pages with the points of 32 series each. So a reader of
- * one service decrypts one page of the block, and no name is in a database key, which is not encrypted.
+ * The history is divided into blocks. A block holds the points of all time series (one for each node and service) in
+ * one time range, which the field `place` describes. A chunk is the part of a block that belongs to one series.
+ *
+ * A block is stored as a summary, a list of the names of its series, and pages of 32 chunks each. So reading one
+ * service decrypts only one page, and no name appears in a database key, since keys are not encrypted.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import type { HistoryDb, HistoryWrite } from '../../../../lib/history/sealed-db.js';

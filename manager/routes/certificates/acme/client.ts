@@ -1,6 +1,7 @@
 /**
- * A client of ACME (RFC 8555) with renewal information (RFC 9773) and profiles. It keeps no state of orders. "The
- * authority" is the ACME server, such as Let's Encrypt.
+ * A client of ACME (RFC 8555) with renewal information (RFC 9773) and profiles. It keeps no state of certificate
+ * orders. `eab_*` are the credentials for External Account Binding. "The authority" is the ACME server, such as Let's
+ * Encrypt.
  */
 import type { Clock, Millis } from '../../../../lib/clock.js';
 import type { AcmeSettings } from '../../../../proto/gen/swarm/v1/AcmeSettings.js';
@@ -45,7 +46,8 @@ export class AcmeClient implements AcmeAuthority {
         return account.account_url;
       } catch (error) {
         if (!(error instanceof AuthorityFailure) || error.kind !== 'refused') throw error;
-        // Not every authority lets accounts change. It still finds this account by its key.
+        // Not every authority lets accounts change. So register again: the authority finds the existing account by its
+        // key.
         return this.register({ ...account, account_url: '' });
       }
     }
@@ -106,10 +108,12 @@ export class AcmeClient implements AcmeAuthority {
     };
   }
 
+  /** Asks the authority to validate a challenge. Returns when to poll next, if the authority says so. */
   async validate(account: AcmeAccount, url: string): Promise<Millis | undefined> {
     return parseRetryAfter(await this.#session.post(account, url, {}), this.#clock.now());
   }
 
+  /** Sends the CSR. Returns when to poll next, if the authority says so. */
   async finalize(account: AcmeAccount, url: string, csr: Uint8Array): Promise<Millis | undefined> {
     const reply = await this.#session.post(account, url, { csr: Buffer.from(csr).toString('base64url') });
     return parseRetryAfter(reply, this.#clock.now());

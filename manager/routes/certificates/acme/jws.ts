@@ -1,4 +1,7 @@
-/** The signatures of ACME's requests (RFC 8555, sections 6.2 and 7.3.4). Keys of accounts are on the curve P-256. */
+/**
+ * Signs requests to an ACME certificate authority as JSON Web Signatures (RFC 8555, sections 6.2 and 7.3.4). The keys
+ * of ACME accounts are on the curve P-256.
+ */
 import { createHash, createHmac, createPublicKey, sign } from 'node:crypto';
 
 interface Jws {
@@ -9,7 +12,7 @@ interface Jws {
 
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
-/** The members are in the order that a thumbprint needs. */
+/** Returns the public key as a JSON Web Key. Its members are in the order that a thumbprint needs. */
 export function toPublicJwk(keyPem: string): object {
   const { crv, kty, x, y } = createPublicKey(keyPem).export({ format: 'jwk' });
   return { crv, kty, x, y };

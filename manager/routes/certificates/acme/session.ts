@@ -46,7 +46,10 @@ export class AcmeSession {
     return this.#runExclusive(() => this.#send(url, { method: 'GET' }));
   }
 
-  /** An account without a URL sends its key instead. A request without content only reads. */
+  /**
+   * Sends a signed request. An account that is not registered yet has no URL (`kid`), and sends its public key instead.
+   * A request without content only reads (POST-as-GET).
+   */
   async post({ key, account_url: kid }: AcmeAccount, url: string, content?: object): Promise<OutboundResponse> {
     const { newNonce } = await this.getDirectory();
     const signer = kid === '' ? { jwk: toPublicJwk(key) } : { kid };
@@ -104,7 +107,7 @@ export class AcmeSession {
       this.#signal.throwIfAborted();
       const code = getSystemErrorCode(error);
       const hint = /SELF_SIGNED|UNABLE_TO_(GET|VERIFY)/.test(code) ? '. Give its root with --acme-ca' : '';
-      // The error of a name with several addresses has no message.
+      // If a host name has several addresses and all fail, Node.js's error has no message, so use its code.
       const why = getErrorMessage(error) || code;
       throw new AuthorityFailure('unavailable', `the leader cannot reach ${directory}: ${why}${hint}`);
     }

@@ -14,7 +14,10 @@ import type { AuthoritativeResolver } from './name-servers.js';
 
 const ALIASES_MAX = 8;
 
-/** The name for the TXT record, or why there is none (`obstacle`). `digest` changes with the zone's credential. */
+/**
+ * The DNS name for the TXT record, or why there is none (`obstacle`). `digest` changes whenever that name or the
+ * credential for the DNS provider changes.
+ */
 export type ChallengeLocation = { name: string; digest: string } | { obstacle: string };
 
 export interface DnsChallengeOptions {
@@ -35,17 +38,19 @@ export class DnsChallengeSolver {
   }
 
   /**
-   * Finds the name at which the swarm can answer a challenge for a host. It must be in a DNS zone for which the swarm
-   * has a credential. If only users with the role `deploy` ask for the host, the zone's settings must also allow them
-   * that name, unless its current certificate was already obtained by DNS. If the swarm has no DNS zone, no query is
-   * made.
+   * Finds the DNS name at which the swarm can answer a challenge for a host, following CNAMEs. The name must be in a
+   * DNS zone for which the swarm has a provider's credential. If the swarm has no DNS zone, no query is made.
+   *
+   * Users with the restricted role `deploy` may only use the hosts that the zone's settings allow them (`mayUseZone`).
+   * That is not checked for a host whose current certificate was already obtained by a DNS challenge.
    */
   async findLocation({ host, issued }: SiteCertificate, signal: AbortSignal): Promise<ChallengeLocation> {
     const { dnsZones, services } = this.#options.store.view;
     const base = isWildcard(host) ? host.slice(2) : host;
     const challengeName = `_acme-challenge.${base}`;
     const aliasTarget = dnsZones.size === 0 ? challengeName : await this.#followAliases(challengeName, signal);
-    // A wildcard CNAME also answers for the challenge's name, but only until that name has a record.
+    // If the CNAME leads out of the swarm's zones, use the challenge's own name. The CNAME may be a wildcard, which
+    // stops applying as soon as that name has a record of its own.
     const name = findDnsZone(aliasTarget, dnsZones.values()) ? aliasTarget : challengeName;
     const zone = findDnsZone(name, dnsZones.values());
     if (!zone && aliasTarget !== challengeName)
@@ -62,7 +67,7 @@ export class DnsChallengeSolver {
     return { name, digest: computeShortDigest([name, provider, server, secret, ca_certificate]) };
   }
 
-  /** Like `remove`, returns the provider's failure, or undefined on success. */
+  /** Creates the TXT record. Like `remove`, returns the provider's failure, or undefined on success. */
   add({ name, value }: DnsProof, signal: AbortSignal): Promise<DnsFailure | undefined> {
     return this.#change(name, { add: [buildTxtRecord(name, value)], remove: [] }, signal);
   }
@@ -87,7 +92,7 @@ export class DnsChallengeSolver {
       const answers = await servers.queryAll(name, signal);
       const alias =
         answers.length === 0 ? await servers.guessAlias(name) : answers.find((answer) => answer.alias)?.alias;
-      // The name ends up in requests to a provider, and in messages.
+      // Ignore an alias with unusual characters, since the name ends up in requests to a provider, and in messages.
       if (alias === undefined || !/^[\w.-]+$/.test(alias)) return name;
       name = alias;
     }

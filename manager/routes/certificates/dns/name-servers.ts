@@ -1,7 +1,8 @@
 /**
- * Queries a name's authoritative name servers, as an ACME authority will. The host's own resolver may have an internal
- * zone of the same name, or have cached that a record was missing. So it is only used to find the top-level domain, and
- * delegations are followed from there.
+ * Queries the authoritative name servers of a DNS name for its TXT and CNAME records, as an ACME certificate authority
+ * does for a DNS-01 challenge. The host's own resolver may have an internal zone of the same name, or have cached that
+ * a record was missing. So that resolver is only used to find the top-level domain, and delegations are followed from
+ * there.
  */
 import { Resolver } from 'node:dns/promises';
 import { connect, isIP } from 'node:net';

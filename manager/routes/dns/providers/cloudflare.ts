@@ -1,4 +1,7 @@
-/** Cloudflare's API, version 4, with a token that may edit the zone's DNS. */
+/**
+ * Reads and changes the records of a DNS zone through Cloudflare's API, version 4, with a token that may edit the
+ * zone's DNS.
+ */
 import type { Clock } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { toDnsRecordKey } from '../../../../model/dns/records.js';
@@ -16,7 +19,7 @@ import {
 
 const API = 'https://api.cloudflare.com/client/v4';
 const PER_PAGE = 1_000;
-/** Up to this many names are looked up one by one. For more, the whole zone is read. */
+/** Up to this many DNS names are looked up one by one. For more, the whole zone is read. */
 const LOOKUP_NAMES_MAX = 2;
 const NO_ZONE_MESSAGE =
   'Cloudflare shows this token no zone of this name. Name a whole domain of the account: a subdomain can be a zone only on the Enterprise plan';

@@ -77,7 +77,8 @@ export function connect(zone: ProviderZone, clock: Clock): DnsProvider {
           return true;
         });
       } catch (error) {
-        // If a key may not change one name, Knot responds that it does not know the key.
+        // 'denied' means that the server rejects the key itself, and 'refused' that it rejects this change. The name
+        // server Knot claims not to know a key that merely may not change one DNS name, so report 'refused'.
         throw error instanceof DnsFailure && error.kind === 'denied' ? new DnsFailure('refused', error.message) : error;
       }
     },
@@ -129,7 +130,7 @@ async function* readFrames(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer
   }
 }
 
-/** Returns none if its type does not matter. */
+/** Converts a record from the wire format. Returns an empty list for types other than A, AAAA, CNAME, NS and TXT. */
 export function toDnsRecord({ name, type, ttl, data, dataAt }: WireRecord, message: Buffer): DnsRecord[] {
   const toRecord = (kind: string, value: string) => normalizeRecord({ name, type: kind, value, ttl, proxied: false });
   if (type === RECORD_TYPES.CNAME || type === RECORD_TYPES.NS)
@@ -148,6 +149,7 @@ export function toDnsRecord({ name, type, ttl, data, dataAt }: WireRecord, messa
   return toRecord('TXT', Buffer.concat(strings).toString());
 }
 
+/** Encodes one record of an update. The class IN adds the record, and NONE deletes it (RFC 2136, section 2.5). */
 function encodeUpdate(record: DnsRecord, kind: 'IN' | 'NONE', ttl = record.ttl): Buffer {
   const { name, type, value } = record;
   const encode = (code: number, data: Buffer): Buffer => encodeRecord(name, code, RECORD_CLASSES[kind], ttl, data);

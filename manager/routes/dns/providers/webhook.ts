@@ -31,13 +31,15 @@ export function connect(zone: ProviderZone, clock: Clock): DnsProvider {
   };
   return {
     async list(signal) {
-      // An empty zone must be an explicit empty list, since the leader treats every name in it as free.
+      // A response without the list is an error, and not an empty zone: the leader would treat every DNS name in an
+      // empty zone as free to use.
       const records = toArrayOrUndefined(getJsonField(await callWebhook({ action: 'list' }, signal), 'records'));
       if (!records)
         throw new DnsFailure('unavailable', 'the response of the webhook is not JSON with a list "records"');
       if (records.length > limits.dns_zone_records_max) throw createZoneTooLargeFailure();
       const listed = records.flatMap((record) => normalizeRecord(parseRecord(record)));
-      // With relative names such as "www", every name would look free.
+      // Require fully qualified names. With relative names such as "www", the leader would not recognize existing
+      // records.
       if (listed.every(({ name }) => isInZone(name, zone.name))) return listed;
       throw new DnsFailure('unavailable', `the webhook must list whole names, which end with ${zone.name}`);
     },

@@ -25,7 +25,10 @@ const createAvailabilityRequirement = (...accepted: Availability[]): PlacementRe
 const ACTIVE = createAvailabilityRequirement('active');
 const ACTIVE_OR_DRAINED = createAvailabilityRequirement('active', 'drain');
 
-/** Requires a node that responds and accepts new tasks. A drained node may take back a task whose move has failed. */
+/**
+ * Requires a node that responds and accepts new tasks. There is one exception: if earlier replacements could not run on
+ * other nodes (`move_failure`), a task that has not run yet (`running_since` is "") may go back to a drained node.
+ */
 export const requireAvailableNode: PlacementFilter = ({ move_failure, running_since }) =>
   move_failure !== '' && running_since === '' ? ACTIVE_OR_DRAINED : ACTIVE;
 

@@ -1,3 +1,9 @@
+/**
+ * The scheduler's filter for placement constraints, such as `node.labels.zone==a`. It returns undefined for a task
+ * without constraints. Otherwise it returns a check for nodes: `listRejections` says why one node fails, and `explain`
+ * summarizes how many nodes failed. Checks with the same `key` are equivalent, and `dependsOnNodeOnly` says that the
+ * result does not depend on the node's other tasks.
+ */
 import { SwarmError } from '../../../../lib/errors.js';
 import {
   formatConstraint,

@@ -10,7 +10,10 @@ import type { Task } from '../../../../proto/types.js';
 import { getNodeLevel } from '../../objects/levels.js';
 import { formatNodeCount, type PlacementFilter } from './filter.js';
 
-/** No single field marks this feature: a readiness check that has no port, and takes it from a route. */
+/**
+ * The feature "a readiness check without a port, which uses the port of an HTTP route". It is detected separately,
+ * because no single field of the task shows it.
+ */
 const READY_BY_ROUTE = { name: 'x-ready without a port', level: ROUTES_LEVEL };
 /**
  * Whether the task's HTTP readiness check has no port, and must use one to which the reverse proxy routes requests
@@ -28,9 +31,9 @@ export const createFeatureLevelFilter =
   (features: FeatureDetector): PlacementFilter =>
   (task) => {
     const usedFeatures = [
-      // The task's confinement (the restrictions of the role `deploy`) is exempt: an older node enforces the parts that
-      // it knows. That node may have the task's data, so it must still get the task. `prepared_ahead` is exempt too: it
-      // only needs the node to keep a task `ready`, which every version does.
+      // Two fields are ignored. `confinement` has the restrictions of the role `deploy`: an older node enforces those
+      // that it knows, and must still get the task, because it may have the task's data. `prepared_ahead` only needs
+      // the node to keep a task in the state `ready`, which every version does.
       ...features.findUsedAbove(0, 'Task', { ...task, confinement: null, prepared_ahead: false }),
       ...(checksRoutedPort(task) ? [READY_BY_ROUTE] : []),
       ...(hasForeignTemplate(task.spec.container_spec) ? [FOREIGN_TEMPLATES] : []),

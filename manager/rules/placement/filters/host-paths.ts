@@ -2,8 +2,8 @@ import { describePathRejection, type HostPathPlacement } from '../../volumes/hos
 import { formatNodeCount, type PlacementRequirement } from './filter.js';
 
 /**
- * Requires a node that has the sources of the task's bind mounts, and the data in them. manager/data/host-paths
- * collects that information from the nodes.
+ * A filter of the scheduler: requires a node that has the host paths that the task bind-mounts, and the data in them.
+ * manager/data/host-paths collects that information from the nodes.
  */
 export const requireHostPaths = (paths: HostPathPlacement): PlacementRequirement => ({
   key: paths.key,

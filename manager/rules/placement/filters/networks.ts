@@ -1,4 +1,8 @@
-/** Placement filters for tasks in overlay networks. */
+/**
+ * Placement filters for tasks in overlay networks. Each filter returns a requirement that a node must meet to get the
+ * task, or undefined if it does not apply. `listRejections` says why one node fails it, and `explain` sums that up for
+ * several nodes.
+ */
 import { formatBlock, parseBlock } from '../../../../lib/ip.js';
 import { hasDefault } from '../../../../model/defaults.js';
 import { EXTENSIONS_LEVEL } from '../../../../model/features/table.js';
@@ -59,8 +63,8 @@ const EXTENSION_SUPPORT: PlacementRequirement = {
 };
 
 /**
- * If the task is in an overlay network, requires a node that can run such networks. A user may have uninstalled a
- * program that they need.
+ * If the task is in an overlay network, requires a node that can run such networks. A node may be unable to, for
+ * example because a user has uninstalled a program that overlay networks need.
  */
 export const requireOverlaySupport: PlacementFilter = (task) => (needsAddresses(task) ? OVERLAY_SUPPORT : undefined);
 

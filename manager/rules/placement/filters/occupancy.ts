@@ -1,4 +1,7 @@
-/** Filters that depend on the tasks that a node already has. */
+/**
+ * Scheduler filters that depend on the tasks that a node already has. A filter returns the task's requirement on nodes,
+ * or undefined if it has none. Equal requirements have the same `key`.
+ */
 import { listHostPorts } from '../node-info.js';
 import { formatNodeCount, type PlacementFilter } from './filter.js';
 
@@ -18,7 +21,7 @@ export const requireFreeHostPorts: PlacementFilter = (task) => {
   };
 };
 
-/** Requires a node that has fewer tasks of the service than `max_replicas`. */
+/** Requires a node that has fewer tasks of the service than `max_replicas`. 0 means no limit. */
 export const requireReplicaLimit: PlacementFilter = (task) => {
   const limit = task.spec.placement?.max_replicas ?? 0;
   if (limit === 0) return undefined;

@@ -1,8 +1,9 @@
 import { formatNodeCount, type PlacementFilter } from './filter.js';
 
 /**
- * If the task joins another task's network namespace, requires the node of that owner task (see
- * manager/rules/tasks/pods.ts).
+ * A scheduler filter. A task may join the network namespace of another service's task, like a container in a Kubernetes
+ * pod. It must then run on the node of that `owner_task`. `spec.network_owner` is the name of the other service.
+ * Returns undefined for other tasks. See manager/rules/tasks/pods.ts.
  */
 export const requireOwnerNode: PlacementFilter = ({ owner_task: owner, spec }) => {
   if (!owner) return undefined;

@@ -2,8 +2,9 @@ import { formatPlatform, supportsAnyPlatform } from '../../../../model/image/pla
 import { formatNodeCount, type PlacementFilter } from './filter.js';
 
 /**
- * Requires a node whose platform the image supports. A part of the platform that the image leaves unset matches every
- * value.
+ * A scheduler filter that requires a node whose platform (OS and architecture) the task's image supports. A part of the
+ * platform that the image leaves unset matches every value. Returns undefined, which means no restriction, if the task
+ * lists no platforms.
  */
 export const requirePlatform: PlacementFilter = (task) => {
   const supported = task.spec.placement?.platforms ?? [];

@@ -6,7 +6,10 @@ interface Plugin {
   name: string;
 }
 
-/** Requires a node whose engine has the volume and log drivers that the task names. */
+/**
+ * A filter of the scheduler: requires a node whose engine has the volume and log drivers that the task names. Returns
+ * undefined if the task needs none.
+ */
 export const requirePlugins: PlacementFilter = (task) => {
   const required = listRequiredPlugins(task);
   if (required.length === 0) return undefined;
@@ -37,7 +40,8 @@ function listRequiredPlugins({ spec }: Task): Plugin[] {
 
 function hasPlugin({ description }: Node, { type, name }: Plugin): boolean {
   const installed = (description?.engine.plugins ?? []).filter((plugin) => plugin.type === type);
-  // An engine that lists no log drivers does not report them (as in swarmkit).
+  // If an engine lists no log drivers at all, it does not report them, so the driver is assumed to exist (as in
+  // swarmkit).
   if (type === 'Log' && installed.length === 0) return true;
   return installed.some((plugin) => plugin.name === name || plugin.name === `${name}:latest`);
 }

@@ -5,7 +5,11 @@ import { formatNodeCount, type PlacementRequirement } from './filter.js';
 
 const formatCpus = (nanos: number): string => formatTwoDecimals(nanos / 1e9);
 
-/** Requires a node that has enough free CPUs, memory and generic resources for the task's reservations. */
+/**
+ * A filter of the scheduler: requires a node that has enough free CPUs, memory and generic resources for the task's
+ * reservations. Returns undefined if the task reserves nothing. Tasks with the same reservations get the same `key`.
+ * `dependsOnNodeOnly` is false because the result also depends on the node's other tasks.
+ */
 export const requireResources = (task: Task): PlacementRequirement | undefined => {
   const reservations = task.spec.resources?.reservations;
   if (!reservations) return undefined;

@@ -1,3 +1,7 @@
+/**
+ * A filter of the scheduler: excludes nodes that report that they cannot start containers. The requirement is the same
+ * for all tasks, so its `key` is empty.
+ */
 import { hasRuntimeFault } from '../../../../model/node/faults.js';
 import { formatNodeCount, type PlacementRequirement, type PlacementFilter } from './filter.js';
 
