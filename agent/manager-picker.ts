@@ -115,8 +115,13 @@ export class ManagerPicker {
     for (const addr of pending) this.#tried.add(addr);
     this.#hasReachedAny ||= pending.length > 0;
     const others = known.filter((addr) => addr !== this.#lostManager);
-    const order = [this.#leader, ...others.slice(Math.floor(this.#startFraction * others.length)), ...others, ...known];
-    const addr = order.find((candidate) => candidate !== undefined && !this.#tried.has(candidate));
+    const candidates = [
+      this.#leader,
+      ...others.slice(Math.floor(this.#startFraction * others.length)),
+      ...others,
+      ...known,
+    ];
+    const addr = candidates.find((candidate) => candidate !== undefined && !this.#tried.has(candidate));
     if (addr === undefined) {
       this.#unreachableRounds = this.#hasReachedAny ? 0 : this.#unreachableRounds + 1;
       this.#beginRound();

@@ -27,7 +27,7 @@ export class StatusReporter {
   #send: ((report: StatusReportInput) => void) | undefined;
   #sequence = 0;
   #cancelBatchTimer: Cancel | undefined;
-  readonly #storedWaiters: (() => void)[] = [];
+  readonly #ackWaiters: (() => void)[] = [];
 
   constructor(options: { clock: Clock }) {
     this.#clock = options.clock;
@@ -54,14 +54,14 @@ export class StatusReporter {
   forget(taskId: string): void {
     this.#dequeue(taskId);
     this.#inFlight?.statuses.delete(taskId);
-    this.#notifyIfStored();
+    this.#notifyIfAllAcked();
   }
   /** Resolves as soon as the manager has stored every status. */
   waitUntilStored(): Promise<void> {
     for (const taskId of [...this.#deferred.keys()]) this.expedite(taskId);
     return new Promise((resolve) => {
-      this.#storedWaiters.push(resolve);
-      this.#notifyIfStored();
+      this.#ackWaiters.push(resolve);
+      this.#notifyIfAllAcked();
     });
   }
   /**
@@ -84,7 +84,7 @@ export class StatusReporter {
   handleAck(sequence: number): void {
     if (this.#inFlight?.sequence !== sequence) return;
     this.#inFlight = undefined;
-    this.#notifyIfStored();
+    this.#notifyIfAllAcked();
     this.#sendSoon();
   }
 
@@ -108,8 +108,8 @@ export class StatusReporter {
     this.#pending.delete(taskId);
     this.#endDeferral(taskId);
   }
-  #notifyIfStored(): void {
-    if (this.#pending.size === 0 && !this.#inFlight) for (const resolve of this.#storedWaiters.splice(0)) resolve();
+  #notifyIfAllAcked(): void {
+    if (this.#pending.size === 0 && !this.#inFlight) for (const resolve of this.#ackWaiters.splice(0)) resolve();
   }
   #sendSoon(): void {
     if (!this.#isDue || this.#inFlight || !this.#send || this.#cancelBatchTimer) return;

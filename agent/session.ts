@@ -49,16 +49,16 @@ export class SessionClient {
   readonly #options: SessionClientOptions;
   readonly #picker: ManagerPicker;
   readonly #receiver: SessionReceiver;
-  readonly #worker: BackgroundWorker;
+  readonly #connectLoop: BackgroundWorker;
   #description: NodeDescription | undefined;
   /** The connection that a manager has welcomed. */
   #session: ManagerConnection | undefined;
   /** The connections that are waiting for a welcome. At most one of them is not slow. */
   readonly #attempts = new Set<ManagerConnection>();
   /** The connections on which the node has sent a `farewell`, the last message of a session, which says why it ends. */
-  readonly #announced = new WeakSet<ManagerConnection>();
+  readonly #sentFarewell = new WeakSet<ManagerConnection>();
   #nextAttemptAt = -Infinity;
-  #probe: AbortController | undefined;
+  #probeController: AbortController | undefined;
   /**
    * Why the last attempt failed. `isLeaderless` means that a manager in this round of attempts knew no leader. That
    * tells the user more than a later connection error.
@@ -73,7 +73,7 @@ export class SessionClient {
     this.#options = options;
     this.#picker = new ManagerPicker(options.backoff, options.random);
     this.#receiver = new SessionReceiver(options.handlers, options.reporter);
-    this.#worker = new BackgroundWorker({ clock: options.clock, run: () => this.#connectIfDue() });
+    this.#connectLoop = new BackgroundWorker({ clock: options.clock, run: () => this.#connectIfDue() });
   }
 
   /**
@@ -91,7 +91,7 @@ export class SessionClient {
       else if (description.tls_info?.issuer === issuer) connection.send({ description });
       else connection.end(swarmError('SESSION_RENEWED', { why }, { leader: connection.addr }));
     }
-    this.#worker.wake();
+    this.#connectLoop.wake();
   }
 
   /**
@@ -118,14 +118,14 @@ export class SessionClient {
   async #announce(notice: FarewellInput): Promise<void> {
     const connections = this.#connections;
     for (const connection of connections) {
-      this.#announced.add(connection);
+      this.#sentFarewell.add(connection);
       connection.send({ farewell: notice });
     }
     if (connections.length > 0) await sleep(this.#options.clock, SHUTDOWN_NOTICE_DELAY);
   }
   /** Reports why this node goes down, and ends the session after a short delay, so that the message is not lost. */
   #endOnEngineDown(connection: ManagerConnection): void {
-    if (!this.#announced.has(connection))
+    if (!this.#sentFarewell.has(connection))
       connection.send({ farewell: { why: ENGINE_DOWN_REASON, keeps_containers: true } });
     this.#options.clock.after(SHUTDOWN_NOTICE_DELAY, () =>
       connection.end(swarmError('CANCELLED', { why: ENGINE_DOWN_REASON })),
@@ -164,7 +164,7 @@ export class SessionClient {
 
   /** Keeps a session with some manager until `signal` is aborted. */
   async run(signal: AbortSignal): Promise<void> {
-    await this.#worker.runUntil(signal);
+    await this.#connectLoop.runUntil(signal);
     this.#stopProbing();
     this.#closeAttempts();
     this.#close(this.#session);
@@ -247,7 +247,7 @@ export class SessionClient {
     this.#isFailureLogged = true;
     if (hasCode(reason, 'NODE_COPIED')) handlers.onCopied(reason);
     this.#nextAttemptAt = Math.max(this.#nextAttemptAt, clock.monotonic() + this.#picker.recordOutcome(outcome));
-    this.#worker.wake();
+    this.#connectLoop.wake();
   }
   #resetFailures(): void {
     this.#isFailureLogged = false;
@@ -276,22 +276,22 @@ export class SessionClient {
 
   /** Probes unreachable managers until one is connected. If one of them comes back, a new round begins at once. */
   #startProbing(): void {
-    if (this.#probe) return;
+    if (this.#probeController) return;
     const { clock, managers, transport } = this.#options;
     const probe = new AbortController();
-    this.#probe = probe;
+    this.#probeController = probe;
     const canConnect: AgentTransport['canConnect'] = (addr, signal) => transport.canConnect(addr, signal);
     void waitForManagerToReturn(managers(), { clock, canConnect, signal: probe.signal }).then(() => {
       if (probe.signal.aborted) return;
-      this.#probe = undefined;
+      this.#probeController = undefined;
       this.#closeAttempts(['dialing']);
       this.#picker.reset();
       this.#nextAttemptAt = -Infinity;
-      this.#worker.wake();
+      this.#connectLoop.wake();
     });
   }
   #stopProbing(): void {
-    this.#probe?.abort();
-    this.#probe = undefined;
+    this.#probeController?.abort();
+    this.#probeController = undefined;
   }
 }

@@ -62,8 +62,8 @@ export class GrpcLink implements ManagerLink {
    * `addr` is only used in messages. `daemonStart` tells the manager which run of this daemon is calling. Closing the
    * link also closes the client. gRPC keepalive pings are sent `seldom`, since the agent monitors the manager itself.
    */
-  constructor(addr: string, createClient: (options: ConnectOptions) => Client, start?: DaemonIncarnation) {
-    this.#metadata = start ? incarnationToMetadata(start) : new Metadata();
+  constructor(addr: string, createClient: (options: ConnectOptions) => Client, daemonStart?: DaemonIncarnation) {
+    this.#metadata = daemonStart ? incarnationToMetadata(daemonStart) : new Metadata();
     this.#addr = addr;
     const onConnection = (connection: TcpConnection): void => {
       this.#connection = connection;

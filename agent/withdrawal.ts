@@ -80,9 +80,9 @@ export class TaskWithdrawer {
     const { confirms: leaderConfirms, ended } = this.#session;
     const done = new AbortController();
     const signal = AbortSignal.any([ended.signal, done.signal]);
-    const givenUp = pause(clock, limits.node_withdrawal_ms, signal).then(() => false);
+    const timedOutOrEnded = pause(clock, limits.node_withdrawal_ms, signal).then(() => false);
     const finishesInTime = (step: Promise<void>): Promise<boolean> =>
-      Promise.race([givenUp, step.then(() => !signal.aborted)]);
+      Promise.race([timedOutOrEnded, step.then(() => !signal.aborted)]);
     try {
       if (!(await finishesInTime(reporter.waitUntilStored()))) return false;
       if (!leaderConfirms) return await finishesInTime(pause(clock, UNCONFIRMED_WAIT, signal));

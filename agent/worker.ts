@@ -96,7 +96,7 @@ export class TaskWorker {
   #listedContainers: Map<string, string> | undefined;
   readonly #straysInRemoval = new Set<string>();
   #cancelStrayRetry: Cancel = () => undefined;
-  #hasFullSet = false;
+  #hasFullAssignments = false;
   #isHalted = false;
   /**
    * Whether the tasks are reported as withdrawn (to be taken out of load balancing), because the engine is about to
@@ -126,7 +126,7 @@ export class TaskWorker {
     }
     if (assignments.kind === 'full') {
       for (const taskId of [...this.#entries.keys()]) if (!updated.has(taskId)) this.#removeTask(taskId);
-      this.#hasFullSet = true;
+      this.#hasFullAssignments = true;
       this.#removeStrays();
     }
     for (const taskId of assignments.remove_task_ids) this.#removeTask(taskId);
@@ -294,13 +294,13 @@ export class TaskWorker {
     const backoff = new Backoff({ ...RETRY_BACKOFF, random });
     const obstacle = (candidate: Task): string => this.#findBlockingContainer(candidate);
     const onFreed = (): void => [...this.#listRunners()].forEach((runner) => runner.handleContainerFreed());
-    const gates = { gate: this.#startLimiter, checkGate: this.#checkLimiter };
+    const limiters = { gate: this.#startLimiter, checkGate: this.#checkLimiter };
     const commonDeps = {
       engine,
       preparer,
       probes,
       images: this.#images,
-      ...gates,
+      ...limiters,
       clock,
       log,
       obstacle,
@@ -337,7 +337,7 @@ export class TaskWorker {
   }
 
   #removeStrays(): void {
-    if (!this.#hasFullSet) return;
+    if (!this.#hasFullAssignments) return;
     for (const [taskId, containerId] of this.#listedContainers ?? []) {
       if (this.#entries.has(taskId) || this.#removing.has(taskId) || this.#straysInRemoval.has(containerId)) continue;
       this.#straysInRemoval.add(containerId);

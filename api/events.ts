@@ -46,7 +46,7 @@ const RETRY_DELAY: Millis = 1_000;
 
 export class EventFeed {
   /** Returns the read-only API of the cluster. Throws if this host has no manager to read from. */
-  readonly #reads: () => ClusterReads;
+  readonly #getReadApi: () => ClusterReads;
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #listeners = new Set<(encoded: EncodedEvent) => void>();
@@ -61,7 +61,7 @@ export class EventFeed {
 
   /** Starts to follow the cluster's events, until `close` is called. */
   constructor({ reads, clock, log }: { reads: () => ClusterReads; clock: Clock; log: Log }) {
-    this.#reads = reads;
+    this.#getReadApi = reads;
     this.#clock = clock;
     this.#log = log;
     this.#fallbackWatcher = new WatchEventSource(clock, (event, at) => this.#publish(encodeEvent(event, at)));
@@ -92,7 +92,7 @@ export class EventFeed {
     };
     const request = { events: true, since: formatRfc3339(since), until: formatRfc3339(until) };
     try {
-      await this.#reads().timeline(request, createLocalCall(signal), {
+      await this.#getReadApi().timeline(request, createLocalCall(signal), {
         write,
         onDrain: (listener) => sink.onDrain(listener),
       });
@@ -125,7 +125,7 @@ export class EventFeed {
   publishAuditEvent(event: Omit<AuditEvent, 'time'>): void {
     const timestamped = { ...event, time: formatRfc3339(this.#clock.now()) };
     this.#publishAuditLocally(timestamped);
-    this.#reads().containers?.publishAuditEvent(timestamped);
+    this.#getReadApi().containers?.publishAuditEvent(timestamped);
   }
 
   /**
@@ -160,7 +160,7 @@ export class EventFeed {
 
   #getClusterReads(): ClusterReads {
     try {
-      return this.#reads();
+      return this.#getReadApi();
     } catch (error) {
       // This host has no manager to read from. The next one may belong to another cluster, so forget the position in
       // the timeline.

@@ -104,7 +104,7 @@ export class SocketRemounter {
         if (attempt > 0) await sleep(clock, RETRY_MS, signal);
         if (!hasStartedBlockedContainers) await this.#startBlockedContainers();
         hasStartedBlockedContainers = true;
-        await this.#watch();
+        await this.#watchContainerStarts();
       } catch (error) {
         if (signal.aborted) return;
         log.debug({ reason: getErrorMessage(error) }, 'cannot watch for containers that start');
@@ -113,7 +113,7 @@ export class SocketRemounter {
   }
 
   /** Resolves when the engine ends its stream of events. */
-  async #watch(): Promise<void> {
+  async #watchContainerStarts(): Promise<void> {
     const { engine, clock } = this.#options;
     // The engine sends the response headers before it starts to collect events for this request. `since` makes it
     // replay the events of that gap.

@@ -76,7 +76,7 @@ export class NodeRouter {
 
   async handleRequest(incoming: ApiRequest, response: ServerResponse, handleLocally: LocalHandler): Promise<void> {
     const destination = await this.#findAndAuthorize(incoming);
-    const { target, tunnel, subject, onBehalfOf: otherNode } = destination;
+    const { target, tunnel, subject, onBehalfOf: describedNode } = destination;
     if (subject?.kind === 'container' && subject.call.action === 'exec')
       return this.#createExec(incoming, response, destination, subject.container);
     if (isImageLoad(incoming)) return this.#loadImages(incoming, response, destination);
@@ -88,13 +88,17 @@ export class NodeRouter {
     }
     this.#auditor.record(incoming, subject);
     const { request, call } = incoming;
-    const engine = this.#engines.getProxy(tunnel ?? (otherNode && toNamedNode(otherNode)));
+    const engine = this.#engines.getProxy(tunnel ?? (describedNode && toNamedNode(describedNode)));
     const isRestrictedOrReadOnly =
       restrictedUser !== undefined || (call.caller.kind === 'local' && call.caller.isReader);
     const needsRedaction = isRestrictedOrReadOnly && request.method === 'GET';
     const redact = needsRedaction ? findRedaction(target.path, engine.client, call) : undefined;
     if (!tunnel)
-      return handleLocally(target, otherNode && { engine, nodeStatus: () => toManagerStatus(otherNode) }, redact);
+      return handleLocally(
+        target,
+        describedNode && { engine, nodeStatus: () => toManagerStatus(describedNode) },
+        redact,
+      );
     const url = await this.#buildUrl(destination);
     if (needsRedaction && target.path === '/events') return relayRedactedEvents(engine.client, { url, response, call });
     return redact

@@ -186,12 +186,12 @@ export class TlsListener {
       if (reason !== this.#lastLoggedError)
         log.info({ reason }, 'the managers have not said yet who may use the Docker API');
       this.#lastLoggedError = reason;
-      this.#stopWithoutManager(error);
+      this.#stopIfNoLongerManager(error);
       return;
     }
     this.#noManagerSince = undefined;
     const previous = this.#certificate;
-    const names = this.#listNames();
+    const names = this.#listHostNames();
     const isInCertificate = (name: string): boolean => previous?.names.includes(name) ?? false;
     const now = clock.now();
     if (
@@ -211,7 +211,7 @@ export class TlsListener {
    * Stops serving when this host is no longer a manager, since it then does not learn which certificates are revoked.
    * There is a grace period, since a manager may only be restarting.
    */
-  #stopWithoutManager(error: unknown): void {
+  #stopIfNoLongerManager(error: unknown): void {
     const { clock, log } = this.#options;
     this.#noManagerSince = NO_MANAGER_CODES.some((code) => hasCode(error, code))
       ? (this.#noManagerSince ?? clock.monotonic())
@@ -227,7 +227,7 @@ export class TlsListener {
    * Returns the host names and IP addresses for the certificate. The list is truncated, since a host with many networks
    * would exceed the limit.
    */
-  #listNames(): string[] {
+  #listHostNames(): string[] {
     const all = new Set([hostname(), 'localhost', '127.0.0.1', ...this.#options.names()]);
     return [...all].slice(0, limits.api_hosts_max);
   }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PathMonitor } from '../agent/network/paths/monitor.js';
+import { NetworkPathMonitor } from '../agent/network/paths/monitor.js';
 import type { PeerPath } from '../agent/network/paths/plan.js';
 import { sendProbe } from '../agent/network/paths/probe.js';
 import { SystemClock } from '../lib/clock.js';
@@ -28,7 +28,7 @@ const paths = Array.from({ length: peers }, (_, i): PeerPath => ({
   from: process.argv[6] ?? '',
   isFallback: false,
 }));
-const monitor = new PathMonitor({
+const monitor = new NetworkPathMonitor({
   plan: () => paths,
   countPeers: () => peers,
   send: sendProbe,

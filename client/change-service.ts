@@ -2,7 +2,7 @@ import { hasCode } from '../lib/errors.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
 import { isSameMessage } from '../proto/objects.js';
 import type { Service, ServiceSpec } from '../proto/types.js';
-import { encodeConsent, type DataConsent } from './consent.js';
+import { encodeOlderDataConsent, type OlderDataConsent } from './consent.js';
 
 /**
  * An update in progress writes its status to the service from time to time, which causes version conflicts. A few
@@ -20,7 +20,7 @@ export async function updateServiceWithRetry(
   { cluster, call }: ClusterAccess<'getService' | 'updateService'>,
   original: Service,
   spec: ServiceSpec,
-  consent: DataConsent = {},
+  olderDataConsent: OlderDataConsent = {},
 ): Promise<Service> {
   let current = original;
   for (let attempt = 1; ; attempt++) {
@@ -31,7 +31,13 @@ export async function updateServiceWithRetry(
         spec: withManagerChanges(spec, original.spec, current.spec),
       };
       return await cluster.updateService(
-        { ...change, ...encodeConsent(consent), rollback: false, registry_auth_from: 'spec', note_reapplied: false },
+        {
+          ...change,
+          ...encodeOlderDataConsent(olderDataConsent),
+          rollback: false,
+          registry_auth_from: 'spec',
+          note_reapplied: false,
+        },
         call,
       );
     } catch (error) {
@@ -47,13 +53,13 @@ export async function updateServiceWithRetry(
  * cron `schedule` increments `force_update`, and autoscaling sets the number of replicas.
  */
 function withManagerChanges(spec: ServiceSpec, original: ServiceSpec, current: ServiceSpec): ServiceSpec {
-  const newRuns =
+  const scheduledRunsSince =
     original.schedule === '' ? 0 : current.task_template.force_update - original.task_template.force_update;
   const isAutoscaled = original.autoscale !== null && isSameMessage(spec.mode, original.mode);
   return {
     ...spec,
     mode: isAutoscaled ? current.mode : spec.mode,
-    task_template: { ...spec.task_template, force_update: spec.task_template.force_update + newRuns },
+    task_template: { ...spec.task_template, force_update: spec.task_template.force_update + scheduledRunsSince },
   };
 }
 

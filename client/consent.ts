@@ -3,7 +3,7 @@
  * volume than it last wrote. Without the option, the managers refuse such a change.
  */
 
-export interface DataConsent {
+export interface OlderDataConsent {
   /** The user accepts that a service gets older data than it last wrote (`--accept-older-data`). */
   acceptOlderData?: boolean | undefined;
 }
@@ -12,5 +12,5 @@ export interface DataConsent {
  * Returns the request field for the consent. Without consent the field stays unset, since older managers do not know
  * it.
  */
-export const encodeConsent = ({ acceptOlderData }: DataConsent): { accept_older_data?: true } =>
+export const encodeOlderDataConsent = ({ acceptOlderData }: OlderDataConsent): { accept_older_data?: true } =>
   acceptOlderData ? { accept_older_data: true } : {};

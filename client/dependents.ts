@@ -11,10 +11,12 @@ import { waitForTasksToStop } from './wait.js';
  */
 export async function waitForDependents(
   context: DeployContext<'watch'>,
-  removed: readonly Service[],
-  next: Service,
+  removedServices: readonly Service[],
+  serviceToRemove: Service,
 ): Promise<{ interrupted: boolean }> {
-  const dependents = removed.filter(({ spec }) => spec.depends_on.some(({ service }) => service === next.spec.name));
+  const dependents = removedServices.filter(({ spec }) =>
+    spec.depends_on.some(({ service }) => service === serviceToRemove.spec.name),
+  );
   if (dependents.length === 0) return { interrupted: false };
   const timeoutMs = limits.stop_wait_ms + getMaxStopGracePeriod(dependents.map(({ spec }) => spec.task_template));
   return waitForTasksToStop(context, { serviceIds: dependents.map(({ id }) => id), timeoutMs });

@@ -71,28 +71,28 @@ export async function followRevision(
     const revision = stored?.created_at === created_at ? stored : undefined;
     const nextRevision = observed.revisions.get(number + 1);
     const idByName = new Map([...observed.services.values()].map(({ id, spec }) => [spec.name, id]));
-    const names = revision ? listChangedServices(revision) : [];
-    const serviceIds = names.map((name) => idByName.get(name) ?? '');
-    const key = serviceIds.join();
-    const rollback = revision?.cause === 'rolled_back';
-    if (cachedChecker?.key !== key)
+    const serviceNames = revision ? listChangedServices(revision) : [];
+    const serviceIds = serviceNames.map((name) => idByName.get(name) ?? '');
+    const serviceIdsKey = serviceIds.join();
+    const isRollback = revision?.cause === 'rolled_back';
+    if (cachedChecker?.key !== serviceIdsKey)
       cachedChecker = {
-        key,
+        key: serviceIdsKey,
         judge: new ConvergenceChecker(context.clock, {
           serviceIds,
-          rollback,
+          rollback: isRollback,
           deployed,
           endsEarly: !initialRevision.rollback_on_failure,
         }),
       };
-    const { verdicts, holdMs } = cachedChecker.judge.evaluate(observed);
+    const { verdicts, holdMs: stableForMs } = cachedChecker.judge.evaluate(observed);
     const isRolledBack = revision?.state === 'failed' && revision.rollback_on_failure;
-    state = { revision, rollback: isRolledBack ? nextRevision : undefined, names, verdicts };
+    state = { revision, rollback: isRolledBack ? nextRevision : undefined, names: serviceNames, verdicts };
     report({ type: 'standing', ...state });
     if (isRolledBack && !nextRevision) return undefined; // the rollback's revision comes next
     if (!revision || !isRevisionInProgress(revision) || (until === 'stored' && revision.state !== 'applying')) return 0;
     const phases = new Set(verdicts.map(({ phase }) => phase));
-    return until !== 'over' && phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;
+    return until !== 'over' && phases.has('awaits_promotion') && !phases.has('failed') ? stableForMs : undefined;
   };
   const onDisconnect = (obstacle: TransientErrorKind): void => report({ type: 'reconnecting', obstacle });
   // How long to keep waiting while the cluster is unreachable. This client needs its own limit, since without a leader

@@ -8,7 +8,7 @@ import { listKeptPolicyWarnings } from '../model/revision/kept-policies.js';
 import { isSameVersion, buildRollbackSpec } from '../model/revision/version.js';
 import { differsOnlyInPolicies } from '../model/volume/policy.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../proto/types.js';
-import { encodeConsent, type DataConsent } from './consent.js';
+import { encodeOlderDataConsent, type OlderDataConsent } from './consent.js';
 
 export interface ServiceRollback {
   service: Service;
@@ -73,7 +73,7 @@ export function planServiceRollback(
 export function rollBackService(
   { cluster, call }: ClusterAccess<'updateService'>,
   { service, number, target }: ServiceRollback,
-  consent: DataConsent = {},
+  olderDataConsent: OlderDataConsent = {},
 ): Promise<Service> {
   // The managers ignore `spec` in a rollback. It is only set so that the client knows which result to look for if the
   // response is lost.
@@ -82,7 +82,7 @@ export function rollBackService(
     version: service.version.index,
     spec: target,
     rollback: true,
-    ...encodeConsent(consent),
+    ...encodeOlderDataConsent(olderDataConsent),
   };
   return cluster.updateService(
     { ...request, ...(number && { to_revision: number }), registry_auth_from: 'spec', note_reapplied: false },

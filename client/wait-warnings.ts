@@ -22,13 +22,13 @@ export class WaitWarningCollector {
     const { services, nodes } = this.#latest;
     const tasks = listAllTasks(this.#latest);
     /** Warnings that the leader's Node.js and its host disagree about the time zone of a service's schedule. */
-    const zoneWarnings = new Set([...services.values()].flatMap(({ zone_warning }) => zone_warning || []));
+    const timeZoneWarnings = new Set([...services.values()].flatMap(({ zone_warning }) => zone_warning || []));
     const fromEngines = listEngineWarnings(tasks, (id) => {
       const node = nodes.get(id);
       return node ? getNodeName(node) : id;
     });
     return [
-      ...zoneWarnings,
+      ...timeZoneWarnings,
       ...fromEngines,
       ...listStopSignalWarnings(tasks.filter(({ id }) => !this.#alreadyTerminalIds?.has(id))),
     ];

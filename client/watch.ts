@@ -18,7 +18,7 @@ const IDLE_INTERVAL_MS = 5_000;
  * The wait ends after this many connection attempts in a row have found no daemon. That is enough for a daemon that
  * restarts, which is back within seconds.
  */
-const ATTEMPTS_MAX = 12;
+const NO_DAEMON_ATTEMPTS_MAX = 12;
 
 interface WatchOptions {
   /** Empty: all services, or all services of `stack`. */
@@ -91,7 +91,7 @@ async function watchWithRetries(
       unreachableCount = errorKind === 'daemon-absent' ? unreachableCount + 1 : 0;
       if (failures === 0) firstFailureAt = context.clock.monotonic();
       const isTooLong = context.clock.monotonic() - firstFailureAt > (options.outageMs ?? Infinity);
-      if (errorKind === undefined || unreachableCount >= ATTEMPTS_MAX || isTooLong) throw error;
+      if (errorKind === undefined || unreachableCount >= NO_DAEMON_ATTEMPTS_MAX || isTooLong) throw error;
       if (++failures > 1) options.onDisconnect?.(errorKind); // the first retry usually works
       await sleep(context.clock, backoff.next(), signal);
     }
@@ -124,13 +124,13 @@ function watchOnce(
       cancelDebounce?.();
       cancelDebounce = undefined;
       cancelIdleTimer?.();
-      const holdMs = evaluate(observed);
-      if (holdMs === undefined && !streamController.signal.aborted)
+      const stableForMs = evaluate(observed);
+      if (stableForMs === undefined && !streamController.signal.aborted)
         cancelIdleTimer = clock.after(IDLE_INTERVAL_MS, evaluateNow);
-      const at = clock.monotonic() + (holdMs ?? 0);
-      if (holdMs !== undefined && stabilityTimer && stabilityTimer.at <= at) return;
+      const at = clock.monotonic() + (stableForMs ?? 0);
+      if (stableForMs !== undefined && stabilityTimer && stabilityTimer.at <= at) return;
       stabilityTimer?.cancel();
-      stabilityTimer = holdMs === undefined ? undefined : { at, cancel: clock.after(holdMs, confirm) };
+      stabilityTimer = stableForMs === undefined ? undefined : { at, cancel: clock.after(stableForMs, confirm) };
     };
     /** Runs when the desired state has lasted long enough. */
     const confirm = (): void => {

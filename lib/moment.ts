@@ -3,7 +3,7 @@ import { DAY, parseTime, type Millis } from './clock.js';
 import { listInstantsAtLocalTime, localTimeZone, findInstantReachingLocalTime, type TimeZone } from './time-zone.js';
 import { parseDuration } from './units.js';
 
-export const MOMENT_FORMS =
+export const POINT_IN_TIME_FORMS =
   'a time such as 22:00, "yesterday 22:00" or 2026-01-02T15:04:05Z, or a duration such as 10m, 2h or 3d before now';
 
 /** As Unix seconds, these would be in 1970. A user who types 23.00, 2027 or 20261230 means something else. */
@@ -19,13 +19,13 @@ const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
  * that zone.
  */
 export function parsePointInTime(text: string, now: Millis, zone: TimeZone = localTimeZone): Millis | undefined {
-  const at = new Date(parseMomentOrNaN(text.trim(), now, zone)).getTime(); // also NaN if out of range
+  const at = new Date(parsePointInTimeOrNaN(text.trim(), now, zone)).getTime(); // also NaN if out of range
   return Number.isNaN(at) ? undefined : at;
 }
 
 export const isTimeOfDay = (text: string): boolean => TIME_OF_DAY.test(text.trim());
 
-function parseMomentOrNaN(text: string, now: Millis, zone: TimeZone): Millis {
+function parsePointInTimeOrNaN(text: string, now: Millis, zone: TimeZone): Millis {
   if (/^\d{4}-/.test(text)) return parseWrittenTime(text.replace(HOUR_OFFSET_PATTERN, '$&:00'));
   if (/^\d+(\.\d+)?$/.test(text)) return MISTYPED_PATTERN.test(text) ? NaN : Number(text) * 1000;
   const lowerCased = text.toLowerCase();
@@ -56,11 +56,11 @@ function parseTimeOfDay(time: string): Millis {
  * day on today's date, encoded as if it were UTC. With daylight saving, a local time may occur twice, or be skipped.
  */
 function findLastOccurrence(today: Millis, now: Millis, zone: TimeZone): Millis {
-  const moments = [today - DAY, today].flatMap((local) => [
+  const instants = [today - DAY, today].flatMap((local) => [
     findInstantReachingLocalTime(zone, local),
     ...listInstantsAtLocalTime(zone, local),
   ]);
-  return Math.max(...moments.filter((at) => at <= now));
+  return Math.max(...instants.filter((at) => at <= now));
 }
 
 /** Parses a duration that may begin with days, and is not negative. Returns undefined for invalid text. */

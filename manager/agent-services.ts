@@ -65,7 +65,7 @@ export function serveAgents(
    * whether it can resume its stream of network updates. `delay` is how late the managers' timers fire, and
    * `getRaftSilence` is how long raft has not heard from a manager. The detection of failed nodes uses both.
    */
-  const links = createAgentLinks({
+  const agentLinks = createAgentLinks({
     ...leaderLoopOptions,
     self: { nodeId: identity.current.nodeId, addr: advertiseAddr },
     source: `${raft.group} ${BUILD}`,
@@ -78,11 +78,20 @@ export function serveAgents(
     barrier: () => raft.readBarrier(),
     onSample: (nodeId, sample) => recentUse.addSample(nodeId, sample),
   });
-  const { sessions, dispatcher } = links;
-  const tunnels = new TunnelBroker({ store, dialer, clock, random, barrier, advertiseAddr, leaderAddr, agents: links });
+  const { sessions, dispatcher } = agentLinks;
+  const tunnels = new TunnelBroker({
+    store,
+    dialer,
+    clock,
+    random,
+    barrier,
+    advertiseAddr,
+    leaderAddr,
+    agents: agentLinks,
+  });
   const auditEvents = new AuditEventBroadcaster({ store, dialer, advertiseAddr, log });
   const dial: TaskContainerAccess['dial'] = (nodeId, signal) => tunnels.dial(nodeId, signal);
-  const publishedLogs = new PublishedLineReader({ store, random, agents: links });
+  const publishedLogs = new PublishedLineReader({ store, random, agents: agentLinks });
   // For a manager, use the host that it advertises. The source address of its agent's connections varies: loopback to
   // the manager on the same host, and perhaps another interface to other managers.
   const findManagerHost = (nodeId: string): string | undefined => {

@@ -13,7 +13,7 @@ import { createWriteCheck } from './cluster/features/guards.js';
 import { listManagerAddrs } from './cluster/members/addresses.js';
 import { RaftJoinClient } from './cluster/members/join-client.js';
 import { RemovedNodeTracker } from './cluster/members/removed-nodes.js';
-import { openGroup, type OpenedGroup } from './cluster/members/open-group.js';
+import { openRaftGroup, type OpenedRaftGroup } from './cluster/members/open-group.js';
 import { readBarrierWithDiagnosis } from './cluster/members/outage.js';
 import { isRemovedVoterNeeded } from './cluster/members/quorum.js';
 import { connectTimelinePeers } from './monitoring/timeline/peers.js';
@@ -24,7 +24,7 @@ import type { ManagerOptions } from './options.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { Store } from './store/types.js';
 
-export interface ManagerFoundation extends OpenedGroup {
+export interface ManagerFoundation extends OpenedRaftGroup {
   store: MemoryStore;
   server: ClusterServer;
   /** Asks the other managers to admit this one to the raft group. */
@@ -48,7 +48,7 @@ export interface ManagerFoundation extends OpenedGroup {
 /**
  * Opens the store, the event and usage histories, and the raft member. `start.kind` is `found` (as in "to found") if
  * this manager creates a new cluster; otherwise `start.via` returns the managers to contact. Throws the errors of
- * `openGroup`, after closing everything that was opened.
+ * `openRaftGroup`, after closing everything that was opened.
  */
 export async function openFoundation(options: ManagerOptions): Promise<ManagerFoundation> {
   const { disk, transport: dialer, start, advertiseAddr, clock, random, log, onFatal, signal } = options;
@@ -84,7 +84,7 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
   const listen = async (): Promise<void> => void (await (listening ??= server.listen()));
   try {
     const createsCluster = start.kind === 'found';
-    const group = await openGroup({
+    const raftGroup = await openRaftGroup({
       ...commonOptions,
       disk,
       advertiseAddr,
@@ -93,12 +93,12 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
       listen,
       onFatal,
     });
-    const { raft, raftTransport } = group;
+    const { raft, raftTransport } = raftGroup;
     raft.onLeadership((leading) => (isLeader = leading));
     membership = () => raft.status().membership;
     const self = dialer.identity.current.nodeId;
     return {
-      ...{ ...group, store, server, admission, timeline, usage, stopping, listen },
+      ...{ ...raftGroup, store, server, admission, timeline, usage, stopping, listen },
       barrier: () => readBarrierWithDiagnosis({ ...commonOptions, group: raft, joinClient: admission }),
       addressOf: (id) => (id === self ? advertiseAddr : raftTransport.findAddress(id)),
       leaderAddr: () => {
@@ -121,14 +121,14 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
  */
 function createPeerChecks(
   store: Store,
-  group: { leads: () => boolean; membership: () => RaftMembership },
+  raftGroup: { leads: () => boolean; membership: () => RaftMembership },
 ): NodeAuthState {
   const removedNodes = new RemovedNodeTracker(store);
   // Only the leader knows all removed nodes. Another manager may not have received a new node yet.
   const isGone = (nodeId: string): boolean =>
-    removedNodes.has(nodeId) || (group.leads() && !store.view.nodes.get(nodeId));
+    removedNodes.has(nodeId) || (raftGroup.leads() && !store.view.nodes.get(nodeId));
   return {
-    isRemoved: (nodeId) => isGone(nodeId) && !isRemovedVoterNeeded(nodeId, group.membership(), isGone),
+    isRemoved: (nodeId) => isGone(nodeId) && !isRemovedVoterNeeded(nodeId, raftGroup.membership(), isGone),
     wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),
     isReader: (nodeId) => isReaderNode(store.view.nodes.get(nodeId)),
   };

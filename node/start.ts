@@ -139,11 +139,11 @@ async function run(flags: Flags): Promise<void> {
     /** Checks the host, and returns the requirements that it does not meet. */
     shortcomings: async () => {
       const hostView = createHostView(runHelper, engine);
-      const askEngine = async (path: string): Promise<unknown> => {
+      const fetchFromEngine = async (path: string): Promise<unknown> => {
         await engineUnit?.guard();
         return hostView.fetchFromEngine(path);
       };
-      const findings = await checkHost({ ...hostView, fetchFromEngine: askEngine }, flags.stateDir);
+      const findings = await checkHost({ ...hostView, fetchFromEngine }, flags.stateDir);
       return toShortcomings(findings);
     },
     interfaces: listInterfaceAddresses,

@@ -53,12 +53,12 @@ function findDefinition(name: string): ProtoDefinition | undefined {
  * generates types that agree with this.
  */
 export function getCodec<Input extends object, Output extends object>(name: string): Codec<Input, Output> {
-  const kind = getMessageCodec(name);
+  const codec = getMessageCodec(name);
   return {
-    encode: (input) => kind.encode(input),
+    encode: (input) => codec.encode(input),
     // From a plain Uint8Array, the decoder would not create the Buffers that the generated types promise.
-    decode: (bytes) => kind.decode(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)) as Output,
-    canonical: (input) => kind.normalize(input) as Output,
+    decode: (bytes) => codec.decode(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)) as Output,
+    canonical: (input) => codec.normalize(input) as Output,
   };
 }
 

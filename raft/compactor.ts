@@ -41,12 +41,12 @@ export class Compactor {
     this.#bytesSinceSnapshot = 0;
   }
 
-  isDue(applied: number): boolean {
+  isDue(appliedIndex: number): boolean {
     if (this.#startedAt !== undefined) return false;
     const { snapshotEntries: configured } = this.#options;
     const snapshotEntries =
       (typeof configured === 'function' ? configured() : configured) || limits.raft_snapshot_entries;
-    const entriesSinceSnapshot = applied - this.#core.snapshotIndex; // negative until a received snapshot is applied
+    const entriesSinceSnapshot = appliedIndex - this.#core.snapshotIndex; // negative until a received snapshot is applied
     return (
       entriesSinceSnapshot >= snapshotEntries ||
       (entriesSinceSnapshot > 0 && this.#bytesSinceSnapshot >= limits.raft_snapshot_bytes)

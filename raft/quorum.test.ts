@@ -14,7 +14,7 @@ const seed = 20260101;
 const matches = fc.array(fc.nat(20), { minLength: 1, maxLength: 9 });
 const ids = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
 
-test('raft quorum: committedIndex: the highest index that more than half have (compared with trying all)', () => {
+test('raft quorum: computeMajorityIndex: the highest index that more than half have (compared with trying all)', () => {
   fc.assert(
     fc.property(matches, (all) => {
       let best = 0;
@@ -63,7 +63,7 @@ const plainly = (membership: { members: string[]; outgoing: string[] }, has: (id
     (half) => half.length === 0 || half.filter(has).length * 2 > half.length,
   );
 
-test('raft quorum: agreedIndex and isQuorum: both halves of a joint configuration (compared with trying all)', () => {
+test('raft quorum: computeQuorumIndex and isQuorum: both halves of a joint configuration (compared with trying all)', () => {
   fc.assert(
     fc.property(anyJoint, fc.array(fc.nat(9), { minLength: 7, maxLength: 7 }), (membership, numbers) => {
       const matchOf = (id: string): number => numbers[ids.indexOf(id)] ?? 0;
@@ -80,7 +80,7 @@ test('raft quorum: agreedIndex and isQuorum: both halves of a joint configuratio
   );
 });
 
-test('raft quorum: electionResult: decided as soon as no later vote can change the result (compared with trying all)', () => {
+test('raft quorum: computeElectionResult: decided as soon as no later vote can change the result (compared with trying all)', () => {
   const answers = fc.array(fc.option(fc.boolean(), { nil: undefined }), { minLength: 7, maxLength: 7 });
   fc.assert(
     fc.property(anyJoint, answers, (membership, given) => {

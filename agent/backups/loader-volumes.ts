@@ -67,9 +67,9 @@ export async function checkDataLoaded(volumes: LoaderVolumes, signal: AbortSigna
       `${describeShadowing(volumes, shadow.target)}. ${formatCacheLabelAdvice([shadow.target])}`,
     );
   if (await hasNewData(stagingFolder, startedAt, signal)) return;
-  const [other] = writtenVolumes;
-  const advice = other
-    ? `${service} has written to ${other.target} instead. ${formatRemountAdvice(volumes, other.target)}`
+  const [otherWrittenVolume] = writtenVolumes;
+  const advice = otherWrittenVolume
+    ? `${service} has written to ${otherWrittenVolume.target} instead. ${formatRemountAdvice(volumes, otherWrittenVolume.target)}`
     : `Check that it reads the dump from its standard input, and that ${service} mounts the volume where it keeps its data`;
   throw createNotLoadedError(`"load" has written no data to the volume ${name}. ${advice}`);
 }

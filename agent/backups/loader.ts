@@ -43,7 +43,7 @@ export async function withLoader<Result>(
   const volume = loader.volume ?? request.volume;
   const task = createIsolatedTask(loader.task, generateId(deps.random), volume);
   const name = `swarm-load-${task.id}`;
-  const preparer = await createPreparer(deps, loader);
+  const preparer = await createTaskPreparer(deps, loader);
   const redact = preparer.createRedactor(task);
   const engine = createRedactingEngine(deps.engine, redact);
   let containerId = '';
@@ -74,7 +74,7 @@ export async function withLoader<Result>(
  * Returns the helper that builds a task's container config and files. It gets the secrets and configs from the restore
  * request.
  */
-async function createPreparer(deps: BackupDeps, { secrets, configs }: RestoreLoader): Promise<TaskPreparer> {
+async function createTaskPreparer(deps: BackupDeps, { secrets, configs }: RestoreLoader): Promise<TaskPreparer> {
   const { nodeId, allowed, engine, taskFiles: folder, projectMounts } = deps;
   const withData = <SecretOrConfig extends { spec: object }>(item: SecretOrConfig, data: string): SecretOrConfig => ({
     ...item,

@@ -38,7 +38,11 @@ export async function confirmBackup(
   const rewrite = () => restic.run(['rewrite', '--new-host', newStatus, '--', snapshot]);
   const { detail } = await withLockRecovery(restic, { exclusive: false }, rewrite);
   // The backup is already confirmed, so a failure to apply the retention policy is only a warning.
-  const { snapshots, expired, unplanned } = await restic.planRetention(toKeepOptions(keep)).then(
+  const {
+    snapshots,
+    expired,
+    unplanned: planError,
+  } = await restic.planRetention(toKeepOptions(keep)).then(
     (plan) => ({ ...plan, unplanned: '' }),
     async (error: unknown) => ({
       snapshots: await restic.listSnapshots(),
@@ -54,13 +58,13 @@ export async function confirmBackup(
     const reason = detail || `it has no snapshot ${snapshot}`;
     throw swarmError('RESTIC_FAILED', { command: 'rewrite', address: restic.address, detail: reason });
   }
-  const failure =
-    unplanned ||
+  const cleanupError =
+    planError ||
     (await removeExpiredSnapshots(restic, snapshots, {
       expired: expired.filter((candidate) => candidate.hostname === newStatus && !isPinned(candidate, keptSets)),
       newest: backup.snapshot,
     }).catch(getErrorMessage));
-  return { backup, warnings: failure === '' ? [] : [`old backups were not removed: ${failure}`] };
+  return { backup, warnings: cleanupError === '' ? [] : [`old backups were not removed: ${cleanupError}`] };
 }
 
 interface RetentionPlan {

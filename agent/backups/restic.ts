@@ -102,10 +102,12 @@ export class Restic {
   }
 
   /** Lists the snapshots, and returns which of them `restic forget` would remove with these options. */
-  async planRetention(policy: readonly string[]): Promise<{ snapshots: ResticSnapshot[]; expired: ResticSnapshot[] }> {
-    if (policy.length === 0) return { snapshots: await this.listSnapshots(), expired: [] };
+  async planRetention(
+    keepOptions: readonly string[],
+  ): Promise<{ snapshots: ResticSnapshot[]; expired: ResticSnapshot[] }> {
+    if (keepOptions.length === 0) return { snapshots: await this.listSnapshots(), expired: [] };
     type Group = Record<'keep' | 'remove', ResticSnapshot[] | null>;
-    const groups = (await this.runJson<Group[] | null>(['forget', '--dry-run', '--no-lock', ...policy])) ?? [];
+    const groups = (await this.runJson<Group[] | null>(['forget', '--dry-run', '--no-lock', ...keepOptions])) ?? [];
     const expired = groups.flatMap(({ remove }) => remove ?? []);
     return { snapshots: this.#cacheSnapshots([...groups.flatMap(({ keep }) => keep ?? []), ...expired]), expired };
   }

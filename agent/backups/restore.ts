@@ -49,7 +49,7 @@ export function restoreBackup(
   const restoreIntoStaging = (signal: AbortSignal): Promise<NodeCallResult<'backup-restore'>> =>
     deps.pools.use({ pool, target: repository.target, signal, mounts }, async (container) => {
       const restic = new Restic(container, formatRepositoryFolder(repository));
-      const { backup, restore } = await findConfirmedBackup(restic, request.backup);
+      const { backup, restore } = await findBackupAndRestorer(restic, request.backup);
       const restored = await restore({ deps, restic, backup, request, context: { ...context, signal } });
       return { ...restored, bytes: backup.bytes };
     });
@@ -72,7 +72,7 @@ export function restoreBackup(
  * Finds the backup in the repository, and its restorer. A backup that is "suspect", because the volume was empty or had
  * shrunk, can be restored too.
  */
-async function findConfirmedBackup(
+async function findBackupAndRestorer(
   restic: Restic,
   { snapshot, kind }: StoredBackup,
 ): Promise<{ backup: StoredBackup; restore: Restorer }> {

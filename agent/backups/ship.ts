@@ -121,10 +121,10 @@ async function storePart(
   const { segments, chain, until, position, fingerprint } = part;
   const [first, last] = [segments[0], segments.at(-1)];
   if (first === undefined || last === undefined) return;
-  const claimed = parseFingerprint(fingerprint);
-  const containsClaimed = claimed && (await spool.contains(part, claimed));
+  const requestedFingerprint = parseFingerprint(fingerprint);
+  const matchesFingerprint = requestedFingerprint && (await spool.contains(part, requestedFingerprint));
   const extent = computePartExtent(
-    { first, until, position, fingerprint: containsClaimed ? fingerprint : '' },
+    { first, until, position, fingerprint: matchesFingerprint ? fingerprint : '' },
     storedParts,
   );
   const tags = toTagOptions({ chain, first, last, ...extent });

@@ -16,8 +16,8 @@ import { formatFingerprint, isWalPosition, getFingerprintRange, type WalFingerpr
 import { streamExec } from '../exec/exec.js';
 import type { Sandbox } from './sandbox.js';
 
-const CHAIN = /^[\da-z]{8,}$/;
-const SEGMENT = /^[\dA-F]{24}$/;
+const CHAIN_ID_PATTERN = /^[\da-z]{8,}$/;
+const SEGMENT_NAME_PATTERN = /^[\dA-F]{24}$/;
 /** Enough for the names of 100,000 segments. */
 const OUTPUT_BYTES_MAX = 4 * 2 ** 20;
 /** The largest segment size that PostgreSQL allows. */
@@ -28,7 +28,7 @@ const SEGMENT_BYTES_MAX = 2 ** 30;
  * writing) before restic reads the file. A non-empty $2 is saved in the file `.until`, as the time and position that
  * the receiver has reached. Prints that file, and then each file name. The name of an empty file is prefixed with "-".
  */
-const GATHER = `
+const GATHER_SCRIPT = `
 cd "${SPOOL_PATH}/$1"
 rm -rf ${PART_PATH} && mkdir ${PART_PATH}
 [ -z "$2" ] || { rm -rf .until; echo "$2" >.until; } || :
@@ -46,7 +46,7 @@ touch -c ${PART_PATH}/*${OPEN_SEGMENT_SUFFIX}`;
 /** Sets $file to the path of the gathered segment $1. */
 const FIND_SEGMENT = `file=${PART_PATH}/$1; [ -e "$file" ] || file=$file${OPEN_SEGMENT_SUFFIX}`;
 /** Prints the SHA-256 of $3 bytes of the gathered segment $1, from offset $2. */
-const DIGEST = `${FIND_SEGMENT}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
+const DIGEST_SCRIPT = `${FIND_SEGMENT}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
 
 /** The time and the WAL position that the receiver has reached, as confirmed by the database. */
 export type ReceivedWal = Pick<Required<ArchivePart>, 'until' | 'position'>;
@@ -70,7 +70,7 @@ export class WalSpool {
       await this.#runForLines(
         `cd ${SPOOL_PATH}; for name in *; do [ ! -d "$name" ] || [ -L "$name" ] || echo "$name"; done`,
       )
-    ).filter((name) => CHAIN.test(name));
+    ).filter((name) => CHAIN_ID_PATTERN.test(name));
   }
 
   /**
@@ -79,12 +79,12 @@ export class WalSpool {
    */
   async gather(chain: string, received?: ReceivedWal): Promise<GatheredSegments> {
     const receivedLine = received?.until ? `${received.until} ${received.position}` : '';
-    const [storedLine = '', ...files] = await this.#runForLines(GATHER, chain, receivedLine);
+    const [storedLine = '', ...files] = await this.#runForLines(GATHER_SCRIPT, chain, receivedLine);
     const [until = '', position = ''] = storedLine.split(' ');
     const names = files.map((file) => file.replace(OPEN_SEGMENT_SUFFIX, ''));
     return {
-      segments: [...new Set(names.filter((name) => SEGMENT.test(name)))].sort(),
-      awaited: names.find((name) => name.startsWith('-') && SEGMENT.test(name.slice(1)))?.slice(1) ?? '',
+      segments: [...new Set(names.filter((name) => SEGMENT_NAME_PATTERN.test(name)))].sort(),
+      awaited: names.find((name) => name.startsWith('-') && SEGMENT_NAME_PATTERN.test(name.slice(1)))?.slice(1) ?? '',
       until: Number.isNaN(parseTime(until)) ? '' : until,
       position: isWalPosition(position) ? position : '',
     };
@@ -120,7 +120,7 @@ export class WalSpool {
 
   async #computeDigest(range: Omit<WalFingerprint, 'digest'>): Promise<string> {
     const { start, length } = getFingerprintRange(range);
-    const [line = ''] = await this.#runForLines(DIGEST, range.segment, String(start), String(length));
+    const [line = ''] = await this.#runForLines(DIGEST_SCRIPT, range.segment, String(start), String(length));
     return line.slice(0, 64);
   }
 

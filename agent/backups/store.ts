@@ -37,8 +37,8 @@ import { createRepository, listDiskWarnings, probeRepository } from './target.js
 import { assertTaskContainer, streamCommandOutput, runHook } from './task-commands.js';
 import { withLockRecovery } from './unlock.js';
 
-type StoreRequest = NodeCallRequest<'backup-store'>;
-type StoreResult = NodeCallResult<'backup-store'>;
+type BackupRequest = NodeCallRequest<'backup-store'>;
+type BackupResult = NodeCallResult<'backup-store'>;
 
 /**
  * Label of a volume that the engine created by accident for restic's mount, because somebody had just removed the real
@@ -48,14 +48,14 @@ const ACCIDENTAL_VOLUME_LABEL = 'com.docker.swarm.created-by-backup';
 
 export async function storeBackup(
   deps: PoolDeps,
-  request: StoreRequest,
+  request: BackupRequest,
   context: NodeCallContext,
-): Promise<StoreResult> {
+): Promise<BackupResult> {
   const { source, before, after } = request;
   assertTaskContainer(deps, 'before', before);
   assertTaskContainer(deps, 'after', after);
   if ('command' in source) assertTaskContainer(deps, source.kind, source);
-  const [stored] = await Promise.allSettled([storeSnapshot(deps, request, context)]);
+  const [stored] = await Promise.allSettled([createSnapshot(deps, request, context)]);
   const [afterHook] = await Promise.allSettled([after && runHook(deps, 'after', after)]);
   const warnings = afterHook.status === 'rejected' ? [getErrorMessage(afterHook.reason)] : [];
   // Also log the warning, since the manager may be gone, or may get a different error instead.
@@ -65,7 +65,7 @@ export async function storeBackup(
   return { ...stored.value, warnings: [...stored.value.warnings, ...warnings] };
 }
 
-async function storeSnapshot(deps: PoolDeps, request: StoreRequest, context: NodeCallContext): Promise<StoreResult> {
+async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: NodeCallContext): Promise<BackupResult> {
   const { repository, pool, source, before, onCue: usesBarrier } = request;
   const { signal } = context;
   /**
@@ -119,7 +119,7 @@ async function storeSnapshot(deps: PoolDeps, request: StoreRequest, context: Nod
 /** Returns the snapshots of the repository, if it had to be opened. */
 async function prepareRepository(
   restic: Restic,
-  { repository, source, create, before }: StoreRequest,
+  { repository, source, create, before }: BackupRequest,
 ): Promise<ResticSnapshot[] | undefined> {
   if (create) return createRepository(restic, repository);
   // Detect a lock or a wrong password before a user's command starts, and before an upload is read.
@@ -147,7 +147,7 @@ async function waitAtBarrier({ clock }: BackupDeps, { upload, signal }: NodeCall
  */
 async function runResticBackup(
   restic: Restic,
-  { source, node, generation, set, seedBytes }: StoreRequest & { seedBytes: number },
+  { source, node, generation, set, seedBytes }: BackupRequest & { seedBytes: number },
   context: NodeCallContext,
 ): Promise<ResticLine> {
   const { kind } = source;
@@ -215,8 +215,10 @@ async function checkVolume({ work }: BackupDeps, source: BackupSource): Promise<
     throw swarmError('BACKUP_VOLUME_MISSING', { name });
   if (!isSameCopy(readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
   if (!atRest) return;
-  const users = (await work.engine.listContainers({ volume: name })).filter((user) => !isBackupContainer(user));
-  if (users.length > 0) throw createInUseError(name, users);
+  const otherContainers = (await work.engine.listContainers({ volume: name })).filter(
+    (user) => !isBackupContainer(user),
+  );
+  if (otherContainers.length > 0) throw createInUseError(name, otherContainers);
 }
 
 async function removeAccidentalVolume({ work: { engine } }: BackupDeps, name: string): Promise<void> {

@@ -107,7 +107,7 @@ const ACCESS_BY_KIND: Record<
       known_hosts: normalizeLineEndings(knownHosts),
       ssh: normalizeLineEndings(buildSshConfig(secrets)),
     },
-    program: ['sh', '-c', withSshLog(`${secrets}/ssh.log`), 'sh'],
+    program: ['sh', '-c', buildScriptWithSshLog(`${secrets}/ssh.log`), 'sh'],
     options: ['--option', `sftp.args=-F ${secrets}/ssh -E ${secrets}/ssh.log`],
   }),
 };
@@ -116,7 +116,8 @@ const ACCESS_BY_KIND: Record<
  * restic forwards ssh's output, but mixed with the server's banner, and restic may exit before it has read the line
  * with the cause. So ssh writes its own messages to a file, which is printed after a failure.
  */
-const withSshLog = (log: string): string => `: >${log}; restic "$@" || { code=$?; cat ${log} >&2; exit $code; }`;
+const buildScriptWithSshLog = (log: string): string =>
+  `: >${log}; restic "$@" || { code=$?; cat ${log} >&2; exit $code; }`;
 
 const buildSshConfig = (secrets: string): string => `
 BatchMode yes

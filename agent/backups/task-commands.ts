@@ -18,21 +18,21 @@ import { interruptCommand } from '../exec/interrupt.js';
  * `load` reads one back. `ready` checks whether the database is ready. `base` prints a PostgreSQL base backup, and
  * `archive` is a command for PostgreSQL's WAL archiving.
  */
-type CommandRole = 'before' | 'after' | 'dump' | 'load' | 'ready' | 'base' | 'archive';
+type CommandPurpose = 'before' | 'after' | 'dump' | 'load' | 'ready' | 'base' | 'archive';
 
-const createCommandError = (role: CommandRole, how: string): SwarmError =>
+const createCommandError = (role: CommandPurpose, how: string): SwarmError =>
   swarmError('BACKUP_COMMAND_FAILED', { role, how });
 
 /** Returns the function that builds the error for a command with a non-zero exit code. */
 export const createExitHandler =
-  (role: CommandRole): ExecRequest['failure'] =>
+  (role: CommandPurpose): ExecRequest['failure'] =>
   (code, stderr) =>
     createCommandError(role, `ended with exit code ${code}${stderr === '' ? '' : `: ${stderr}`}`);
 
 /** Throws BACKUP_COMMAND_FAILED unless the command is for a container of this node's tasks. */
 export function assertTaskContainer(
   { isTaskContainer }: BackupDeps,
-  role: CommandRole,
+  role: CommandPurpose,
   command: ContainerExecRequest | undefined,
 ): void {
   if (command && !isTaskContainer(command.containerId))
@@ -41,7 +41,7 @@ export function assertTaskContainer(
 
 export async function runHook(
   deps: BackupDeps,
-  role: CommandRole,
+  role: CommandPurpose,
   hook: ContainerExecRequest,
   signal?: AbortSignal,
 ): Promise<void> {
@@ -64,7 +64,7 @@ const toByteSource =
  */
 export const streamCommandOutput = (
   deps: BackupDeps,
-  role: CommandRole,
+  role: CommandPurpose,
   { input, ...command }: ContainerExecRequest & { input?: string },
 ): ByteSource =>
   async function* (signal) {
@@ -105,7 +105,7 @@ export async function runArchiveCommand(
 
 function buildTaskExec(
   deps: BackupDeps,
-  role: CommandRole,
+  role: CommandPurpose,
   { containerId, command }: ContainerExecRequest,
 ): ExecRequest {
   assertTaskContainer(deps, role, { containerId, command });

@@ -93,9 +93,9 @@ export class DiskContentsMeter implements UsageMeter {
    * Measures everything only if the disk is nearly full. Otherwise it reports just the large container logs that have
    * no size limit.
    */
-  async #measureEngineDisk(disk: DiskFill, root: string): Promise<DiskContents> {
+  async #measureEngineDisk(disk: DiskFill, engineDataFolder: string): Promise<DiskContents> {
     const isUnlimited = ({ is_unlimited }: DiskFiller): boolean => is_unlimited;
-    const measureLogs = () => this.#measureContainerLogs(root, disk);
+    const measureLogs = () => this.#measureContainerLogs(engineDataFolder, disk);
     if (!isNearlyFull(disk)) {
       this.#engineUsage.forget();
       const logs = await this.#containerLogSizes.get(
@@ -118,9 +118,9 @@ export class DiskContentsMeter implements UsageMeter {
   }
 
   /** A log is flagged as unlimited (it has no size limit) only if it is also large and its task is running. */
-  async #measureContainerLogs(root: string, { total }: DiskFill): Promise<DiskFiller[]> {
+  async #measureContainerLogs(engineDataFolder: string, { total }: DiskFill): Promise<DiskFiller[]> {
     const { engine } = this.#options;
-    const logs = await listContainerLogs(engine, root);
+    const logs = await listContainerLogs(engine, engineDataFolder);
     const largeBytes = Math.min(limits.unlimited_log_bytes, total / 10);
     const unlimited = new Set<string>();
     for (const { id, task, isRunning, bytes } of logs)

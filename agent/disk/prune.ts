@@ -8,7 +8,7 @@ import { NEWEST_AGENT_API_VERSION } from '../../engine/versions.js';
 import type { Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { MOMENT_FORMS, parsePointInTime } from '../../lib/moment.js';
+import { POINT_IN_TIME_FORMS, parsePointInTime } from '../../lib/moment.js';
 import { listUnusedImages, type ImageEngine, type ListedImage } from './unused-images.js';
 
 const createInvalidFilterError = (field: string, value: string, expected: string): Error =>
@@ -25,7 +25,7 @@ export function createImageMatcher(pruneFilters: QueryFilters, now: Millis): (im
   const includesTagged = danglingValue === 'false' || danglingValue === '0';
   const cutoffs = (until?.values ?? []).map((text) => {
     const cutoff = parsePointInTime(text, now);
-    if (cutoff === undefined) throw createInvalidFilterError('until', text, MOMENT_FORMS);
+    if (cutoff === undefined) throw createInvalidFilterError('until', text, POINT_IN_TIME_FORMS);
     return cutoff;
   });
   return (image) => {

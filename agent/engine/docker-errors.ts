@@ -61,8 +61,8 @@ export class RegistryTimeoutError extends Error {}
  * An engine reserves a container's name as soon as it starts to create the container. So the name can be taken by a
  * container that the engine does not list yet.
  */
-const NAME_TAKEN = /^creating container failed: .*container name \S+ is already in use/;
-export const isNameTaken = (error: unknown): boolean => NAME_TAKEN.test(getErrorMessage(error));
+const CONTAINER_NAME_TAKEN = /^creating container failed: .*container name \S+ is already in use/;
+export const isNameTaken = (error: unknown): boolean => CONTAINER_NAME_TAKEN.test(getErrorMessage(error));
 
 export const isNotFound = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 404;
 

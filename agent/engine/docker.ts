@@ -123,8 +123,8 @@ export class DockerEngine implements Engine {
     this.#readClient = new EngineClient(options.addr, { guard, version, timeout: read });
     this.#writeClient = new EngineClient(options.addr, { guard, version, timeout: write });
     this.#noKeepAliveClient = new EngineClient(options.addr, { guard, version, timeout: read, keepAlive: false });
-    const ceiling = options.addr.startsWith('unix:') ? new OpenFilesCeiling() : undefined;
-    this.#defaultLimits = new DefaultLimits(this.#writeClient, ceiling);
+    const openFilesCeiling = options.addr.startsWith('unix:') ? new OpenFilesCeiling() : undefined;
+    this.#defaultLimits = new DefaultLimits(this.#writeClient, openFilesCeiling);
     this.#pullOptions = { client: this.#client, addr: options.addr, clock: options.clock, idleTimeout: pull };
   }
 

@@ -18,12 +18,12 @@ const INITIAL_USER_NAMESPACE = 'user:[4026531837]';
 const readOrEmpty = (read: () => string): string => trySystemCall(read, () => '');
 
 export class OpenFilesCeiling {
-  readonly #proc: string;
+  readonly #procFolder: string;
   /** The process ids of containerd. */
   #pids: string[] = [];
 
-  constructor(proc = '/proc') {
-    this.#proc = proc;
+  constructor(procFolder = '/proc') {
+    this.#procFolder = procFolder;
   }
 
   /** Returns undefined if no Docker Engine process is visible on this host, as with Podman. */
@@ -41,7 +41,7 @@ export class OpenFilesCeiling {
 
   #findContainerdPids(): string[] {
     const names = trySystemCall(
-      () => readdirSync(this.#proc),
+      () => readdirSync(this.#procFolder),
       () => [],
     );
     const pids = names.filter((name) => /^\d+$/.test(name));
@@ -61,7 +61,7 @@ export class OpenFilesCeiling {
     const [, capabilities = '0'] = /^CapEff:\s+([0-9a-f]+)$/m.exec(this.#readFile(pid, 'status')) ?? [];
     const mayRaise =
       (BigInt(`0x${capabilities}`) & CAP_SYS_RESOURCE) !== 0n &&
-      readOrEmpty(() => readlinkSync(join(this.#proc, pid, 'ns/user'))) === INITIAL_USER_NAMESPACE;
+      readOrEmpty(() => readlinkSync(join(this.#procFolder, pid, 'ns/user'))) === INITIAL_USER_NAMESPACE;
     return mayRaise ? kernelMax : Math.min(Number(hard), kernelMax);
   }
 
@@ -70,6 +70,6 @@ export class OpenFilesCeiling {
   }
 
   #readFile(...path: string[]): string {
-    return readOrEmpty(() => readFileSync(join(this.#proc, ...path), 'utf8'));
+    return readOrEmpty(() => readFileSync(join(this.#procFolder, ...path), 'utf8'));
   }
 }

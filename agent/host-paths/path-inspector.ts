@@ -100,9 +100,9 @@ export class PathInspector {
     const timedOut = requested.filter((path) => !results.has(path));
     for (const path of timedOut) this.#stuck.add(path);
     child.on('close', () => timedOut.forEach((path) => this.#stuck.delete(path)));
-    const group = -child.pid;
+    const processGroup = -child.pid;
     trySystemCall(
-      () => process.kill(group, 'SIGKILL'),
+      () => process.kill(processGroup, 'SIGKILL'),
       () => false, // the processes have just exited
     );
     return results;

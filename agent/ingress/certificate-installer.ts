@@ -70,11 +70,9 @@ export class CertificateInstaller {
    * Returns the certificates that may be installed. Omits those that are malformed (they have no `pem`), and those that
    * HAProxy has rejected after the time `retryCutoff`.
    */
-  #listUsable(rejectedBefore: Millis): { host: string; name: string; pem: string }[] {
+  #listUsable(retryCutoff: Millis): { host: string; name: string; pem: string }[] {
     return [...this.#records.certificates].flatMap(([host, { name, pem }]) =>
-      pem === undefined || (this.#rejections.get(name)?.at ?? rejectedBefore) > rejectedBefore
-        ? []
-        : { host, name, pem },
+      pem === undefined || (this.#rejections.get(name)?.at ?? retryCutoff) > retryCutoff ? [] : { host, name, pem },
     );
   }
 }

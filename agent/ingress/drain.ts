@@ -61,9 +61,9 @@ export function decideDrainAction(
   if (resetAt !== undefined) return actAfter(resetAt, isLost ? LOST_TASK_GRACE : drainTimeout, 'shutdown');
   if (isLost) return 'reset';
   // While the service has no serving task, all its clients are waiting for this task to exit and be replaced.
-  const serviceHasNoTask = gaps.has(serviceId);
-  if (open <= (streams ?? 0)) return actAfter(closedAt, serviceHasNoTask ? 0 : limits.route_drain_ms, 'shutdown');
-  if (!serviceHasNoTask || now >= closedAt + drainTimeout) return actAfter(closedAt, drainTimeout, 'reset');
+  const isServiceWithoutTask = gaps.has(serviceId);
+  if (open <= (streams ?? 0)) return actAfter(closedAt, isServiceWithoutTask ? 0 : limits.route_drain_ms, 'shutdown');
+  if (!isServiceWithoutTask || now >= closedAt + drainTimeout) return actAfter(closedAt, drainTimeout, 'reset');
   // The service has no other task, so this task is released early. Its program then decides whether to spend its stop
   // grace period on the open requests. If the requests may never end (HTTP/2, or streams that cannot be counted), they
   // are reset instead.

@@ -95,7 +95,7 @@ export class Haproxy implements LoadedProxy {
     this.#watchdog = new ProxyWatchdog({
       folder: this.#folder,
       isSilenceExpected: () => this.#workerController.isLoading,
-      onHang: (number) => void this.#replaceHung(number),
+      onHang: (containerNumber) => void this.#replaceHung(containerNumber),
       clock: host.clock,
       signal,
     });
@@ -183,18 +183,18 @@ export class Haproxy implements LoadedProxy {
   }
 
   /** Does not go through the container loop, which may itself be waiting for the hung container. */
-  async #replaceHung(number: number): Promise<void> {
+  async #replaceHung(containerNumber: number): Promise<void> {
     const { log } = this.#host;
-    if (this.#hungContainers.has(number) || this.#stop.signal.aborted) return;
-    this.#hungContainers.add(number);
+    if (this.#hungContainers.has(containerNumber) || this.#stop.signal.aborted) return;
+    this.#hungContainers.add(containerNumber);
     this.#reportStatus();
     try {
-      await this.#containers.kill(number);
+      await this.#containers.kill(containerNumber);
       await this.#workerController.sync();
     } catch (error) {
       log.error({ err: getErrorMessage(error) }, 'cannot remove the proxy that hangs');
     } finally {
-      this.#hungContainers.delete(number);
+      this.#hungContainers.delete(containerNumber);
       this.#triggerContainerLoop();
     }
   }

@@ -22,7 +22,7 @@ export class ProxyOnDemand implements Proxy {
   readonly #records: ProxyRecords;
   #loading: Promise<LoadedProxy> | undefined;
   #loaded: LoadedProxy | undefined;
-  #hasFullSet = false;
+  #hasAllRecords = false;
   #isStopped = false;
 
   constructor(host: ProxyHost, events: ProxyEvents) {
@@ -32,12 +32,12 @@ export class ProxyOnDemand implements Proxy {
   }
 
   async update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void> {
-    const isFirstFullSet = kind === 'full' && !this.#hasFullSet;
-    this.#hasFullSet ||= isFirstFullSet;
-    if (!this.#hasFullSet) return;
+    const isFirstFullUpdate = kind === 'full' && !this.#hasAllRecords;
+    this.#hasAllRecords ||= isFirstFullUpdate;
+    if (!this.#hasAllRecords) return;
     this.#records.apply(changes, kind);
     if (this.#records.proxy || this.#loading) await this.#logErrors(this.#loadAndSync());
-    else if (isFirstFullSet) void this.#logErrors(this.#removeLeftovers());
+    else if (isFirstFullUpdate) void this.#logErrors(this.#removeLeftovers());
   }
   /** Sets the tasks that this node cannot reach. They get requests only if no other task of their service can. */
   setAvoidedTasks(taskIds: ReadonlySet<string>): void {

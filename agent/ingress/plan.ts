@@ -69,8 +69,8 @@ export function computeProxyPlan(
         name,
         buildServers(preferReachable(targetsByService.get(key) ?? [], service, avoided), service, route),
       );
-    const gapStart = gaps.get(key);
-    if (gapStart !== undefined && !route.hold_off) holds.set(name, gapStart + limits.route_hold_ms);
+    const outageStart = gaps.get(key);
+    if (outageStart !== undefined && !route.hold_off) holds.set(name, outageStart + limits.route_hold_ms);
     return name;
   };
 

@@ -61,7 +61,7 @@ export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
 });
 
 /** Checks the record of a task that gets requests. */
-export const targetCheck = fields<RouteTarget>({
+export const routeTargetCheck = fields<RouteTarget>({
   key: id,
   service_id: id,
   address: ipv4,

@@ -20,7 +20,7 @@ import {
   normalizePem,
   routeCheck,
   serviceCheck,
-  targetCheck,
+  routeTargetCheck,
   thumbprintCheck,
   usersCheck,
 } from './record-check.js';
@@ -36,15 +36,15 @@ export interface ProxyCertificate {
  * Takes the result of a validation, which is undefined for a valid value. Records a violation, and returns whether the
  * value is valid.
  */
-type CheckReporter = (fault: FieldViolation | undefined) => boolean;
+type ValidationReporter = (violation: FieldViolation | undefined) => boolean;
 
 /** The valid records of one kind, by key. */
 class RecordTable<Received extends { key: string }, Validated> extends Map<string, Validated> {
   /** The validation error of each record that is wholly or partly invalid, by key. */
   readonly faults = new Map<string, FieldViolation>();
-  readonly #validate: (record: Received, accept: CheckReporter) => Validated | undefined;
+  readonly #validate: (record: Received, accept: ValidationReporter) => Validated | undefined;
 
-  constructor(validate: (record: Received, accept: CheckReporter) => Validated | undefined) {
+  constructor(validate: (record: Received, accept: ValidationReporter) => Validated | undefined) {
     super();
     this.#validate = validate;
   }
@@ -57,9 +57,9 @@ class RecordTable<Received extends { key: string }, Validated> extends Map<strin
       this.faults.delete(key);
     }
     for (const record of updates) {
-      const validated = this.#validate(record, (fault) => {
-        if (fault) this.faults.set(record.key, fault);
-        return !fault;
+      const validated = this.#validate(record, (violation) => {
+        if (violation) this.faults.set(record.key, violation);
+        return !violation;
       });
       if (validated) this.set(record.key, validated);
     }
@@ -72,12 +72,12 @@ export class ProxyRecords {
   readonly #services = new RecordTable(validateService);
   readonly #targets = new RecordTable(validateTarget);
   readonly #certificates = new RecordTable(validateCertificate);
-  readonly #lostTasks = new RecordTable((record: LostTarget) => record);
+  readonly #tasksOnDownNodes = new RecordTable((record: LostTarget) => record);
   #servicesById = new Map<string, RoutedService>();
-  #avoidedTaskIds: ReadonlySet<string> = new Set();
+  #unreachableTaskIds: ReadonlySet<string> = new Set();
   #sourceAddress = '';
   #version = 0;
-  #gaps: ReadonlyMap<string, Millis> = new Map();
+  #outageStarts: ReadonlyMap<string, Millis> = new Map();
   readonly #clock: Pick<Clock, 'now'>;
 
   constructor(clock: Pick<Clock, 'now'>) {
@@ -95,34 +95,36 @@ export class ProxyRecords {
       hasNewSourceAddress,
       hasNewServices,
       this.#proxies.apply(changes.update_proxies, changes.remove_proxies, kind),
-      this.#lostTasks.apply(changes.update_lost, changes.remove_lost, kind),
+      this.#tasksOnDownNodes.apply(changes.update_lost, changes.remove_lost, kind),
       this.#targets.apply(changes.update_targets, changes.remove_targets, kind),
       this.#certificates.apply(changes.update_certificates, changes.remove_certificates, kind),
     ];
     if (!changed.includes(true)) return;
     this.#version++;
-    this.#gaps = this.#computeGaps();
+    this.#outageStarts = this.#computeOutageStarts();
   }
 
   /**
    * Returns, for each service that should have a serving task but has none, the time at which that began. A canary task
    * that gets 0 percent of the requests does not count as serving.
    */
-  #computeGaps(): Map<string, Millis> {
+  #computeOutageStarts(): Map<string, Millis> {
     const servedServiceIds = new Set<string>();
     for (const { service_id: id, canary } of this.#targets.values())
       if (!canary || this.#servicesById.get(id)?.canary_percent !== 0) servedServiceIds.add(id);
     const servicesWithoutTask = [...this.#servicesById.values()].filter(
       ({ key, expects_task }) => expects_task && !servedServiceIds.has(key),
     );
-    return new Map(servicesWithoutTask.map(({ key }) => [key, this.#gaps.get(key) ?? Math.round(this.#clock.now())]));
+    return new Map(
+      servicesWithoutTask.map(({ key }) => [key, this.#outageStarts.get(key) ?? Math.round(this.#clock.now())]),
+    );
   }
 
   /** Sets the tasks that this node cannot reach. Returns whether the set has changed. */
   setAvoidedTasks(taskIds: ReadonlySet<string>): boolean {
-    if (taskIds.size === this.#avoidedTaskIds.size && [...taskIds].every((id) => this.#avoidedTaskIds.has(id)))
+    if (taskIds.size === this.#unreachableTaskIds.size && [...taskIds].every((id) => this.#unreachableTaskIds.has(id)))
       return false;
-    this.#avoidedTaskIds = taskIds;
+    this.#unreachableTaskIds = taskIds;
     this.#version++;
     return true;
   }
@@ -148,15 +150,15 @@ export class ProxyRecords {
    * its gap.
    */
   get gaps(): ReadonlyMap<string, Millis> {
-    return this.#gaps;
+    return this.#outageStarts;
   }
   /** The ids of the tasks whose nodes are down. */
   get lost(): Pick<ReadonlySet<string>, 'has'> {
-    return this.#lostTasks;
+    return this.#tasksOnDownNodes;
   }
   /** The ids of the tasks that this node cannot reach. */
   get avoided(): ReadonlySet<string> {
-    return this.#avoidedTaskIds;
+    return this.#unreachableTaskIds;
   }
   /** Whether any route logs requests. */
   get logsRequests(): boolean {
@@ -185,7 +187,7 @@ export class ProxyRecords {
   }
 }
 
-function validateProxy(record: ProxyRecord, accept: CheckReporter): ProxyRecord {
+function validateProxy(record: ProxyRecord, accept: ValidationReporter): ProxyRecord {
   const { trusted_networks: networks, acme_thumbprint: thumbprint } = record;
   return {
     ...record,
@@ -203,7 +205,7 @@ function validateProxy(record: ProxyRecord, accept: CheckReporter): ProxyRecord 
  * `guarded_id`. Proxies of older versions would ignore the rules; because of the dummy key, they find no tasks for the
  * service and cannot expose it.
  */
-function validateService(record: RoutedService, accept: CheckReporter): RoutedService | undefined {
+function validateService(record: RoutedService, accept: ValidationReporter): RoutedService | undefined {
   if (!accept(serviceCheck(record, ''))) return undefined;
   const invalidRoutes = new Set(record.routes.filter((route) => !accept(routeCheck(route, 'route'))));
   // If an invalid route restricts access, the whole service is omitted. Otherwise its other routes would get that
@@ -217,13 +219,13 @@ function validateService(record: RoutedService, accept: CheckReporter): RoutedSe
   };
 }
 
-function validateTarget(record: RouteTarget, accept: CheckReporter): RouteTarget | undefined {
-  return accept(targetCheck(record, '')) ? record : undefined;
+function validateTarget(record: RouteTarget, accept: ValidationReporter): RouteTarget | undefined {
+  return accept(routeTargetCheck(record, '')) ? record : undefined;
 }
 
 function validateCertificate(
   { key: host, pem: receivedPem }: ServedCertificate,
-  accept: CheckReporter,
+  accept: ValidationReporter,
 ): ProxyCertificate | undefined {
   if (!accept(hostCheck(host, 'name'))) return undefined;
   const pem = normalizePem(receivedPem);

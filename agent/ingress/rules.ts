@@ -23,11 +23,11 @@ type RuleFragment = Pick<BackendRules, 'lines'> & Partial<Pick<BackendRules, 'se
  */
 export function buildRouteRules(
   route: Route,
-  guardedRoutes: readonly Route[],
+  restrictedRoutes: readonly Route[],
   userLists: readonly UserList[],
 ): BackendRules | undefined {
   const { allow, rate, users, strip_path, retry, hold_off, path } = route;
-  const siblingRoutes = guardedRoutes.filter((other) => other !== route && other.port === route.port);
+  const siblingRoutes = restrictedRoutes.filter((other) => other !== route && other.port === route.port);
   const fragments: (RuleFragment | false | null)[] = [
     allow.length > 0 && buildAllowListRules(allow),
     // Before the passwords, so that the rate limit also applies to password guesses.
@@ -70,9 +70,9 @@ const buildRateTable = (key: string, seconds: number): string =>
   `stick-table type ${key} size ${limits.route_visitors_max} expire ${2 * seconds}s store gpc0_rate(${seconds}s)`;
 
 /** Rejected requests do not count, so a client that is too fast still gets the allowed number. */
-const buildRateLimitRules = ({ requests, seconds }: RateLimit, route: string): RuleFragment => ({
+const buildRateLimitRules = ({ requests, seconds }: RateLimit, routeKey: string): RuleFragment => ({
   lines: [
-    `description ${route}`, // each route has a backend of its own, and so its own counts
+    `description ${routeKey}`, // each route has a backend of its own, and so its own counts
     buildRateTable('ipv6', seconds),
     `http-request track-sc0 ${CLIENT_KEY}`,
     `http-request ${buildTooManyResponse('requests', seconds)} if { sc_gpc0_rate(0) ge ${requests} }`,
@@ -151,8 +151,8 @@ const NORMALIZE_PATH = String.raw`url_dec,lower,regsub(";[^/]*",/,g),regsub("[/\
  * normalize the path. So a client could otherwise reach a restricted path through an open route, for example as
  * "/public/../admin".
  */
-function buildAmbiguousPathRules(ownPath: string, guardedPaths: readonly string[]): RuleFragment {
-  const longerPaths = guardedPaths
+function buildAmbiguousPathRules(ownPath: string, restrictedPaths: readonly string[]): RuleFragment {
+  const longerPaths = restrictedPaths
     .map((path) => `${path.toLowerCase()}/`)
     .filter((path) => path.length > ownPath.length + 1);
   const bypassMatchers = [

@@ -26,20 +26,26 @@ export interface SetupDiff {
  * `isInMaintenance` tells whether a server that is not in `current` still exists in the worker, in maintenance mode.
  * Such a server is enabled again instead of being added.
  */
-export function diffSetups(current: WorkerSetup, next: WorkerSetup, isClosed: (path: string) => boolean): SetupDiff {
+export function diffSetups(
+  current: WorkerSetup,
+  next: WorkerSetup,
+  isInMaintenance: (serverPath: string) => boolean,
+): SetupDiff {
   const [addOrReweight, setWeightZero, opened, closed]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const [backend, desired] of next.backends) {
     const existing = current.backends.get(backend) ?? new Map<string, number>();
     for (const [server, weight] of desired) {
       if (existing.get(server) === weight) continue;
-      const path = formatServerPath(backend, server);
-      const setWeight = `set server ${path} weight ${weight}`;
+      const serverPath = formatServerPath(backend, server);
+      const setWeight = `set server ${serverPath} weight ${weight}`;
       if (existing.has(server)) (weight === 0 ? setWeightZero : addOrReweight).push(setWeight);
       else {
         addOrReweight.push(
-          isClosed(path) ? setWeight : `add server ${path} ${formatServerOptions(backend, server, weight)}`,
+          isInMaintenance(serverPath)
+            ? setWeight
+            : `add server ${serverPath} ${formatServerOptions(backend, server, weight)}`,
         );
-        opened.push(path);
+        opened.push(serverPath);
       }
     }
     for (const server of existing.keys()) if (!desired.has(server)) closed.push(formatServerPath(backend, server));
@@ -48,10 +54,10 @@ export function diffSetups(current: WorkerSetup, next: WorkerSetup, isClosed: (p
   const commands = [
     ...holds.begin,
     ...addOrReweight,
-    ...opened.map((path) => `set server ${path} state ready`),
+    ...opened.map((serverPath) => `set server ${serverPath} state ready`),
     ...SCHEMES.flatMap((scheme) => buildRouteCommands(scheme, current, next)),
     ...setWeightZero,
-    ...closed.map((path) => `set server ${path} state maint`),
+    ...closed.map((serverPath) => `set server ${serverPath} state maint`),
     ...holds.end,
   ];
   return { commands, opened, closed };

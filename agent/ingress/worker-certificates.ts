@@ -23,12 +23,12 @@ export class WorkerCertificates {
   }
 
   async getInstalled(): Promise<CertificateNames> {
-    return (this.#installed ??= await this.#read());
+    return (this.#installed ??= await this.#readInstalled());
   }
 
   /** Returns why HAProxy has rejected the certificate, or undefined on success. */
   install(host: string, name: string, pem: string): Promise<string | undefined> {
-    return this.#change(async (installed) => {
+    return this.#applyChange(async (installed) => {
       const path = getCertificatePath(name);
       await this.#send(`new ssl cert ${path}`);
       const steps = [
@@ -50,14 +50,14 @@ export class WorkerCertificates {
   }
 
   remove(host: string): Promise<void> {
-    return this.#change(async (installed) => {
+    return this.#applyChange(async (installed) => {
       await this.#delete(installed.get(host));
       installed.delete(host);
     });
   }
 
-  async #change<Result>(change: (installed: Map<string, string>) => Promise<Result>): Promise<Result> {
-    const installed = this.#installed ?? (await this.#read());
+  async #applyChange<Result>(change: (installed: Map<string, string>) => Promise<Result>): Promise<Result> {
+    const installed = this.#installed ?? (await this.#readInstalled());
     this.#installed = undefined;
     const result = await change(installed);
     this.#installed = installed;
@@ -68,7 +68,7 @@ export class WorkerCertificates {
    * Asks the worker for its certificates. If the daemon (swarmd) exited in the middle of a change, this also aborts the
    * open transaction and deletes a host name's older certificate.
    */
-  async #read(): Promise<Map<string, string>> {
+  async #readInstalled(): Promise<Map<string, string>> {
     const [, openTransaction] = /^\*(\S+)/m.exec(await this.#send('show ssl cert')) ?? [];
     if (openTransaction !== undefined) await this.#send(`abort ssl cert ${openTransaction}`);
     const installed = new Map<string, string>();

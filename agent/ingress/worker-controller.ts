@@ -124,7 +124,9 @@ export class WorkerController implements HaproxyControl {
       await this.#refreshWorkers();
       this.#isLoading = true;
       try {
-        await this.#configApplier.writeFilesAndStart(() => start((number) => this.#isContainerServing(number)));
+        await this.#configApplier.writeFilesAndStart(() =>
+          start((containerNumber) => this.#isContainerServing(containerNumber)),
+        );
       } finally {
         this.#isLoading = false;
       }
@@ -132,13 +134,13 @@ export class WorkerController implements HaproxyControl {
     });
     await this.#loop.wakeAndWait();
   }
-  isContainerServing(number: number): Promise<boolean> {
-    return this.#mutex.run(() => this.#isContainerServing(number));
+  isContainerServing(containerNumber: number): Promise<boolean> {
+    return this.#mutex.run(() => this.#isContainerServing(containerNumber));
   }
 
-  async #isContainerServing(number: number): Promise<boolean> {
+  async #isContainerServing(containerNumber: number): Promise<boolean> {
     await this.#refreshWorkers();
-    return this.#workers.isContainerServing(number);
+    return this.#workers.isContainerServing(containerNumber);
   }
 
   async #refreshWorkers(): Promise<void> {

@@ -34,8 +34,8 @@ export class WorkerRegistry {
   get serving(): HaproxyWorker | undefined {
     return this.master?.serving;
   }
-  isContainerServing(number: number): boolean {
-    return this.#masters.get(number)?.serving !== undefined;
+  isContainerServing(sequenceNumber: number): boolean {
+    return this.#masters.get(sequenceNumber)?.serving !== undefined;
   }
 
   async refresh(): Promise<void> {

@@ -53,7 +53,7 @@ export class HaproxyWorker {
    * The last reading of the counters of requests that were held, or that the proxy itself has failed. Undefined if this
    * worker does not count them.
    */
-  #lastOutcomes: BackendOutcomes | undefined;
+  #lastOutcomeCounters: BackendOutcomes | undefined;
   /**
    * The desired setup that was last applied. Undefined if the cached setup must be read again; null if it was read, and
    * nothing was applied since.
@@ -71,7 +71,7 @@ export class HaproxyWorker {
   static async read(sendToMaster: SendCommand, pid: number, clock: Clock): Promise<HaproxyWorker> {
     const worker = new HaproxyWorker(sendToMaster, pid, clock);
     await worker.#readSetup();
-    worker.#lastOutcomes = await worker.#readOutcomes();
+    worker.#lastOutcomeCounters = await worker.#readOutcomeCounters();
     return worker;
   }
 
@@ -99,7 +99,7 @@ export class HaproxyWorker {
     if (this.#lastAppliedSetup === desired) return;
     if (this.#lastAppliedSetup === undefined) await this.#readSetup();
     const next = fitToExistingBackends(desired, this.#setup);
-    const changes = diffSetups(this.#setup, next, (path) => this.#closedServers.has(path));
+    const changes = diffSetups(this.#setup, next, (serverKey) => this.#closedServers.has(serverKey));
     this.#lastAppliedSetup = undefined;
     const [detail] = await this.#runCommands(changes.commands);
     if (detail !== undefined) throw swarmError('PROXY_REFUSED', { detail });
@@ -143,12 +143,12 @@ export class HaproxyWorker {
     for (const closed of overdue.values()) closed.resetAt = now;
     for (const [, closed] of [...overdue, ...(serversByAction.get('release') ?? [])]) closed.isReleased = true;
     await this.#runCommands(
-      (serversByAction.get('shutdown') ?? []).map(([path]) => `shutdown sessions server ${path}`),
+      (serversByAction.get('shutdown') ?? []).map(([serverKey]) => `shutdown sessions server ${serverKey}`),
     );
     if (this.#isHandedOver) return;
     // HAProxy refuses to delete a server that has connections.
-    for (const [path] of serversByAction.get('delete') ?? [])
-      if ((await this.#runCommands([`del server ${path}`])).length === 0) this.#closedServers.delete(path);
+    for (const [serverKey] of serversByAction.get('delete') ?? [])
+      if ((await this.#runCommands([`del server ${serverKey}`])).length === 0) this.#closedServers.delete(serverKey);
   }
 
   /**
@@ -157,34 +157,34 @@ export class HaproxyWorker {
    */
   async takeCounts(): Promise<WorkerCounts> {
     const rows = await this.#readStats('-1', BACKEND_ROWS + SERVER_ROWS, `; ${this.#commandPrefix}clear counters all`);
-    const before = this.#lastOutcomes;
+    const before = this.#lastOutcomeCounters;
     if (!before) return { rows };
-    const current = await this.#readOutcomes().catch((error: unknown) => {
+    const current = await this.#readOutcomeCounters().catch((error: unknown) => {
       // The rows of a worker that has just exited still count.
       if (hasCode(error, 'PROXY_SILENT') || hasCode(error, 'PROXY_GONE')) return undefined;
       throw error;
     });
-    this.#lastOutcomes = current ?? before;
+    this.#lastOutcomeCounters = current ?? before;
     return { rows, outcomes: current ? subtractOutcomes(current, before) : new Map() };
   }
 
-  async #readOutcomes(): Promise<BackendOutcomes | undefined> {
+  async #readOutcomeCounters(): Promise<BackendOutcomes | undefined> {
     return parseOutcomes(
       await this.#sendToMaster(SHOW_OUTCOMES.map((command) => this.#commandPrefix + command).join('; ')),
     );
   }
 
   #recordChanges({ opened, closed }: SetupDiff, setup: WorkerSetup, desired: WorkerSetup): void {
-    for (const path of opened) this.#closedServers.delete(path);
-    for (const path of closed) this.#markClosed(path, Infinity);
+    for (const serverKey of opened) this.#closedServers.delete(serverKey);
+    for (const serverKey of closed) this.#markClosed(serverKey, Infinity);
     this.#setup = setup;
     this.#lastAppliedSetup = desired;
   }
 
   /** `openRequests` is Infinity until they have been counted. */
-  #markClosed(path: string, openRequests: number): void {
-    const [backend = '', name = ''] = path.split('/');
-    this.#closedServers.set(path, {
+  #markClosed(serverKey: string, openRequests: number): void {
+    const [backend = '', name = ''] = serverKey.split('/');
+    this.#closedServers.set(serverKey, {
       backend,
       server: parseServerName(name),
       closedAt: this.#clock.monotonic(),
@@ -206,9 +206,9 @@ export class HaproxyWorker {
       for (const { server = '', open } of await this.#readStats(backend, SERVER_ROWS))
         openCounts.set(formatServerPath(backend, server), open);
     const streams = parseStickTable(await this.#send(`show table ${STREAMS_TABLE}`));
-    for (const [path, closed] of busy) {
-      closed.open = openCounts.get(path) ?? 0;
-      closed.streams = streams && (streams.get(path) ?? 0);
+    for (const [serverKey, closed] of busy) {
+      closed.open = openCounts.get(serverKey) ?? 0;
+      closed.streams = streams && (streams.get(serverKey) ?? 0);
     }
   }
 
@@ -222,8 +222,8 @@ export class HaproxyWorker {
   ): Promise<TaskConnection[]> {
     const lostServers = [...servers.values()].map(({ server }) => server).filter(({ taskId }) => lost.has(taskId));
     if (lostServers.length === servers.size) return lostServers;
-    const individual = parseServerConnections(await this.#send('show fd')).flatMap(({ path, ownPort }) => {
-      const closed = servers.get(path);
+    const individual = parseServerConnections(await this.#send('show fd')).flatMap(({ path: serverKey, ownPort }) => {
+      const closed = servers.get(serverKey);
       return closed ? { ...closed.server, ownPort } : [];
     });
     return [...lostServers, ...individual];
@@ -236,7 +236,7 @@ export class HaproxyWorker {
     const rows = await this.#readStats('-1', BACKEND_ROWS + SERVER_ROWS);
     const http = parseMap(await this.#send(`show map ${toContainerPath(getRouteMapFile('http'))}`));
     const https = parseMap(await this.#send(`show map ${toContainerPath(getRouteMapFile('https'))}`));
-    const holds = await this.#readHolds(rows);
+    const holds = await this.#readHoldDeadlines(rows);
     const backends = new Map(rows.map(({ backend }) => [backend, new Map<string, number>()]));
     this.#closedServers.clear();
     for (const { backend, server, weight, isClosed, open } of rows) {
@@ -254,7 +254,7 @@ export class HaproxyWorker {
    * although its WAITING_ROOM server is disabled. Such a backend is returned with the deadline 0, which differs from
    * every desired deadline, so the change is repeated.
    */
-  async #readHolds(rows: readonly StatsRow[]): Promise<WorkerSetup['holds']> {
+  async #readHoldDeadlines(rows: readonly StatsRow[]): Promise<WorkerSetup['holds']> {
     const rooms = new Map(rows.filter(({ server }) => server === WAITING_ROOM).map((row) => [row.backend, row]));
     if (rooms.size === 0) return undefined;
     const entries = [...parseMap(await this.#send(`show map ${toContainerPath(HOLDS_FILE)}`))].filter(([name]) =>

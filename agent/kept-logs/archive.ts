@@ -55,7 +55,7 @@ export interface ArchiveMatches {
 }
 
 export class LogArchive {
-  readonly #store: HistoryStore<BlockStore>;
+  readonly #database: HistoryStore<BlockStore>;
   readonly #clock: Clock;
   readonly #log: Log;
   /** By task id. */
@@ -96,7 +96,7 @@ export class LogArchive {
       this.#receivedRules ??= this.#rules;
       this.addGap({ ...allServices, first: FIRST_STAMP, last: toLogStamp(this.#clock.now()), cause: 'lost' });
     };
-    this.#store = new HistoryStore({ openDb: options.openDb, load: (db) => BlockStore.load(db), onLost });
+    this.#database = new HistoryStore({ openDb: options.openDb, load: (db) => BlockStore.load(db), onLost });
   }
 
   /** The current rules. They include the rules stored on disk only after a call has opened the database. */
@@ -190,12 +190,12 @@ export class LogArchive {
     this.#isClosed = true;
     this.#cancelWrite?.();
     this.#cancelExpiry?.();
-    await this.#store.db.close();
+    await this.#database.db.close();
   }
 
   /** Runs `work` on the block store, after enforcing the rules and settling a write whose result was unknown. */
   #withStore<Result>(work: (store: BlockStore) => Promise<Result> | Result): Promise<Result> {
-    return this.#store.use(async (store) => {
+    return this.#database.use(async (store) => {
       if (this.#isClosed) throw swarmError('HISTORY_UNAVAILABLE', { dir: 'logs', detail: 'swarmd stops' });
       if (this.#unconfirmedWrite && store.metadata.serial > this.#unconfirmedWrite.serial)
         this.#unconfirmedWrite.confirm();
@@ -231,7 +231,7 @@ export class LogArchive {
     const liveTaskIds = new Set(this.#listOrigins().map((origin) => origin.task_id));
     // Skips the expiry if the disk is almost full (the room is far below zero). Even a deletion is a write, and a write
     // that fails on a full disk loses the whole database.
-    if (this.#store.db.room() > -limits.history_leaves_free_bytes / 2)
+    if (this.#database.db.room() > -limits.history_leaves_free_bytes / 2)
       await store.expire(this.#rules, this.#clock.now(), (id) => liveTaskIds.has(id));
   }
 
@@ -248,7 +248,7 @@ export class LogArchive {
       this.#withStore(async (store) => {
         const due = [...this.#buffers.values()].filter(isDue);
         if (due.length === 0 && this.#pendingGaps.length === 0) return true;
-        if (this.#store.db.room() <= 0) return false;
+        if (this.#database.db.room() <= 0) return false;
         await this.#writeBuffers(store, due);
         await store.evictToSizeLimit(this.#rules);
         return true;

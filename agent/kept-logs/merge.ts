@@ -46,36 +46,39 @@ export async function* mergeByTime<Piece extends StampRange, Line extends { time
    * The loaded pieces that still have lines to yield. `rank` breaks ties between equal timestamps. Both the pieces and
    * their lines are in reverse order, so that the next one can be popped.
    */
-  const runs: { lines: Line[]; rank: number }[] = [];
-  const insert = (run: (typeof runs)[number]): void => {
-    const stamp = run.lines.at(-1)?.timestamp;
+  const openPieces: { lines: Line[]; rank: number }[] = [];
+  const insert = (openPiece: (typeof openPieces)[number]): void => {
+    const stamp = openPiece.lines.at(-1)?.timestamp;
     if (stamp === undefined) return;
-    const isAfter = (other: typeof run): boolean =>
-      (compare(other.lines.at(-1)?.timestamp ?? '', stamp) || other.rank - run.rank) > 0;
-    runs.splice(runs.findLastIndex(isAfter) + 1, 0, run);
+    const isAfter = (other: typeof openPiece): boolean =>
+      (compare(other.lines.at(-1)?.timestamp ?? '', stamp) || other.rank - openPiece.rank) > 0;
+    openPieces.splice(openPieces.findLastIndex(isAfter) + 1, 0, openPiece);
   };
   /**
    * Takes the lines that come before the start of the next piece to load. Undefined means that all pieces are loaded.
    */
-  const takeBatch = (bound: LogStamp | undefined): Line[] => {
+  const takeBatch = (nextPieceStart: LogStamp | undefined): Line[] => {
     const batch: Line[] = [];
-    for (let run = runs.at(-1); run && batch.length < most; run = runs.at(-1)) {
-      const line = run.lines.at(-1);
-      if (!line || (bound !== undefined && compare(line.timestamp, bound) >= 0)) break;
+    for (let openPiece = openPieces.at(-1); openPiece && batch.length < most; openPiece = openPieces.at(-1)) {
+      const line = openPiece.lines.at(-1);
+      if (!line || (nextPieceStart !== undefined && compare(line.timestamp, nextPieceStart) >= 0)) break;
       batch.push(line);
-      run.lines.pop();
-      runs.pop();
-      insert(run);
+      openPiece.lines.pop();
+      openPieces.pop();
+      insert(openPiece);
     }
     return batch;
   };
   let loadedCount = 0;
-  for await (const run of loadWithPrefetch(queue, async ({ piece, rank }) => ({ lines: await load(piece), rank }))) {
-    if (!newestFirst) run.lines.reverse();
-    run.lines.sort((a, b) => compare(b.timestamp, a.timestamp));
-    insert(run);
+  for await (const openPiece of loadWithPrefetch(queue, async ({ piece, rank }) => ({
+    lines: await load(piece),
+    rank,
+  }))) {
+    if (!newestFirst) openPiece.lines.reverse();
+    openPiece.lines.sort((a, b) => compare(b.timestamp, a.timestamp));
+    insert(openPiece);
     const next = queue[++loadedCount];
-    const bound = next && getStartStamp(next.piece);
-    for (let batch = takeBatch(bound); batch.length > 0; batch = takeBatch(bound)) yield batch;
+    const nextPieceStart = next && getStartStamp(next.piece);
+    for (let batch = takeBatch(nextPieceStart); batch.length > 0; batch = takeBatch(nextPieceStart)) yield batch;
   }
 }

@@ -57,8 +57,8 @@ async function findMatchingLines(
   return (await matcher.match(block)).filter((line) => {
     if (line >= piece.count || !(piece.origin.requests || streams[block.getStream(line)])) return false;
     if (isWithinPeriod) return true;
-    const stamp = block.getStamp(line);
-    return stamp >= piece.since && stamp < piece.until;
+    const timestamp = block.getStamp(line);
+    return timestamp >= piece.since && timestamp < piece.until;
   });
 }
 

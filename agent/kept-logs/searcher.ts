@@ -159,18 +159,20 @@ export class LogSearcher {
     // The engine may still have lines that are too old for the archive. They get a phase of their own, since they are
     // slow to read, and the newer lines are often enough.
     const cutoff = rules.retention?.off ? FIRST_STAMP : computeRetentionCutoff(rules, startedAt);
-    const oldPhase: SearchPhase = {
+    const beforeRetentionPhase: SearchPhase = {
       period: { ...period, until: cutoff < period.until ? cutoff : period.until },
       archived: [],
       engineSources: matchingSources.filter(({ createdAt, tailer }) => createdAt < cutoff && !tailer?.backlog),
     };
-    const recentPhase: SearchPhase = {
+    const withinRetentionPhase: SearchPhase = {
       period: { ...period, since: maxStamp(period.since, cutoff) },
       archived,
       engineSources: matchingSources.filter(({ origin }) => !shouldKeepLogs(rules, origin)),
     };
     const results = new SearchResults(search);
-    for (const phase of request.newest_first ? [recentPhase, oldPhase] : [oldPhase, recentPhase])
+    for (const phase of request.newest_first
+      ? [withinRetentionPhase, beforeRetentionPhase]
+      : [beforeRetentionPhase, withinRetentionPhase])
       yield* this.#searchPhase(search, phase, results);
   }
 

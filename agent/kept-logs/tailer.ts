@@ -75,7 +75,7 @@ export class Tailer {
   /** Ends the wait for more lines to accumulate. */
   #endBatchWait: () => void = () => undefined;
   #position: LogReadPosition = {};
-  #hasEnded = false;
+  #hasContainerExited = false;
   /** True once `finish` was called: the container is removed as soon as this tailer is done. */
   #isRemovalWaiting = false;
   /** Set while the engine refuses to read the log. `checks` counts the calls of `check` since the refusal. */
@@ -111,8 +111,8 @@ export class Tailer {
   }
 
   handleContainerExit(): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
+    if (this.#hasContainerExited) return;
+    this.#hasContainerExited = true;
     this.#endBatchWait();
     this.#wake();
   }
@@ -159,28 +159,28 @@ export class Tailer {
 
   async #run(): Promise<void> {
     const { archive, clock } = this.#deps;
-    let hasSeenEnd = false;
+    let hasReadToEnd = false;
     while (!this.#isStopped) {
       const woken = new Promise<void>((resolve) => (this.#wake = resolve));
       try {
         this.#position = await archive.getPosition(this.#origin.task_id);
         if (this.#position.isFinal || !shouldKeepLogs(archive.rules, this.#origin)) return;
-        const isFinalRead = this.#hasEnded;
+        const isFinalRead = this.#hasContainerExited;
         const result = (await archive.waitForRoom(this.#origin.task_id)) ? await this.#read(!isFinalRead) : 'blocked';
-        hasSeenEnd = result === 'ended';
-        if (hasSeenEnd && isFinalRead) return this.#finalize();
+        hasReadToEnd = result === 'ended';
+        if (hasReadToEnd && isFinalRead) return this.#finalize();
         if (result === 'blocked' && this.#isRemovalWaiting) return this.#recordGap('disk_full');
         if (result === 'doubt') await resolvesWithin(clock, SECOND, woken);
         else await woken;
       } catch (error) {
         if (!(error instanceof SwarmError)) throw error;
         if (hasCode(error, 'CONTAINER_NOT_FOUND')) {
-          if (!hasSeenEnd && getLatestStamp(this.#position)) this.#recordGap('rotated');
+          if (!hasReadToEnd && getLatestStamp(this.#position)) this.#recordGap('rotated');
           return this.#finalize();
         }
         if (hasCode(error, 'HISTORY_UNAVAILABLE') && this.#isRemovalWaiting) return this.#recordGap('disk_full');
         if (hasCode(error, 'ENGINE_REFUSED')) this.#engineError = { message: error.message, checks: 0 };
-        if (this.#engineError && this.#hasEnded) return;
+        if (this.#engineError && this.#hasContainerExited) return;
         await woken;
       }
     }
@@ -274,7 +274,7 @@ export class Tailer {
     for (const line of lines) this.#throttle.weight += estimateLineBytes(line);
     const lag = clock.now() - parseTime(last.timestamp);
     const isFlood = this.#throttle.weight >= (limits.log_read_bytes_per_second * THROTTLE_WINDOW) / SECOND;
-    if (!isFlood && (lag >= CAUGHT_UP_LAG || this.#hasEnded)) return;
+    if (!isFlood && (lag >= CAUGHT_UP_LAG || this.#hasContainerExited)) return;
     this.#lag = lag;
     const remaining = this.#throttle.since + THROTTLE_WINDOW - clock.monotonic();
     if (remaining > 0 && isFlood) await sleep(clock, remaining);

@@ -209,23 +209,23 @@ export class NetworkApplier {
       absentExtensions.map(({ id }) => id),
       dirty,
     );
-    const touched = new Set(this.#unwrittenKeys);
+    const changedKeys = new Set(this.#unwrittenKeys);
     for (const recordId of dirty.recordIds)
-      this.#desiredEntries.claim(recordId, computeRecordEntries(recordId, records, nodeId), touched);
-    const goneEndpoints = this.#goneAddresses.update(dirty, this.#desiredEntries, touched);
+      this.#desiredEntries.claim(recordId, computeRecordEntries(recordId, records, nodeId), changedKeys);
+    const goneEndpoints = this.#goneAddresses.update(dirty, this.#desiredEntries, changedKeys);
     this.#staleFlows.recordChanges(dirty);
-    this.#desiredEntries.claim('host', this.#options.ownPorts(), touched);
-    if (devices) this.#updateDevices(devices, touched);
+    this.#desiredEntries.claim('host', this.#options.ownPorts(), changedKeys);
+    if (devices) this.#updateDevices(devices, changedKeys);
     // Recompute the subnets of the engine's own networks whenever any network changes. A new network may overlap with
     // one of them, and the kernel accepts no overlapping subnets in an nftables set.
     const hasChanged =
       devices?.networks ?? [...dirty.recordIds].some((recordId) => getRecordKind(recordId) === 'network');
     if (this.#engineNetworks && hasChanged)
-      this.#desiredEntries.claim('engine', computeEngineSubnetEntries(this.#engineNetworks, records), touched);
+      this.#desiredEntries.claim('engine', computeEngineSubnetEntries(this.#engineNetworks, records), changedKeys);
     const { kernel } = this.#options;
     if (records.networks.size > 0) {
-      await collectError(errors, () => this.#writeEntries(touched, { devices, isFullCheck }));
-      this.#unwrittenKeys = errors.length === 0 ? new Set() : touched;
+      await collectError(errors, () => this.#writeEntries(changedKeys, { devices, isFullCheck }));
+      this.#unwrittenKeys = errors.length === 0 ? new Set() : changedKeys;
       if (this.#tableError !== undefined) this.#tableError = kernel.hasTable ? undefined : errors[0];
       const changed = [...dirty.endpoints.keys()].map((key) => records.endpoints.get(key));
       await collectError(errors, () =>
@@ -291,7 +291,7 @@ export class NetworkApplier {
     this.#conntrackCleaner.enqueue(goneEndpoints.keys());
   }
   /** `replaced` has the devices that were created again or removed, and so have lost their entries. */
-  #updateDevices({ networks, failures, replaced }: DevicesState, touched: Set<string>): void {
+  #updateDevices({ networks, failures, replaced }: DevicesState, changedKeys: Set<string>): void {
     const { kernel } = this.#options;
     this.#failures = failures;
     const existing = new Set(this.#devices.map(({ name }) => name));
@@ -300,20 +300,20 @@ export class NetworkApplier {
     );
     kernel.forgetDevices(new Set([...replaced, ...missingDevices]));
     for (const name of replaced) this.#rebuiltDevices.add(name);
-    for (const key of this.#desiredEntries.keys()) if (replaced.has(parseEntryDevice(key))) touched.add(key);
+    for (const key of this.#desiredEntries.keys()) if (replaced.has(parseEntryDevice(key))) changedKeys.add(key);
     if (networks) this.#engineNetworks = networks;
-    this.#claimMssClamps(touched);
+    this.#claimMssClamps(changedKeys);
   }
-  #claimMssClamps(touched: Set<string>): void {
+  #claimMssClamps(changedKeys: Set<string>): void {
     const { records, selfAddr } = this.#options;
     this.#desiredEntries.claim(
       'clamps',
       computeMssClampEntries(records.networks.values(), findUnderlay(this.#devices, selfAddr())),
-      touched,
+      changedKeys,
     );
   }
 
-  async #writeEntries(touched: ReadonlySet<string>, request: NetworkApplyRequest): Promise<void> {
+  async #writeEntries(changedKeys: ReadonlySet<string>, request: NetworkApplyRequest): Promise<void> {
     const { kernel, log } = this.#options;
     if (request.isFullCheck || !kernel.isKnown) {
       await this.#repair(request);
@@ -321,7 +321,7 @@ export class NetworkApplier {
       return;
     }
     try {
-      await kernel.change(touched, (key) => this.#desiredEntries.get(key), this.#devices);
+      await kernel.change(changedKeys, (key) => this.#desiredEntries.get(key), this.#devices);
     } catch (error) {
       log.warn({ err: getErrorMessage(error) }, 'changing the networks failed: reading their present state');
       await this.#repair(request);

@@ -91,8 +91,8 @@ export function formatAppliedFacts(
       applied.push(createFact.virtualIp(getDeviceNetworkName(deviceOrSet), address, backends));
     } else if (kind === 'element') applied.push(...formatPortFacts(entries, key));
   }
-  for (const [networkId, names] of buildNameTables(records))
-    for (const [name, addresses] of names) applied.push(createFact.name(getDisplayName(networkId), name, addresses));
+  for (const [networkId, dnsTable] of buildNameTables(records))
+    for (const [name, addresses] of dnsTable) applied.push(createFact.name(getDisplayName(networkId), name, addresses));
   return normalizeNetworkFacts(applied);
 }
 

@@ -53,14 +53,14 @@ export class GoneAddressTracker {
   update(
     { endpoints }: DirtyRecords,
     desired: ClaimMap<EntryOwner>,
-    touched: Set<string>,
+    changedKeys: Set<string>,
   ): Map<string, NetworkEndpoint> {
     const newlyGone = new Map<string, NetworkEndpoint>();
     const now = this.#clock.monotonic();
     for (const [address, { until, networkId }] of this.#addresses) {
       if (until > now && this.#records.networks.has(networkId) && !this.#isAssigned(address)) continue;
       this.#addresses.delete(address);
-      desired.claim(`gone/${address}`, new Map(), touched);
+      desired.claim(`gone/${address}`, new Map(), changedKeys);
     }
     for (const { before, after } of endpoints.values()) {
       const endpoint = before ?? after;
@@ -73,7 +73,7 @@ export class GoneAddressTracker {
         const element = address.includes(':')
           ? entryKey.element('gone6', canonicalizeAddress(address))
           : entryKey.element('gone', address);
-        desired.claim(`gone/${address}`, new Map([[element, '']]), touched);
+        desired.claim(`gone/${address}`, new Map([[element, '']]), changedKeys);
       }
     }
     return newlyGone;

@@ -10,7 +10,7 @@ import { runIfInstalled, type CommandRunner } from './commands.js';
 import { DedupedWarning } from './deduped-warning.js';
 import { mayHaveOurRules } from './firewall.js';
 import { isOwnDevice } from '../../host/network/device-names.js';
-import { isOwnChain, SWARM_TABLE } from '../../host/network/table.js';
+import { isDynamicChain, SWARM_TABLE } from '../../host/network/table.js';
 
 /**
  * What a line of a monitor program means. `loss`: some of swarmd's firewall rules may be gone, as after a reload of the
@@ -61,7 +61,7 @@ export class KernelMonitor {
   readonly #running = new Set<MonitorProgram>();
   #hasChanged = true;
   /** Whether the host may use iptables-legacy, about whose rules the kernel sends no notifications. */
-  #mayBeLegacy = true;
+  #mayUseLegacyIptables = true;
 
   constructor(options: KernelMonitorOptions) {
     this.#options = options;
@@ -74,7 +74,7 @@ export class KernelMonitor {
   consumeChange(): boolean {
     const hasChanged = this.#hasChanged;
     this.#hasChanged = this.#running.size < MONITORS.length;
-    return hasChanged || this.#hasChanged || this.#mayBeLegacy;
+    return hasChanged || this.#hasChanged || this.#mayUseLegacyIptables;
   }
 
   /**
@@ -87,7 +87,7 @@ export class KernelMonitor {
   }
 
   async #detectLegacyIptables(): Promise<void> {
-    this.#mayBeLegacy = await runIfInstalled(this.#options.commands, ['iptables', '--version']).then(
+    this.#mayUseLegacyIptables = await runIfInstalled(this.#options.commands, ['iptables', '--version']).then(
       (version) => version !== undefined && !version.includes('nf_tables'),
       () => true,
     );
@@ -104,17 +104,17 @@ export class KernelMonitor {
       if (/^\[ROUTE\](Deleted )?\d+\./.test(line)) onRoute?.();
     };
     while (commands.follow && !signal.aborted) {
-      const run = new AbortController();
-      const end = (): void => run.abort();
+      const monitorProcess = new AbortController();
+      const end = (): void => monitorProcess.abort();
       const cancel = clock.after(MONITOR_LIFETIME, end);
       signal.addEventListener('abort', end);
       this.#running.add(monitor);
-      const reason = await commands.follow(monitor.argv, onLine, run.signal);
+      const reason = await commands.follow(monitor.argv, onLine, monitorProcess.signal);
       this.#running.delete(monitor);
       this.#hasChanged = true;
       signal.removeEventListener('abort', end);
       cancel();
-      if (run.signal.aborted) backoff.reset();
+      if (monitorProcess.signal.aborted) backoff.reset();
       else {
         warning.update(reason);
         await pause(clock, backoff.next(), signal);
@@ -126,13 +126,13 @@ export class KernelMonitor {
 /**
  * Whether a line such as "delete rule inet swarm pre handle 70" may mean that swarmd's rules are gone. Deleted chains
  * and tables are covered too, since the kernel reports each of their rules. Two routine deletions do not count: in the
- * chains that choose a backend, which swarmd itself adds and removes (`isOwnChain`), and of the rules that the engine
- * removes with each container.
+ * chains that choose a backend, which swarmd itself adds and removes (`isDynamicChain`), and of the rules that the
+ * engine removes with each container.
  */
 function mayMeanLostRules(line: string): boolean {
   const [, table, chain] = /^delete rule (\S+ \S+) (\S+)/.exec(line) ?? [];
   if (chain === undefined) return line.includes('lost some netlink events');
-  return table === SWARM_TABLE ? !isOwnChain(chain) : mayHaveOurRules(chain);
+  return table === SWARM_TABLE ? !isDynamicChain(chain) : mayHaveOurRules(chain);
 }
 
 /**

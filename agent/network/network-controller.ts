@@ -68,7 +68,7 @@ export class NodeNetworkController {
   readonly #records = new NetworkRecordIndex();
   readonly #faults: FaultTracker;
   readonly #recordValidator: NetworkRecordFilter;
-  readonly #store: NetworkRecordStore;
+  readonly #diskCopy: NetworkRecordStore;
   readonly #devices: DeviceManager;
   readonly #kernel: KernelWriter;
   readonly #wireguard: WireguardDevice;
@@ -88,7 +88,7 @@ export class NodeNetworkController {
   readonly #eventHandler: NetworkEventHandler;
   readonly #stop = new AbortController();
   /** Whether a manager has sent a full set of records since this process started. */
-  #hasFullSet = false;
+  #hasAllRecords = false;
   /** Loops that end when `#stop` is aborted. */
   #watching: Promise<void>[] = [];
 
@@ -98,7 +98,7 @@ export class NodeNetworkController {
     const faults = new FaultTracker({ clock, onChange: () => options.onFaults?.(), recheck: () => void this.check() });
     this.#faults = faults;
     this.#recordValidator = new NetworkRecordFilter(log);
-    this.#store = new NetworkRecordStore({ ...options, records: this.#records });
+    this.#diskCopy = new NetworkRecordStore({ ...options, records: this.#records });
     this.#wireguard = new WireguardDevice(commands);
     this.#devices = new DeviceManager({ nodeId, engine, commands, log, selfAddr, faults, wireguard: this.#wireguard });
     this.#kernel = new KernelWriter({ commands, log });
@@ -107,7 +107,7 @@ export class NodeNetworkController {
       onDue: () => void this.#recordReconciler.request(),
       onStages: (stages) => {
         this.#records.putStages(stages, this.#applier.dirty);
-        this.#store.write([...stages.keys()].map((id) => `pair/${id}` as const));
+        this.#diskCopy.write([...stages.keys()].map((id) => `pair/${id}` as const));
       },
       onStatus: () => options.onEncryption?.(),
     });
@@ -146,8 +146,8 @@ export class NodeNetworkController {
     const warning = new DedupedWarning(log, 'cannot apply some networks yet: retrying');
     this.#retry = new RetryTimer({ clock, backoff, warning, retry: () => void this.check() });
     const conditions: ReconcileConditions = {
-      mayRemove: () => this.#hasFullSet,
-      isIdle: () => !this.#hasFullSet && this.#records.networks.size === 0,
+      mayRemove: () => this.#hasAllRecords,
+      isIdle: () => !this.#hasAllRecords && this.#records.networks.size === 0,
       signal: this.#stop.signal,
     };
     this.#recordReconciler = new RecordReconciler({
@@ -216,7 +216,7 @@ export class NodeNetworkController {
     // node's WireGuard key, the other nodes would close their tunnels to it and cut off its tasks.
     const results = await Promise.allSettled([
       warnIfConntrackMissing(commands, log),
-      this.#readStore(),
+      this.#readDiskCopy(),
       this.#capabilities.check(),
     ]);
     // Tests in a scratch network namespace whether the host supports overlay networks, but only if no networks are
@@ -234,12 +234,12 @@ export class NodeNetworkController {
     this.#repairScheduler.start();
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
-  async #readStore(): Promise<void> {
-    const stored = await this.#store.open();
-    this.#records.putStages(this.#store.stages, this.#applier.dirty);
+  async #readDiskCopy(): Promise<void> {
+    const stored = await this.#diskCopy.open();
+    this.#records.putStages(this.#diskCopy.stages, this.#applier.dirty);
     this.#records.apply(this.#recordValidator.filter(stored, 'full'), 'full', this.#applier.dirty);
     markInherited(this.#applier.dirty);
-    this.#store.write(this.#recordValidator.invalidRecordIds); // deletes the invalid records from disk
+    this.#diskCopy.write(this.#recordValidator.invalidRecordIds); // deletes the invalid records from disk
     this.#applier.handleRecordsChanged();
     this.#deviceReconciler.markChanged(this.#records.networks.keys());
     // Listens at once, because DNS lookups are waiting, and the first check needs the engine. Where a bridge is
@@ -267,7 +267,7 @@ export class NodeNetworkController {
     const previous = new Map(this.#records.networks);
     this.#records.apply(this.#recordValidator.filter(changes, kind), kind, dirty);
     this.#applier.handleRecordsChanged();
-    this.#store.write(dirty.recordIds);
+    this.#diskCopy.write(dirty.recordIds);
     if (kind === 'full' || changes.update_peers.length + changes.remove_peers.length > 0) this.#tunnels.markDue();
     void this.#recordReconciler.request();
     const { networks } = this.#records;
@@ -276,10 +276,10 @@ export class NodeNetworkController {
     );
     // Each new session of the agent may begin with all records again. Only the first such update triggers a check of
     // all networks. That check costs CPU time, which the first writes after a leader election need.
-    const isFirstFullSet = kind === 'full' && !this.#hasFullSet;
-    if (kind === 'full') this.#hasFullSet = true;
-    this.#deviceReconciler.markChanged(isFirstFullSet ? networks.keys() : changed);
-    if (isFirstFullSet || changed.length > 0) void this.#deviceReconciler.reconcile();
+    const isFirstFullUpdate = kind === 'full' && !this.#hasAllRecords;
+    if (kind === 'full') this.#hasAllRecords = true;
+    this.#deviceReconciler.markChanged(isFirstFullUpdate ? networks.keys() : changed);
+    if (isFirstFullUpdate || changed.length > 0) void this.#deviceReconciler.reconcile();
   }
 
   /**
@@ -407,7 +407,7 @@ export class NodeNetworkController {
     await this.#deviceReconciler.stop();
     await this.#applier.stop();
     await this.#options.nameServer.close();
-    await this.#store.close();
+    await this.#diskCopy.close();
   }
   /**
    * Removes everything when the node leaves its cluster. Call it after `close`, when the containers are removed. In the
@@ -420,7 +420,7 @@ export class NodeNetworkController {
     const errors = await this.#applier.run({ devices, isFullCheck: true }, { mayRemove: true });
     await this.#applier.syncFirewallAndDns(devices);
     await this.#options.nameServer.close();
-    await this.#store.remove();
+    await this.#diskCopy.remove();
     return { err: joinErrors([...errors, ...this.#applier.problems]), left: joinErrors(devices.left) };
   }
 

@@ -186,12 +186,12 @@ function findNetworkProblem(
 }
 
 function findSubnetOverlap({ ipam }: NodeNetwork, { routes, devices }: ObservedHostState): string | undefined {
-  const lans = devices.flatMap(({ name: device, addresses, isUp }) =>
+  const connectedSubnets = devices.flatMap(({ name: device, addresses, isUp }) =>
     addresses
       .flatMap((address) => (isUp && device !== 'lo' && parseSubnet(address)) || [])
       .map((block): HostSubnet => ({ subnet: formatBlock(block), device, kind: 'connected' })),
   );
-  const used = [...lans, ...routes.map((route): HostSubnet => ({ ...route, kind: 'routed' }))];
+  const used = [...connectedSubnets, ...routes.map((route): HostSubnet => ({ ...route, kind: 'routed' }))];
   for (const { subnet } of ipam) {
     const block = parseSubnet(subnet);
     const clash =
@@ -243,8 +243,8 @@ function planNetwork(
   const evict = byName.has(bridge) ? [] : existing.map((candidate) => candidate.id);
   const remove = existing.flatMap((candidate) => (candidate === keptNetwork ? [] : [candidate.id]));
   // A bridge of ours that the engine does not know would prevent the engine from creating the new bridge.
-  const isUnknown = !networks.some(({ options }) => options[BRIDGE_OPTION] === bridge);
-  const clear = byName.has(bridge) && isUnknown ? [safeLine`link delete dev ${bridge}`] : [];
+  const isUnknownToEngine = !networks.some(({ options }) => options[BRIDGE_OPTION] === bridge);
+  const clear = byName.has(bridge) && isUnknownToEngine ? [safeLine`link delete dev ${bridge}`] : [];
   const sysctls = listNetworkSysctls(
     network,
     vxlans.map(({ name }) => name),

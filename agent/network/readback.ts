@@ -7,7 +7,7 @@ import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { canonicalizeAddress } from '../../lib/ip.js';
 import { isVxlan, parseDeviceVni, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
 import { entryKey, type KernelEntries } from './kernel-entries.js';
-import { buildChainRules, hasBackendIndex, isOwnChain, isSetName, type SetName } from '../../host/network/table.js';
+import { buildChainRules, hasBackendIndex, isDynamicChain, isSetName, type SetName } from '../../host/network/table.js';
 
 /** A network device of the host. */
 export interface HostDevice {
@@ -172,8 +172,8 @@ export function parseNftTable(json: string): ParsedNftTable {
 }
 
 /**
- * The chains that we add and remove at runtime (`isOwnChain`) are entries, and not part of the structure. The value of
- * such an entry is "" if the chain has the expected number of rules. Otherwise it is the actual number, so that the
+ * The chains that we add and remove at runtime (`isDynamicChain`) are entries, and not part of the structure. The value
+ * of such an entry is "" if the chain has the expected number of rules. Otherwise it is the actual number, so that the
  * entry differs from the desired one.
  */
 function toParsedTable({ nftables }: { nftables: NftObject[] }): ParsedNftTable {
@@ -187,7 +187,7 @@ function toParsedTable({ nftables }: { nftables: NftObject[] }): ParsedNftTable 
       structure.push(JSON.stringify({ ...set, elem: undefined, handle: undefined }));
     }
     const chain = object.chain?.name ?? object.rule?.chain ?? '';
-    if (isOwnChain(chain)) ruleCounts.set(chain, (ruleCounts.get(chain) ?? 0) + (object.rule ? 1 : 0));
+    if (isDynamicChain(chain)) ruleCounts.set(chain, (ruleCounts.get(chain) ?? 0) + (object.rule ? 1 : 0));
     else if (object.chain ?? object.rule)
       structure.push(JSON.stringify({ ...(object.chain ?? object.rule), handle: undefined }));
   }

@@ -72,7 +72,7 @@ export class NetworkRecordFilter {
   ): { used: NetworkRecordKinds[K][]; removed: string[] } {
     const removed = [...removes];
     for (const key of removes) this.#errors.delete(`${kind}/${key}`);
-    const used = updates.filter((record) => {
+    const valid = updates.filter((record) => {
       const key = getKey(record);
       const violation = validateNetworkRecord(kind, record);
       if (!violation) {
@@ -83,6 +83,6 @@ export class NetworkRecordFilter {
       removed.push(key);
       return false;
     });
-    return { used, removed };
+    return { used: valid, removed };
   }
 }

@@ -107,7 +107,7 @@ export class NetworkRecordIndex implements NetworkRecords {
    * The extensions (additional subnets) of the ingress network that this node has not set up. The node cannot reach the
    * tasks in them.
    */
-  #absentExtensions: ReadonlySet<string> = new Set();
+  #absentIngressExtensions: ReadonlySet<string> = new Set();
   #ingressNetworks: readonly NodeNetwork[] = [];
 
   /** The destinations that this node's probes cannot reach, as "nodeId/networkId". */
@@ -117,7 +117,7 @@ export class NetworkRecordIndex implements NetworkRecords {
    * The stage of the tunnel with each peer, by node id. The stages outlast the peers' records, which a node has only
    * while it takes part in a network.
    */
-  readonly #pairStages = new Map<string, PairStage>();
+  readonly #tunnelStages = new Map<string, PairStage>();
 
   /**
    * The swarm's encryption setting, as of the last network record. With `on`, a pair of nodes may fall back to plain
@@ -127,7 +127,7 @@ export class NetworkRecordIndex implements NetworkRecords {
     return this.#encryption;
   }
   getPairStage(nodeId: string): PairStage {
-    return this.#pairStages.get(nodeId) ?? 'new';
+    return this.#tunnelStages.get(nodeId) ?? 'new';
   }
   /** Returns how packets travel to a peer. Packets of networks with the option `encrypted` always take the tunnel. */
   getTransport(nodeId: string): 'plain' | 'tunnel' {
@@ -141,13 +141,13 @@ export class NetworkRecordIndex implements NetworkRecords {
   }
   putStages(stages: ReadonlyMap<string, PairStage>, dirty: DirtyRecords): void {
     for (const [id, stage] of stages) {
-      this.#put('pair', this.#pairStages, id, stage === 'new' ? undefined : stage, dirty);
+      this.#put('pair', this.#tunnelStages, id, stage === 'new' ? undefined : stage, dirty);
       dirty.recordIds.add(`peer/${id}`);
     }
     for (const [key, { node_id }] of this.endpoints) if (stages.has(node_id)) dirty.recordIds.add(`endpoint/${key}`);
-    if (this.#pairStages.size <= limits.tunnel_pairs_max || this.peers.size === 0) return;
-    for (const id of this.#pairStages.keys())
-      if (!this.peers.has(id)) this.#put('pair', this.#pairStages, id, undefined, dirty);
+    if (this.#tunnelStages.size <= limits.tunnel_pairs_max || this.peers.size === 0) return;
+    for (const id of this.#tunnelStages.keys())
+      if (!this.peers.has(id)) this.#put('pair', this.#tunnelStages, id, undefined, dirty);
   }
 
   /** The networks of the routing mesh: the ingress network, and its extensions (networks that add subnets to it). */
@@ -161,7 +161,7 @@ export class NetworkRecordIndex implements NetworkRecords {
   }
   /** Returns the addresses to which the published ports of a service lead. */
   listPortBackends(serviceId: string, family: IpFamily): string[] {
-    const usableNetworks = this.#ingressNetworks.filter(({ id }) => !this.#absentExtensions.has(id));
+    const usableNetworks = this.#ingressNetworks.filter(({ id }) => !this.#absentIngressExtensions.has(id));
     return listAddresses(
       this.#preferReachable(usableNetworks.flatMap(({ id }) => this.listServingEndpoints(`${serviceId}/${id}`))),
       family,
@@ -171,9 +171,12 @@ export class NetworkRecordIndex implements NetworkRecords {
    * Sets which extensions of the ingress network are not set up on this node. Published ports omit the tasks in them.
    */
   setAbsentExtensions(networkIds: readonly string[], dirty: DirtyRecords): void {
-    if (networkIds.length === this.#absentExtensions.size && networkIds.every((id) => this.#absentExtensions.has(id)))
+    if (
+      networkIds.length === this.#absentIngressExtensions.size &&
+      networkIds.every((id) => this.#absentIngressExtensions.has(id))
+    )
       return;
-    this.#absentExtensions = new Set(networkIds);
+    this.#absentIngressExtensions = new Set(networkIds);
     this.#markPortsDirty(this.ports.keys(), dirty);
   }
   /**
@@ -258,7 +261,7 @@ export class NetworkRecordIndex implements NetworkRecords {
     this.#encryption = mode;
     const putAll = (ids: Iterable<string>, stage: PairStage): void =>
       this.putStages(new Map([...ids].map((id) => [id, stage])), dirty);
-    if (mode === 'off' && this.#pairStages.size > 0) putAll(this.#pairStages.keys(), 'new');
+    if (mode === 'off' && this.#tunnelStages.size > 0) putAll(this.#tunnelStages.keys(), 'new');
     // When encryption is turned on, the current peers begin as `plain`, so that their traffic keeps flowing until their
     // tunnels are established.
     if (previousMode === 'off' && mode === 'on') putAll(this.#listPeersInNetworks(), 'plain');
@@ -350,11 +353,11 @@ export class NetworkRecordIndex implements NetworkRecords {
   #putEndpoint(key: string, endpoint: NetworkEndpoint | undefined, dirty: DirtyRecords): void {
     const before = this.#put('endpoint', this.endpoints, key, endpoint, dirty);
     for (const version of [before, endpoint]) if (version) this.#markServiceDirty(version, dirty);
-    for (const address of listHeldAddresses(endpoint)) this.#adjustRefCount(address, 1);
+    for (const address of listAssignedAddresses(endpoint)) this.#adjustRefCount(address, 1);
     const { network_id = '', addresses = [] } = endpoint ?? {};
     for (const address of addresses)
       if (!before?.addresses.includes(address)) dirty.newAddresses.add(toAddressKey(network_id, address));
-    for (const address of listHeldAddresses(before)) this.#adjustRefCount(address, -1);
+    for (const address of listAssignedAddresses(before)) this.#adjustRefCount(address, -1);
     if (before) this.#endpointsByService.get(toServiceKey(before))?.delete(key);
     if (endpoint) {
       const group = this.#endpointsByService.get(toServiceKey(endpoint)) ?? new Map<string, NetworkEndpoint>();
@@ -377,7 +380,7 @@ export class NetworkRecordIndex implements NetworkRecords {
   }
 }
 
-const listHeldAddresses = (endpoint: NetworkEndpoint | undefined): readonly string[] =>
+const listAssignedAddresses = (endpoint: NetworkEndpoint | undefined): readonly string[] =>
   endpoint && !endpoint.replaced ? endpoint.addresses : [];
 
 type Destination = Pick<NetworkEndpoint, 'node_id' | 'network_id'>;

@@ -23,7 +23,7 @@ import type { SafeTree } from './safe-tree.js';
  * File times have a coarse resolution, so a file that changed less than this long ago may change again without a new
  * time.
  */
-const SETTLED_MS: Millis = 2000;
+const FILE_TIME_MARGIN_MS: Millis = 2000;
 
 const listFileSizes = (...entries: (ManifestEntry | undefined)[]): number[] =>
   entries.flatMap((entry) => (entry?.kind === 'file' ? entry.size : []));
@@ -52,7 +52,7 @@ export async function hasWrites(tree: SafeTree, base: FilesetManifest, cache?: V
     const stamp = `${stats.ino} ${stats.size} ${stats.ctimeMs} ${entry.kind === 'file' ? entry.hash : ''}`;
     if (cache?.stamps.get(path) === stamp) continue;
     if (!matchesEntry(await tree.read(path, listFileSizes(entry)), entry)) return true;
-    if (cache && stats.ctimeMs < cache.now - SETTLED_MS) cache.stamps.set(path, stamp);
+    if (cache && stats.ctimeMs < cache.now - FILE_TIME_MARGIN_MS) cache.stamps.set(path, stamp);
   }
   return matchedCount < base.size - 1;
 }

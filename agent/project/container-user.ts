@@ -7,7 +7,7 @@ import { readTarEntries, ENTRY_TYPES } from '../../engine/archives/tar-entries.j
 import type { VolumeClient } from '../volumes/engine.js';
 import type { FileOwnerIds } from './safe-tree.js';
 
-const TABLE_BYTES_MAX = 1024 * 1024;
+const ACCOUNT_FILE_BYTES_MAX = 1024 * 1024;
 const isNumericId = (text: string): boolean => /^\d{1,9}$/.test(text);
 
 /**
@@ -23,19 +23,23 @@ export async function resolveContainerUser(
   if (user === '' && group === '') return { uid: 0, gid: 0 };
   if (isNumericId(user) && isNumericId(group)) return { uid: Number(user), gid: Number(group) };
   const findRow = async (path: string, key: string): Promise<string[]> =>
-    (await readTable(client, containerId, path)).find((row) => row[isNumericId(key) ? 2 : 0] === key) ?? [];
+    (await readAccountFile(client, containerId, path)).find((row) => row[isNumericId(key) ? 2 : 0] === key) ?? [];
   const [, , uid = user, primaryGid = ''] = await findRow('/etc/passwd', user || '0');
   const gid = group === '' ? primaryGid : isNumericId(group) ? group : ((await findRow('/etc/group', group))[2] ?? '');
   return { uid: isNumericId(uid) ? Number(uid) : 0, gid: isNumericId(gid) ? Number(gid) : 0 };
 }
 
 /** Reads a colon-separated file such as /etc/passwd from the container. Returns no rows if the image lacks the file. */
-async function readTable(client: Pick<VolumeClient, 'open'>, containerId: string, path: string): Promise<string[][]> {
+async function readAccountFile(
+  client: Pick<VolumeClient, 'open'>,
+  containerId: string,
+  path: string,
+): Promise<string[][]> {
   const response = await client.open('GET', `/containers/${containerId}/archive?path=${path}`, {});
   try {
     if (response.statusCode !== 200) return [];
     for await (const { type, size, content } of readTarEntries(response)) {
-      if (type !== ENTRY_TYPES.file || size > TABLE_BYTES_MAX) break;
+      if (type !== ENTRY_TYPES.file || size > ACCOUNT_FILE_BYTES_MAX) break;
       const lines = (await buffer(content)).toString().split('\n');
       return lines.map((line) => line.split(':'));
     }

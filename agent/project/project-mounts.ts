@@ -71,7 +71,7 @@ export class ProjectMountManager {
   readonly #closing = new AbortController();
   readonly #cache: FilesetCache;
   /** By task id, volume name and path: the stat values of files that were last found unchanged. */
-  readonly #stamps = new Map<string, Map<string, Map<string, string>>>();
+  readonly #unchangedFileStats = new Map<string, Map<string, Map<string, string>>>();
 
   constructor(options: ProjectMountManagerOptions) {
     this.#options = options;
@@ -146,21 +146,21 @@ export class ProjectMountManager {
   /** Returns the task's volumes that began as plain copies of the project's files, and have since been written to. */
   async listWrittenVolumes(task: Task): Promise<string[]> {
     const { engine, volumes } = this.#options;
-    const taskStamps = this.#stamps.get(task.id) ?? new Map<string, Map<string, string>>();
-    this.#stamps.set(task.id, taskStamps);
+    const statsByVolume = this.#unchangedFileStats.get(task.id) ?? new Map<string, Map<string, string>>();
+    this.#unchangedFileStats.set(task.id, statsByVolume);
     const names: string[] = [];
     await forEachProjectMount(task.spec.container_spec, async (projectMount) => {
       const volume = mayBeReproducible(projectMount) ? await engine.findVolume(projectMount.volume) : undefined;
-      const stamps = taskStamps.get(projectMount.volume) ?? new Map<string, string>();
-      taskStamps.set(projectMount.volume, stamps);
-      if (volume && ((await volumes.isWritten(volume, stamps)) ?? true)) names.push(volume.Name);
+      const fileStats = statsByVolume.get(projectMount.volume) ?? new Map<string, string>();
+      statsByVolume.set(projectMount.volume, fileStats);
+      if (volume && ((await volumes.isWritten(volume, fileStats)) ?? true)) names.push(volume.Name);
     });
     return names;
   }
 
   /** Removes the file copies of a terminated task. */
   async release({ id }: Pick<Task, 'id'>): Promise<void> {
-    this.#stamps.delete(id);
+    this.#unchangedFileStats.delete(id);
     this.desiredFiles.removeTask(id);
     await this.#remove([id]);
   }

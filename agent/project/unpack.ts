@@ -49,11 +49,11 @@ export async function applyMergeSteps(
  */
 export async function updateFileTimes(
   tree: SafeTree,
-  base: FilesetManifest,
+  manifest: FilesetManifest,
   previousTime: Millis | undefined,
   time: Millis,
 ): Promise<void> {
-  for (const [path, { kind }] of base) {
+  for (const [path, { kind }] of manifest) {
     const stats = kind === 'file' ? await tree.stat(path) : undefined;
     if (stats && Math.abs(stats.mtimeMs - (previousTime ?? stats.mtimeMs)) < 1) await tree.touch(path, time);
   }

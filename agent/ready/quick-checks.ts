@@ -53,10 +53,10 @@ export class QuickChecker {
   /** The checks to run at the end of the trial. Undefined until `start`. */
   #targets: ProbeTarget[] | undefined;
   /** Whether a quick check has passed, and the regular health check has not yet. */
-  #hasHeadStart: boolean;
+  #isHealthyByQuickCheckOnly: boolean;
   /** When the task began to run, on the monotonic clock. */
   #runningSince: Millis | undefined;
-  #probing: Promise<unknown> | undefined;
+  #runningProbe: Promise<unknown> | undefined;
   #loop = Promise.resolve();
 
   /** `status` is the task's last status. A task that ran before a restart of the daemon gets no further quick check. */
@@ -65,7 +65,7 @@ export class QuickChecker {
     this.#deps = deps;
     this.#onChange = onChange;
     this.#status = { unconfirmed, head_start, passed_quick_checks };
-    this.#hasHeadStart = unconfirmed;
+    this.#isHealthyByQuickCheckOnly = unconfirmed;
     if (status.state === 'running')
       this.#runningSince = deps.clock.monotonic() - Math.max(0, deps.clock.now() - parseTime(status.timestamp));
   }
@@ -75,7 +75,9 @@ export class QuickChecker {
   }
   /** Returns the container as healthy if a quick check has passed while the engine still reports it as starting. */
   withEffectiveHealth(container: ContainerDetails): ContainerDetails {
-    return container.health === 'starting' && this.#hasHeadStart ? { ...container, health: 'healthy' } : container;
+    return container.health === 'starting' && this.#isHealthyByQuickCheckOnly
+      ? { ...container, health: 'healthy' }
+      : container;
   }
 
   /**
@@ -91,12 +93,13 @@ export class QuickChecker {
       addresses: [],
     };
     this.#targets = [healthTarget, readinessTarget].filter((target) => target !== undefined);
-    if (healthTarget && task.quick_checks === 'from_start') this.#loop = this.#checkStart(task, pid, healthTarget);
+    if (healthTarget && task.quick_checks === 'from_start')
+      this.#loop = this.#checkDuringStartup(task, pid, healthTarget);
   }
   /** Must be called once the regular health check has passed. */
   markConfirmed(): void {
     this.#startupController.abort();
-    this.#hasHeadStart = false;
+    this.#isHealthyByQuickCheckOnly = false;
     if (!this.#status.unconfirmed || this.#runningSince === undefined) return;
     const head_start = millisToNanos(Math.ceil(this.#deps.clock.monotonic() - this.#runningSince));
     this.#status = { ...this.#status, unconfirmed: false, head_start };
@@ -104,20 +107,20 @@ export class QuickChecker {
   /** Must be called before the task is first reported as running. */
   markRunning(): void {
     this.#runningSince = this.#deps.clock.monotonic();
-    this.#status = { ...this.#status, unconfirmed: this.#hasHeadStart };
+    this.#status = { ...this.#status, unconfirmed: this.#isHealthyByQuickCheckOnly };
     const targets = this.#targets;
-    if (targets?.length) this.#loop = this.#loop.then(() => this.#checkTrial(targets));
+    if (targets?.length) this.#loop = this.#loop.then(() => this.#checkAfterTrialPeriod(targets));
   }
   /** Stops the checks permanently, and keeps the last status. */
   async stop(): Promise<void> {
     this.#startupController.abort();
     this.#stopController.abort();
-    if (this.#probing) await resolvesWithin(this.#deps.clock, limits.quick_check_end_ms, this.#probing);
+    if (this.#runningProbe) await resolvesWithin(this.#deps.clock, limits.quick_check_end_ms, this.#runningProbe);
     this.#killController.abort();
     await this.#loop;
   }
 
-  async #checkStart(task: Task, pid: number, health: ProbeTarget): Promise<void> {
+  async #checkDuringStartup(task: Task, pid: number, health: ProbeTarget): Promise<void> {
     const { signal } = this.#startupController;
     await waitUntilListening(this.#deps, task, pid, signal);
     for (let failures = 0; !(await this.#runCheck(health, signal)); failures++) {
@@ -125,10 +128,10 @@ export class QuickChecker {
       if (delay === undefined || signal.aborted) return;
       await pause(this.#deps.clock, delay, signal);
     }
-    this.#hasHeadStart = !signal.aborted;
+    this.#isHealthyByQuickCheckOnly = !signal.aborted;
     this.#onChange();
   }
-  async #checkTrial(targets: readonly ProbeTarget[]): Promise<void> {
+  async #checkAfterTrialPeriod(targets: readonly ProbeTarget[]): Promise<void> {
     const { signal } = this.#stopController;
     await pause(this.#deps.clock, TRIAL_PERIOD_MS, signal);
     for (const target of targets) if (!(await this.#runCheck(target, signal))) return;
@@ -145,7 +148,7 @@ export class QuickChecker {
     const run = async (): Promise<boolean> => {
       if (signal.aborted) return false;
       const probing = runWithTimeout(clock, timeout, probes.createProbe(target));
-      this.#probing = probing;
+      this.#runningProbe = probing;
       return (await probing) === 'passed';
     };
     if (target.check.path !== '') return run();

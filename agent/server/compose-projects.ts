@@ -37,9 +37,9 @@ export function createComposeHandlers(engine: Pick<EngineClient, 'get'>): NodeCa
       ]);
       const volumes = Volumes ?? [];
       /** Leaves out the containers that this orchestrator has created. */
-      const foreign = containers.filter((container) => classifyOwnContainer(container) === undefined);
+      const composeContainers = containers.filter((container) => classifyOwnContainer(container) === undefined);
       return {
-        projects: groupIntoProjects(foreign, volumes),
+        projects: groupIntoProjects(composeContainers, volumes),
         existing: requestedVolumes.filter((name) => volumes.some(({ Name }) => Name === name)),
       };
     },

@@ -18,14 +18,18 @@ import { checkBuiltName } from '../../model/image/built.js';
  * For a multi-platform image, `platformImageNames` has the image names of the single platforms, separated by commas.
  * The sender is a manager (`isTrusted`), so names that cannot be verified are accepted.
  */
-export const verifyImageArchive = (archive: Readable, variants: string | null): Readable =>
+export const verifyImageArchive = (archive: Readable, platformImageNames: string | null): Readable =>
   inspectArchiveInTransit(archive, {
     read: createContentReader(),
     isLenient: true,
     accept: (images) => {
       for (const image of images)
         for (const name of image.names)
-          checkBuiltName(name, { digests: () => listPossibleContentDigests(image), variants, isTrusted: true });
+          checkBuiltName(name, {
+            digests: () => listPossibleContentDigests(image),
+            variants: platformImageNames,
+            isTrusted: true,
+          });
     },
   });
 

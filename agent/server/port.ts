@@ -28,10 +28,12 @@ interface PortForwardRequest {
 export async function connectToPort({ engine, container, port, stream, head }: PortForwardRequest): Promise<void> {
   const inspected = await engine.find<InspectedContainer>(`/containers/${container}/json`);
   if (!inspected?.State?.Running) throw swarmError('CONTAINER_NOT_FOUND', { id: container });
-  const [, ownerId] = /^container:(.+)$/.exec(inspected.HostConfig?.NetworkMode ?? '') ?? [];
-  const owner =
-    ownerId === undefined ? undefined : await engine.find<InspectedContainer>(`/containers/${ownerId}/json`);
-  const socket = await connectToAny(listAddresses(owner ?? inspected), port);
+  const [, networkOwnerId] = /^container:(.+)$/.exec(inspected.HostConfig?.NetworkMode ?? '') ?? [];
+  const networkOwner =
+    networkOwnerId === undefined
+      ? undefined
+      : await engine.find<InspectedContainer>(`/containers/${networkOwnerId}/json`);
+  const socket = await connectToAny(listAddresses(networkOwner ?? inspected), port);
   if (stream.destroyed) return void socket.destroy(); // the client has disconnected meanwhile
   if (head.length > 0) stream.unshift(head);
   stream.write(

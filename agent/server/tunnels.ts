@@ -102,12 +102,12 @@ export class NodeTunnels {
     });
     this.chownClone = createCloneChowner(work.engine);
     /** Manages the volumes that are filled with a stack's uploaded files. */
-    const seeded = new SeededVolumeManager(work, options);
+    const uploadedFileVolumes = new SeededVolumeManager(work, options);
     this.projectMounts = new ProjectMountManager({
       ...options,
       ...options.projectFiles,
       engine: work.engine,
-      volumes: seeded,
+      volumes: uploadedFileVolumes,
     });
     this.#staging = new StagingVolumeManager(work, options);
     this.#sender = new VolumeSender(work, options.clock);
@@ -120,16 +120,18 @@ export class NodeTunnels {
     this.#backups = new BackupService({ ...options, ...options.host, ...dependencies });
     const builtImages = new BuiltImageCleaner(this.#engine.client, options);
     /** The calls with which managers list and remove this node's volumes. */
-    const survey = createSurveyHandlers(work, options.clock, (volume) => seeded.isWritten(volume));
+    const volumeInventoryCalls = createSurveyHandlers(work, options.clock, (volume) =>
+      uploadedFileVolumes.isWritten(volume),
+    );
     const handlers: Partial<NodeCallHandlers> = {
       ...builtImages.calls,
-      ...survey,
+      ...volumeInventoryCalls,
       'volume-remove': async (request, context) => {
-        const result = await survey['volume-remove'](request, context);
+        const result = await volumeInventoryCalls['volume-remove'](request, context);
         await options.onVolumeRemoved?.();
         return result;
       },
-      ...seeded.calls,
+      ...uploadedFileVolumes.calls,
       ...this.anonymousVolumes.calls,
       ...createComposeHandlers(this.#engine.client),
       ...this.#staging.calls,

@@ -15,26 +15,26 @@ interface WaitingCall {
  *   a counted call is older than `task_start_busy_ms`, since a few hung calls would otherwise block all others.
  */
 export class ConcurrencyLimiter {
-  readonly #slots: number;
+  readonly #maxCalls: number;
   readonly #clock: Clock;
   readonly #countCores: () => number;
   /**
    * The calls that count toward `maxCalls`, and those among them that are recent enough to count toward the limit per
    * core.
    */
-  readonly #slotHolders = new Set<symbol>();
-  readonly #coreHolders = new Set<symbol>();
+  readonly #countedCalls = new Set<symbol>();
+  readonly #recentCalls = new Set<symbol>();
   readonly #queue: WaitingCall[] = [];
   readonly #urgentQueue: WaitingCall[] = [];
 
-  constructor(slots: number, clock: Clock, countCores = (): number => slots) {
-    this.#slots = slots;
+  constructor(maxCalls: number, clock: Clock, countCores = (): number => maxCalls) {
+    this.#maxCalls = maxCalls;
     this.#clock = clock;
     this.#countCores = countCores;
   }
   /** Whether calls are in progress that will probably end soon. */
   get isBusy(): boolean {
-    return this.#coreHolders.size > 0;
+    return this.#recentCalls.size > 0;
   }
   async run<T>(call: () => Promise<T>, options: { urgent: boolean }): Promise<T> {
     const id = Symbol();
@@ -46,25 +46,25 @@ export class ConcurrencyLimiter {
       this.#admitWaiting();
     };
     const timers = [
-      this.#clock.after(limits.task_start_busy_ms, () => release(this.#coreHolders)),
-      this.#clock.after(limits.task_start_usual_ms, () => release(this.#slotHolders)),
+      this.#clock.after(limits.task_start_busy_ms, () => release(this.#recentCalls)),
+      this.#clock.after(limits.task_start_usual_ms, () => release(this.#countedCalls)),
     ];
     try {
       return await call();
     } finally {
       for (const cancel of timers) cancel();
-      release(this.#slotHolders, this.#coreHolders);
+      release(this.#countedCalls, this.#recentCalls);
     }
   }
 
   get #hasRoom(): boolean {
     const cores = Math.max(this.#countCores(), limits.task_starts_concurrent_min);
-    const hasOverdueCall = this.#slotHolders.size > this.#coreHolders.size;
-    return this.#slotHolders.size < this.#slots && (hasOverdueCall || this.#coreHolders.size < cores);
+    const hasOverdueCall = this.#countedCalls.size > this.#recentCalls.size;
+    return this.#countedCalls.size < this.#maxCalls && (hasOverdueCall || this.#recentCalls.size < cores);
   }
   #acquire(id: symbol): void {
-    this.#slotHolders.add(id);
-    this.#coreHolders.add(id);
+    this.#countedCalls.add(id);
+    this.#recentCalls.add(id);
   }
   #admitWaiting(): void {
     while (this.#hasRoom) {

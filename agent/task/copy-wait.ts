@@ -9,14 +9,14 @@ import { createTaskContainer, type ContainerCreationDeps, type CreatedTaskContai
  */
 export class ImageCopyWaiter {
   /** Set by the first failed pull, and thrown again in place of any further pull. */
-  #awaitedError: SwarmError | undefined;
+  #copyAwaitedError: SwarmError | undefined;
 
   /**
    * Like `createTaskContainer`, but also throws IMAGE_COPY_AWAITED, so that the task retries until the copy arrives.
    */
   createContainer(deps: ContainerCreationDeps, config: ContainerConfig): Promise<CreatedTaskContainer | undefined> {
     if (!deps.expectsImage || deps.spec.never_pull) return createTaskContainer(deps, config);
-    const pull = (image: string, login: string): Promise<void> => this.#pullOnce(deps, image, login);
+    const pull = (image: string, registryLogin: string): Promise<void> => this.#pullOnce(deps, image, registryLogin);
     return createTaskContainer({ ...deps, images: { pull, pullUnlessUnresponsive: pull } }, config);
   }
 
@@ -25,14 +25,14 @@ export class ImageCopyWaiter {
    * the task waits for the copy even if the node has an image with the same tag, because that image may be another
    * version.
    */
-  async #pullOnce({ images }: ContainerCreationDeps, image: string, login: string): Promise<void> {
-    if (this.#awaitedError) throw this.#awaitedError;
+  async #pullOnce({ images }: ContainerCreationDeps, image: string, registryLogin: string): Promise<void> {
+    if (this.#copyAwaitedError) throw this.#copyAwaitedError;
     try {
-      await images.pullUnlessUnresponsive(image, login);
+      await images.pullUnlessUnresponsive(image, registryLogin);
     } catch (error) {
       if (!hasCode(error, 'IMAGE_NOT_FOUND') || isDiskFull(error)) throw error;
-      this.#awaitedError = swarmError('IMAGE_COPY_AWAITED', { detail: getErrorMessage(error) });
-      throw this.#awaitedError;
+      this.#copyAwaitedError = swarmError('IMAGE_COPY_AWAITED', { detail: getErrorMessage(error) });
+      throw this.#copyAwaitedError;
     }
   }
 }

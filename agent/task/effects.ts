@@ -86,7 +86,7 @@ export class TaskEffectExecutor {
   readonly #deps: TaskEffectDeps;
   readonly #runner: TaskRunnerHandle;
   readonly #wakeup: Wakeup;
-  readonly #copyWaiter = new ImageCopyWaiter();
+  readonly #imageCopyWaiter = new ImageCopyWaiter();
   #hasInspectedVolumes = false;
   #cancelHealthPoll: Cancel | undefined;
 
@@ -162,7 +162,7 @@ export class TaskEffectExecutor {
     const task = this.#runner.task();
     const config = await preparer.buildConfig(task, this.#runner.ownerContainerId());
     const whileWanted = (work: Promise<void>): Promise<boolean> => this.#waitUnlessCancelled(work);
-    const created = await this.#copyWaiter.createContainer(
+    const created = await this.#imageCopyWaiter.createContainer(
       { engine, gate, images, spec: task.spec.container_spec, expectsImage: task.expects_image, whileWanted },
       config,
     );

@@ -173,7 +173,7 @@ function decideAfterStart(input: TaskStepInput, container: ContainerDetails): Ta
   const { state, isWithdrawn, err } = input;
   // A withdrawn task does not recover, even if its container becomes healthy again.
   const withdrawalReason = isWithdrawn ? err : undefined;
-  const fault = findFault(input, container) ?? withdrawalReason;
+  const stopReason = findStopReason(input, container) ?? withdrawalReason;
   // If the agent restarted while the container stopped, only the status still has the reason.
   const cause =
     input.cause || (withdrawalReason !== undefined && input.reason !== 'container_ended' ? withdrawalReason : '');
@@ -182,9 +182,13 @@ function decideAfterStart(input: TaskStepInput, container: ContainerDetails): Ta
       if (cause !== '') return { ...reportStep('failed', 'starting', cause), reason_code: 'start_failed' };
       return input.obstacle === '' ? { do: 'start' } : { do: 'wait' };
     case 'running':
-      if (fault !== undefined && isWithdrawn) return { do: 'stop', cause: fault };
-      if (fault !== undefined)
-        return { do: 'withdraw', err: fault, ...(container.health === 'unhealthy' && { reason_code: 'unhealthy' }) };
+      if (stopReason !== undefined && isWithdrawn) return { do: 'stop', cause: stopReason };
+      if (stopReason !== undefined)
+        return {
+          do: 'withdraw',
+          err: stopReason,
+          ...(container.health === 'unhealthy' && { reason_code: 'unhealthy' }),
+        };
       if (state === 'running') return decideWhileRunning(input);
       return input.ports.is === 'over' ? decideWhileStarting(input, container) : decidePortWait(input);
     case 'exited':
@@ -233,13 +237,15 @@ function decideWhileRunning({
   return isUnready && err === why ? { do: 'wait' } : { ...running, reason_code: 'not_ready', not_ready: true };
 }
 
-function findFault(
+function findStopReason(
   { state, pid, reason, lostAddress, wasHealthy }: TaskStepInput,
   container: ContainerDetails,
 ): string | undefined {
   if (container.health === 'unhealthy') {
-    const fault = container.failedCheck ? `${UNHEALTHY}: ${describeFailedCheck(container.failedCheck)}` : UNHEALTHY;
-    return wasHealthy ? fault : `${fault}. It was never healthy. ${START_PERIOD_ADVICE}`;
+    const stopReason = container.failedCheck
+      ? `${UNHEALTHY}: ${describeFailedCheck(container.failedCheck)}`
+      : UNHEALTHY;
+    return wasHealthy ? stopReason : `${stopReason}. It was never healthy. ${START_PERIOD_ADVICE}`;
   }
   // A container that was restarted from outside must be stopped: what the agent prepared for its first start, and what
   // the managers know about it, is no longer valid.

@@ -139,7 +139,7 @@ export class TaskRunner implements PodTask {
   }
   /** Whether the task has ended or is meant to stop, but its container runs or may run. */
   get isLingering(): boolean {
-    return this.#isOver && this.mayBeRunning;
+    return this.#isEndedOrStopping && this.mayBeRunning;
   }
   get mayBeRunning(): boolean {
     return mayBeRunning(this.#watch);
@@ -151,7 +151,7 @@ export class TaskRunner implements PodTask {
     return getLastSeenContainer(this.#watch);
   }
   get namespace(): PodNamespaceState {
-    if (this.#isOver || this.#status.withdrawn) return 'ending';
+    if (this.#isEndedOrStopping || this.#status.withdrawn) return 'ending';
     return this.container?.state === 'running' ? 'open' : 'coming';
   }
   wake(): void {
@@ -218,7 +218,12 @@ export class TaskRunner implements PodTask {
     const abort = (): void => this.#wakeup.wake();
     signal.addEventListener('abort', abort);
     try {
-      while (this.#watch.id === undefined && !isTerminal(this.#status.state) && !this.#isEnding && !signal.aborted) {
+      while (
+        this.#watch.id === undefined &&
+        !isTerminal(this.#status.state) &&
+        !this.#isRemovedOrHalted &&
+        !signal.aborted
+      ) {
         await this.#wakeup.next;
       }
       return this.#watch.id;
@@ -227,10 +232,10 @@ export class TaskRunner implements PodTask {
     }
   }
 
-  get #isOver(): boolean {
+  get #isEndedOrStopping(): boolean {
     return this.#assignment === 'removed' || isTerminal(this.#status.state) || this.#isShutdownDesired;
   }
-  get #isEnding(): boolean {
+  get #isRemovedOrHalted(): boolean {
     return this.#assignment === 'removed' || this.#isHalted;
   }
   get #isShutdownDesired(): boolean {
@@ -254,7 +259,7 @@ export class TaskRunner implements PodTask {
       task: () => this.#task,
       state: () => this.#status.state,
       watch: () => this.#watch,
-      shouldRun: () => !this.#isEnding && !this.#isShutdownDesired,
+      shouldRun: () => !this.#isRemovedOrHalted && !this.#isShutdownDesired,
       awaitsManager: () => this.#assignment === 'unconfirmed' && !this.#isHalted,
       ownerContainerId: () => this.#deps.pods.findOwner(this)?.knownId,
       applyEvent: (event) => this.#applyEvent(event),
@@ -307,7 +312,7 @@ export class TaskRunner implements PodTask {
   #reconcileChecks(): void {
     const container = getLastSeenContainer(this.#watch);
     const { state, withdrawn } = this.#status;
-    if (this.#isEnding || this.#isShutdownDesired || withdrawn || isTerminal(state)) void this.#stopChecks();
+    if (this.#isRemovedOrHalted || this.#isShutdownDesired || withdrawn || isTerminal(state)) void this.#stopChecks();
     else if (container?.state === 'running') {
       this.#startupHealth.observe(this.#task, container);
       if (this.#startupHealth.hasPassed) this.#quickChecks.markConfirmed();

@@ -8,7 +8,7 @@ import { resolvesWithin } from '../../lib/timeout.js';
 export class Wakeup {
   readonly #clock: Clock;
   #resolve = (): void => undefined;
-  #next = this.#arm();
+  #next = this.#createNextPromise();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -20,14 +20,14 @@ export class Wakeup {
   }
   wake(): void {
     this.#resolve();
-    this.#next = this.#arm();
+    this.#next = this.#createNextPromise();
   }
   /** Resolves after `ms`, or at the next `wake` if that comes first. */
   async pause(ms: Millis): Promise<void> {
     await resolvesWithin(this.#clock, ms, this.#next);
   }
 
-  #arm(): Promise<void> {
+  #createNextPromise(): Promise<void> {
     return new Promise((resolve) => (this.#resolve = resolve));
   }
 }

@@ -19,7 +19,7 @@ import { FakeEngine } from './fake-engine.js';
 import type { AttachedContainer } from '../../proto/types.js';
 import type { CommandRunner } from '../network/commands.js';
 import type { ProgramResult } from '../network/launcher.js';
-import { NameTable } from '../network/dns/names.js';
+import { DnsNameTable } from '../network/dns/names.js';
 import { NodeNetworkController } from '../network/network-controller.js';
 import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
 import { BRIDGE_OPTION, ERROR_INLET_PREFIX, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
@@ -95,7 +95,7 @@ export function node(t: TestContext) {
   const abilities: NodeNetworkController['problems'][] = [];
   /** Number of calls of `onRepaired`. */
   const repairs = { count: 0 };
-  const names = { table: new NameTable(new NetworkRecordIndex(), 'self') };
+  const names = { table: new DnsNameTable(new NetworkRecordIndex(), 'self') };
   const open = async (paths: PathProbeOptions = {}): Promise<NodeNetworkController> => {
     const networks: NodeNetworkController = new NodeNetworkController({
       nodeId: 'self',
@@ -112,7 +112,7 @@ export function node(t: TestContext) {
       random: new SeededRandom(1),
       log: silentLog,
       nameServer: {
-        update: (...told) => (names.table = new NameTable(...told)),
+        update: (...told) => (names.table = new DnsNameTable(...told)),
         listen: (gateways) => {
           listening.clear();
           for (const gateway of gateways) listening.add(gateway);

@@ -114,7 +114,7 @@ export class StagingAdopter {
     try {
       if (aside) await this.#copyByEngine(name, aside.Name);
       signal.throwIfAborted();
-      await this.#removeIdleUsers(name);
+      await this.#removeStoppedTaskContainers(name);
     } catch (error) {
       if (aside) await Promise.allSettled([this.#engine.remove(aside.Name)]);
       throw error;
@@ -138,12 +138,12 @@ export class StagingAdopter {
    * Removes the stopped task containers that mount the volume, since the engine removes no volume that a container
    * mounts. They are only kept for their logs.
    */
-  async #removeIdleUsers(name: string): Promise<void> {
+  async #removeStoppedTaskContainers(name: string): Promise<void> {
     await assertUnused(this.#engine, name);
-    const users = await this.#engine.listContainers({ volume: name }, true);
-    const others = users.filter((user) => !isTaskContainer(user));
+    const containers = await this.#engine.listContainers({ volume: name }, true);
+    const others = containers.filter((container) => !isTaskContainer(container));
     if (others.length > 0) throw createInUseError(name, others, '. Remove them first');
-    for (const { Id: id } of users) await this.#engine.removePlaceholder(id);
+    for (const { Id: id } of containers) await this.#engine.removePlaceholder(id);
   }
 
   /** Creates an empty volume with a name such as "db.old-20260131-235959", in UTC. */
@@ -166,7 +166,7 @@ export async function ensureReplaceable(engine: VolumeEngine, name: string): Pro
   // Remove the containers of restic (the backup program) that still read the volume. They are leftovers: a volume has
   // one operation at a time, so their backup was cancelled, or the leader that ran it was lost.
   const readers = (await engine.listContainers({ volume: name })).filter(
-    (user) => classifyOwnContainer(user) === 'restic',
+    (container) => classifyOwnContainer(container) === 'restic',
   );
   await Promise.allSettled(readers.map(({ Id: id }) => engine.forceRemoveContainer(id)));
   await assertUnused(engine, name);
@@ -174,8 +174,8 @@ export async function ensureReplaceable(engine: VolumeEngine, name: string): Pro
 }
 
 async function assertUnused(engine: VolumeEngine, name: string): Promise<void> {
-  const users = await engine.listContainers({ volume: name });
-  if (users.length > 0) throw createInUseError(name, users, '. Stop them first');
+  const containers = await engine.listContainers({ volume: name });
+  if (containers.length > 0) throw createInUseError(name, containers, '. Stop them first');
 }
 
 function hasFiles(folder: string): boolean {

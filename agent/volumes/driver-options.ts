@@ -62,7 +62,8 @@ export class VolumeDriverReconciler {
       desired && (await this.#withVolumeLock(mount.source, () => this.#recreateIfChanged(mount, desired)));
     if (!blocked) return mount;
     // A tmpfs cannot have a stand-in: its data belongs to the one volume, so a second volume would have different data.
-    if (!isDevice(desired) || desired.Options['type'] === 'tmpfs') throw createBlockedError(mount, desired, blocked);
+    if (!isDeviceVolume(desired) || desired.Options['type'] === 'tmpfs')
+      throw createBlockedError(mount, desired, blocked);
     const digest = createHmac('sha256', (this.#hmacKey ??= this.#random.bytes(32)))
       .update(JSON.stringify(sortOptions(desired)))
       .digest('hex')
@@ -106,8 +107,8 @@ export class VolumeDriverReconciler {
     const volume = await this.#engine.findVolume(name);
     if (!volume) return undefined;
     const current = { Driver: volume.Driver, Options: volume.Options ?? {} };
-    if (satisfies(current, desired)) return this.#removeStandIns(name);
-    if (!isDevice(current)) throw createContainsDataError(mount, desired, current);
+    if (matchesDesiredSettings(current, desired)) return this.#removeStandIns(name);
+    if (!isDeviceVolume(current)) throw createContainsDataError(mount, desired, current);
     const containers = await this.#engine.listContainers({ volume: name }, true);
     const users = containers.filter((user) => !EXITED_STATES.has(user.State) || !isTaskContainer(user));
     if (users.length > 0) return { current, users };
@@ -149,7 +150,7 @@ function getDriverSettings({ type, source, volume_options: volume }: Mount): Dri
   return { Driver: name || 'local', Options: options };
 }
 
-function satisfies(current: DriverSettings, desired: DriverSettings): boolean {
+function matchesDesiredSettings(current: DriverSettings, desired: DriverSettings): boolean {
   const [currentDriver, desiredDriver] = [current, desired].map(({ Driver }) => Driver.replace(/:latest$/, ''));
   if (currentDriver !== desiredDriver) return false;
   // An engine does not know the options of a plugin's volume that another node has created.
@@ -158,7 +159,8 @@ function satisfies(current: DriverSettings, desired: DriverSettings): boolean {
 }
 
 const hasNoOptions = ({ Options }: DriverSettings): boolean => Object.keys(Options).length === 0;
-const isDevice = ({ Driver, Options }: DriverSettings): boolean => Driver === 'local' && Boolean(Options['device']);
+const isDeviceVolume = ({ Driver, Options }: DriverSettings): boolean =>
+  Driver === 'local' && Boolean(Options['device']);
 
 const sortOptions = ({ Options }: DriverSettings): [string, string][] =>
   Object.entries(Options).sort(([a], [b]) => (a < b ? -1 : 1));

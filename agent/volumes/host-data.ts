@@ -48,9 +48,13 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
   };
   // Leaves out the tasks of global services, which are not replaced on another node. Their container names contain the
   // node's id.
-  const movable = running.filter(({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)));
-  const folders = listMounts(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
-  const built = await client.get<unknown[]>('/images/json', toFilterQuery('label', BUILT_LABEL));
+  const replicatedContainers = running.filter(
+    ({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)),
+  );
+  const dataBindMounts = listMounts(replicatedContainers).filter(
+    ({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source),
+  );
+  const builtImages = await client.get<unknown[]>('/images/json', toFilterQuery('label', BUILT_LABEL));
   const stackVolumes = (listed.Volumes ?? []).filter(
     (volume) => volume.Labels?.[STACK_LABEL] && !usesCustomDriver(volume),
   );
@@ -59,11 +63,11 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
       .filter((volume) => !hasData(volume))
       .map(({ Name }) => Name)
       .sort(),
-    hasBuiltImages: built.length > 0,
+    hasBuiltImages: builtImages.length > 0,
     volumes: (listed.Volumes ?? [])
       .filter(hasData)
       .map(({ Name }) => Name)
       .sort(),
-    folders: [...new Set(folders.map(({ Source }) => Source))].sort(),
+    folders: [...new Set(dataBindMounts.map(({ Source }) => Source))].sort(),
   };
 }

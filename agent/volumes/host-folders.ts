@@ -138,10 +138,10 @@ export class HostFolderCopier {
    * keep writing to the original after the conversion.
    */
   async #checkWriters(path: string, isLastPass: boolean): Promise<void> {
-    const names = [path, await realpath(path)];
+    const pathSpellings = [path, await realpath(path)];
     const writesToPath = ({ Mounts: mounts }: ContainerWithMounts): boolean =>
       (mounts ?? []).some(
-        ({ Type, RW, Source }) => Type === 'bind' && RW && names.some((name) => isWithin(Source, name)),
+        ({ Type, RW, Source }) => Type === 'bind' && RW && pathSpellings.some((name) => isWithin(Source, name)),
       );
     const writers = (await this.#engine.listContainers({})).filter(
       (container) => writesToPath(container) && (isLastPass || !isTaskContainer(container)),

@@ -35,7 +35,7 @@ export interface ManifestDiff extends TransferChanges {
   sent: PackedList;
 }
 
-const UNSETTLED = '?';
+const RECENTLY_MODIFIED_STAMP = '?';
 /** Units of `Stats.blocks` (stat(2)). */
 const BLOCK_BYTES = 512;
 
@@ -46,13 +46,13 @@ const BLOCK_BYTES = 512;
  */
 export async function buildVolumeManifest(
   entries: AsyncIterable<TreeEntry>,
-  settledBefore: Millis,
+  recentSince: Millis,
 ): Promise<VolumeManifest> {
   const items = new PackedList();
   const digest = new TreeDigest();
   let hasHardLinks = false;
   for await (const entry of entries) {
-    const { kind, stamp, bytes, link, path } = toManifestItem(entry, settledBefore);
+    const { kind, stamp, bytes, link, path } = toManifestItem(entry, recentSince);
     await items.add(`${kind} ${stamp} ${bytes} ${link} ${path}`);
     if (items.bytes > limits.move_manifest_bytes_max) throw swarmError('MOVE_TOO_MANY_FILES', {});
     digest.add(entry);
@@ -61,13 +61,13 @@ export async function buildVolumeManifest(
   return { items, digest: digest.end(), hasHardLinks };
 }
 
-function toManifestItem({ path, stats }: TreeEntry, settledBefore: Millis): ManifestItem {
+function toManifestItem({ path, stats }: TreeEntry, recentSince: Millis): ManifestItem {
   if (!stats.isFile()) return { path, kind: stats.isDirectory() ? 'folder' : 'other', stamp: '', bytes: 0, link: '' };
   const { ino, size, mtimeNs, ctimeNs, ctimeMs, blocks, nlink } = stats;
   return {
     path,
     kind: 'file',
-    stamp: ctimeMs < settledBefore ? `${ino}:${size}:${mtimeNs}:${ctimeNs}` : UNSETTLED,
+    stamp: ctimeMs < recentSince ? `${ino}:${size}:${mtimeNs}:${ctimeNs}` : RECENTLY_MODIFIED_STAMP,
     bytes: Math.min(Number(size), Number(blocks) * BLOCK_BYTES),
     link: nlink > 1 ? String(ino) : '',
   };
@@ -105,7 +105,7 @@ export async function diffVolumeManifests(
 }
 
 const isSameItem = (before: ManifestItem | undefined, after: ManifestItem): boolean =>
-  before?.kind === after.kind && before.stamp === after.stamp && after.stamp !== UNSETTLED;
+  before?.kind === after.kind && before.stamp === after.stamp && after.stamp !== RECENTLY_MODIFIED_STAMP;
 
 /** Yields each path of the two manifests once, with its item in each. */
 async function* zipManifests(

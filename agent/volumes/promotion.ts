@@ -30,31 +30,34 @@ export function createPromotionHandlers(
    * Can be repeated after an interruption. If the database's volume already has the new mark, nothing is left to do.
    * `revert` undoes an adoption that was begun but not finished.
    */
-  const promote: Handlers['standby-promote'] = async ({ volume: name, labels, clone, mark, promotion }, context) => {
+  const promote: Handlers['standby-promote'] = async (
+    { volume: name, labels, clone, mark: newMark, promotion },
+    context,
+  ) => {
     const [databaseVolume, standbyVolume] = await Promise.all([
       volumeGuard.engine.findVolume(name),
       volumeGuard.engine.findVolume(clone),
     ]);
     const currentMark = (databaseVolume && readMark(databaseVolume).mark) ?? '';
-    if (currentMark === mark) return { setAside: await adopter.findSetAsideName(clone) };
+    if (currentMark === newMark) return { setAside: await adopter.findSetAsideName(clone) };
     if (
       !standbyVolume ||
       readMark(standbyVolume).mark === undefined ||
-      parseMarkEpoch(currentMark) >= parseMarkEpoch(mark)
+      parseMarkEpoch(currentMark) >= parseMarkEpoch(newMark)
     )
       return { refused: true };
     // If the standby's volume already has the new mark, this is a retry, and only the adoption is left. Otherwise run
     // the promotion command in the standby's container, which the handler 'archive-command' does.
-    if (readMark(standbyVolume).mark !== mark) {
+    if (readMark(standbyVolume).mark !== newMark) {
       await ensureReplaceable(volumeGuard.engine, name);
       const { code, output } = await commands['archive-command']({ ...promotion, input: '' }, context);
       if (code === REFUSED_EXIT_CODE) return { refused: true };
       if (code !== 0) throw swarmError('STANDBY_FAILED', { why: output });
-      await volumeGuard.mark(clone, mark);
+      await volumeGuard.mark(clone, newMark);
     }
     await adopter.revert(standbyVolume, name);
     if (existsSync(standbyVolume.Mountpoint)) await adopter.adopt(standbyVolume, { name, labels }, context.signal);
-    await volumeGuard.mark(name, mark);
+    await volumeGuard.mark(name, newMark);
     return { setAside: await adopter.findSetAsideName(clone) };
   };
   return { 'standby-promote': (...args) => mutex.run(() => promote(...args)) };

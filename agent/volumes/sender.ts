@@ -113,9 +113,9 @@ export class VolumeSender {
     const resolveFolder = async (container: string): Promise<void> => {
       folder = await findVolumeFolder(engine.client, volume, container);
     };
-    const [user] = await engine.listContainers({ volume: name }, true);
-    await (user
-      ? resolveFolder(user.Id)
+    const [containerWithVolume] = await engine.listContainers({ volume: name }, true);
+    await (containerWithVolume
+      ? resolveFolder(containerWithVolume.Id)
       : this.#volumeGuard.runCopy(() => this.#volumeGuard.withPlaceholder(name, resolveFolder)));
     if (!folder) throw swarmError('MOVE_UNREACHABLE', { name });
     const outgoing = { staging, folder, volume, cancelExpiry: () => undefined };
@@ -126,8 +126,9 @@ export class VolumeSender {
   }
 
   async #assertUnused(volume: string): Promise<void> {
-    const users = await this.#volumeGuard.engine.listContainers({ volume });
-    if (users.length > 0) throw createInUseError(volume, users, '. A move stops only tasks, so stop these first');
+    const containersWithVolume = await this.#volumeGuard.engine.listContainers({ volume });
+    if (containersWithVolume.length > 0)
+      throw createInUseError(volume, containersWithVolume, '. A move stops only tasks, so stop these first');
   }
 
   #find({ volume, staging }: TransferRef): OutgoingTransfer | undefined {

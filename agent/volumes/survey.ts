@@ -74,11 +74,13 @@ export function createSurveyHandlers(
       return marked;
     },
     'volume-remove': async ({ name }) => {
-      const users = await engine.listContainers({ volume: name }, true);
+      const containers = await engine.listContainers({ volume: name }, true);
       // The containers of terminated tasks are only kept for their logs, so they may be removed.
-      const others = users.filter((user) => !EXITED_STATES.has(user.State) || !isTaskContainer(user));
+      const others = containers.filter(
+        (container) => !EXITED_STATES.has(container.State) || !isTaskContainer(container),
+      );
       if (others.length > 0) throw createInUseError(name, others);
-      for (const { Id: id } of users) await engine.removePlaceholder(id);
+      for (const { Id: id } of containers) await engine.removePlaceholder(id);
       await engine.remove(name);
       return {};
     },

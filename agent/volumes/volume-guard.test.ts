@@ -333,7 +333,10 @@ test('volumes: a start does not replace a volume that a container uses', async (
   engine.make('db', files('later'));
   engine.running.set('db', ['psql']);
   const [line = ''] = await restart(engine);
-  assert.match(line, /^a copy into the volume db did not finish: volume 'db' is in use by the following containers: psql\. /);
+  assert.match(
+    line,
+    /^a copy into the volume db did not finish: volume 'db' is in use by the following containers: psql\. /,
+  );
   assert.deepEqual([engine.content('db'), engine.content(copy)], [content('later'), content('new')]);
   await assert.rejects(engine.copies.work.check('db'), { code: 'VOLUME_UNFILLED' });
 

@@ -176,14 +176,16 @@ export class VolumeGuard {
           await this.#renamePlaceholder(placeholder, COMPLETE_SUFFIX);
         }
       } catch (error) {
-        await Promise.allSettled([this.#remove(placeholder).then(() => this.#partialVolumes.delete(name))]);
+        await Promise.allSettled([
+          this.#removeWithDisposableVolume(placeholder).then(() => this.#partialVolumes.delete(name)),
+        ]);
         throw error;
       }
-      if (result.next === 'replace') await this.#replaceOrGiveUp(placeholder);
+      if (result.next === 'replace') await this.#replaceOrRecordUnfilled(placeholder);
       if (result.next === 'keep') await this.engine.removePlaceholder(placeholder.Id);
       else
         await this.#tryCleanup(() =>
-          result.next === 'replace' ? this.#removeComplete(placeholder) : this.#remove(placeholder),
+          result.next === 'replace' ? this.#removeComplete(placeholder) : this.#removeWithDisposableVolume(placeholder),
         );
       return result;
     });
@@ -201,11 +203,11 @@ export class VolumeGuard {
       return error;
     }
   }
-  async #replaceOrGiveUp(placeholder: PlaceholderContainer): Promise<void> {
+  async #replaceOrRecordUnfilled(placeholder: PlaceholderContainer): Promise<void> {
     try {
       await this.#replaceTarget(placeholder);
     } catch (error) {
-      await Promise.allSettled([this.#giveUp(placeholder, error as Error)]);
+      await Promise.allSettled([this.#recordUnfilled(placeholder, error as Error)]);
       throw error;
     }
   }
@@ -239,7 +241,7 @@ export class VolumeGuard {
     try {
       await this.engine.withImage((image) => this.#fill(target, image, unpack));
     } catch (error) {
-      await Promise.allSettled([this.#clear(target.name)]);
+      await Promise.allSettled([this.#removeIdleVolume(target.name)]);
       throw error;
     }
   }
@@ -253,13 +255,13 @@ export class VolumeGuard {
     image: string,
     unpack: (container: string) => Promise<void>,
   ): Promise<void> {
-    await this.#clear(name);
+    await this.#removeIdleVolume(name);
     await this.engine.create({ Name: name, Labels: labels });
     await this.#withPlaceholder(name, image, unpack);
     await this.#listIdleUsers(name); // throws if a container has started meanwhile, on partial data
     await syncToDisk(this.#clock);
   }
-  async #clear(volume: string): Promise<void> {
+  async #removeIdleVolume(volume: string): Promise<void> {
     for (const { Id: id } of await this.#listIdleUsers(volume)) await this.engine.removePlaceholder(id);
     await this.engine.remove(volume);
   }
@@ -281,11 +283,11 @@ export class VolumeGuard {
    * again, or replace what containers have written meanwhile. Fails if the engine is unreachable. Then tasks still wait
    * for the volume, and `removeLeftovers` tries again.
    */
-  async #giveUp({ Id: id, Labels: labels }: PlaceholderContainer, { cause }: Error): Promise<void> {
+  async #recordUnfilled({ Id: id, Labels: labels }: PlaceholderContainer, { cause }: Error): Promise<void> {
     const { [DISPOSABLE_VOLUME_LABEL]: from = '', [TARGET_LABEL]: to = '' } = labels;
     // Remove the target, which may have only a part of the old or the new data. Recording the failure may need the disk
     // space.
-    await this.#clear(to).catch((reason: unknown) => {
+    await this.#removeIdleVolume(to).catch((reason: unknown) => {
       if (hasCode(reason, 'ENGINE_UNREACHABLE')) throw reason;
     });
     const unfilled = { from, why: getErrorMessage(cause), labels: parseTargetLabels(labels) };
@@ -316,13 +318,14 @@ export class VolumeGuard {
     for (const { Labels: labels } of complete) this.#partialVolumes.add(labels[TARGET_LABEL] ?? '');
     await this.#unfilled.load();
     // An engine removes no volume that a container uses. So first remove the placeholders that only read a volume.
-    for (const { Id: id } of others.filter(isReader)) await this.#tryIsolated(() => this.engine.removePlaceholder(id));
+    for (const { Id: id } of others.filter(isReadOnlyPlaceholder))
+      await this.#tryForOneVolume(() => this.engine.removePlaceholder(id));
     const disposable: PlaceholderContainer[] = [];
-    for (const placeholder of others.filter((candidate) => !isReader(candidate)))
-      if (await this.#tryIsolated(() => this.#recoverFolderSwap(placeholder))) disposable.push(placeholder);
+    for (const placeholder of others.filter((candidate) => !isReadOnlyPlaceholder(candidate)))
+      if (await this.#tryForOneVolume(() => this.#recoverFolderSwap(placeholder))) disposable.push(placeholder);
     this.recoveryDone = this.#trackActive(async () => {
       // Remove the disposable volumes first, since finishing the complete copies may need their space.
-      for (const placeholder of disposable) await this.#tryCleanup(() => this.#remove(placeholder));
+      for (const placeholder of disposable) await this.#tryCleanup(() => this.#removeWithDisposableVolume(placeholder));
       for (const placeholder of complete) await this.#tryCleanup(() => this.#resumeCopy(placeholder));
       await Promise.allSettled(leftovers.map(({ ImageID: image }) => this.engine.removeImage(image)));
     });
@@ -331,7 +334,7 @@ export class VolumeGuard {
    * Returns whether the work succeeded. Throws only if the engine is unreachable, since any other failure affects just
    * one volume.
    */
-  async #tryIsolated(work: () => Promise<void>): Promise<boolean> {
+  async #tryForOneVolume(work: () => Promise<void>): Promise<boolean> {
     const error = await this.#tryCleanup(work);
     if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
     return error === undefined;
@@ -342,7 +345,7 @@ export class VolumeGuard {
     try {
       await this.#replaceTarget(placeholder);
     } catch (error) {
-      return this.#giveUp(placeholder, error as Error);
+      return this.#recordUnfilled(placeholder, error as Error);
     }
     return this.#removeComplete(placeholder);
   }
@@ -365,10 +368,10 @@ export class VolumeGuard {
     // Drop COMPLETE_SUFFIX from the placeholder's name first, or a later start of swarmd would fill the target again.
     await this.#renamePlaceholder(placeholder, '').catch(() => this.engine.removePlaceholder(placeholder.Id));
     this.#partialVolumes.delete(placeholder.Labels[TARGET_LABEL] ?? '');
-    await this.#remove(placeholder);
+    await this.#removeWithDisposableVolume(placeholder);
   }
   /** Removes a placeholder, and the volume that its label marks as disposable. */
-  async #remove({
+  async #removeWithDisposableVolume({
     Id: id,
     ImageID: image,
     Labels: { [DISPOSABLE_VOLUME_LABEL]: disposableVolume = '' },
@@ -391,6 +394,7 @@ export class VolumeGuard {
 const parseTargetLabels = ({ [LABELS_LABEL]: labels = '{}' }: Record<string, string>): Record<string, string> =>
   JSON.parse(labels) as Record<string, string>;
 /** Whether the placeholder only serves to access an existing volume, and so names no volume to discard. */
-const isReader = ({ Labels: labels }: VolumeUserContainer): boolean => labels[DISPOSABLE_VOLUME_LABEL] === '';
+const isReadOnlyPlaceholder = ({ Labels: labels }: VolumeUserContainer): boolean =>
+  labels[DISPOSABLE_VOLUME_LABEL] === '';
 const isComplete = ({ Names: names }: VolumeUserContainer): boolean =>
   names.some((name) => name.endsWith(COMPLETE_SUFFIX));

@@ -83,17 +83,19 @@ export class VolumeArchiveService {
     await this.work.check(name);
     const volume = await this.#engine.findVolume(name);
     if (!volume) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
-    const check = async (): Promise<void> => {
+    const assertNotInUse = async (): Promise<void> => {
       if (!live)
         await this.#assertUnused(name, '. --live copies nevertheless, but the copy of a database is damaged then');
     };
-    await check();
+    await assertNotInUse();
     await this.work.withPlaceholder(name, async (container) => {
       await this.work.check(name); // again: from now on, an incoming copy finds our container before it removes data
       const folder = await findVolumeFolder(this.#engine.client, volume, container);
       const archive = folder
-        ? packFolder(folder, { mayChange: live, check })
-        : await this.#engine.pack(container).then((stream) => endArchiveAfter(stream, finished(stream).then(check)));
+        ? packFolder(folder, { mayChange: live, check: assertNotInUse })
+        : await this.#engine
+            .pack(container)
+            .then((stream) => endArchiveAfter(stream, finished(stream).then(assertNotInUse)));
       response.writeHead(200, { 'Content-Type': 'application/x-tar' });
       // A client that disconnects is not a failure of this node.
       await Promise.allSettled([pipeBuffered(archive, response, this.#clock)]);
@@ -109,9 +111,9 @@ export class VolumeArchiveService {
     const copy = async (): Promise<VolumeCopyResult> => {
       checkNewVolumeName(name);
       const unfilled = await this.work.findUnfilled(name);
-      const old = await this.#checkTarget(name, upload.replace);
+      const existingVolume = await this.#checkTarget(name, upload.replace);
       const labels = { ...unfilled?.labels, ...upload.labels };
-      const received = await (unfilled && !old
+      const received = await (unfilled && !existingVolume
         ? this.#fillMissing({ name, labels }, upload.archive)
         : this.#fill(name, upload));
       await this.work.markFilled(name);
@@ -149,9 +151,9 @@ export class VolumeArchiveService {
   async #fill(name: string, { labels, replace, archive, isAwaited }: VolumeUpload): Promise<VolumeCopyResult> {
     // The volume gets a name because it may hold the only copy of the data, and `docker volume prune` deletes unused
     // anonymous volumes.
-    const from = `copy-${generateId(this.#random)}`;
+    const temporaryName = `copy-${generateId(this.#random)}`;
     const fill = async (container: string): Promise<VolumeCopyResult & { next: AfterFillAction }> => {
-      const volume = await this.#engine.create({ Name: from }); // exists, since the container mounts it
+      const volume = await this.#engine.create({ Name: temporaryName }); // exists, since the container mounts it
       const content = await openArchive(archive, PLACEHOLDER_MOUNT_PATH);
       const { folder: archiveFolder } = content;
       const folder = await findVolumeFolder(this.#engine.client, volume, container);
@@ -163,20 +165,24 @@ export class VolumeArchiveService {
       if (!isAwaited()) throw swarmError('CANCELLED', { why: 'nobody waits for the copy any more' });
       const old = await this.#checkTarget(name, replace);
       if (!folder) {
-        if (old) await this.#removeExitedUsers(name);
+        if (old) await this.#removeExitedContainers(name);
         return { folder: archiveFolder, next: 'replace' };
       }
-      await this.#exchange(folder.path, old ?? (await this.#engine.create({ Name: name, Labels: labels })), !old);
+      await this.#swapFolders(folder.path, old ?? (await this.#engine.create({ Name: name, Labels: labels })), !old);
       const lateUsers = await this.#engine.listContainers({ volume: name });
       if (lateUsers.length === 0) return { folder: archiveFolder, next: 'remove' };
-      return { folder: archiveFolder, late: { users: formatContainerNames(lateUsers), old: from }, next: 'keep' };
+      return {
+        folder: archiveFolder,
+        late: { users: formatContainerNames(lateUsers), old: temporaryName },
+        next: 'keep',
+      };
     };
-    const { next: _, ...received } = await this.work.fillTemporaryVolume(from, { name, labels }, fill);
+    const { next: _, ...received } = await this.work.fillTemporaryVolume(temporaryName, { name, labels }, fill);
     return received;
   }
 
   /** Swaps the folders. `isNew` means that the target was created for this copy, so it is removed after a failure. */
-  async #exchange(
+  async #swapFolders(
     folder: string,
     { Name: name, Mountpoint: targetFolder }: EngineVolume,
     isNew: boolean,
@@ -201,7 +207,7 @@ export class VolumeArchiveService {
   }
 
   /** Removes the containers of terminated tasks that mount the volume. They are only kept for their logs. */
-  async #removeExitedUsers(volume: string): Promise<void> {
+  async #removeExitedContainers(volume: string): Promise<void> {
     const users = await this.#engine.listContainers({ volume }, true);
     const others = users.filter((user) => !isTaskContainer(user));
     if (others.length > 0) throw createInUseError(volume, others, '. Remove them first');

@@ -13,7 +13,7 @@ import { Auditor } from '../routing/audit.js';
 
 export const listMissingLayers: RouteHandler = async (exchange) => {
   const body = toFields(await readBody(exchange));
-  const image = parseName(body['image']);
+  const image = parseImageReference(body['image']);
   const layers = parseList('layers', body['layers'], limits.image_layers_max).map(parseLayerId);
   return createOkResponse({ missing: await exchange.cluster().uploads.listMissing({ image, layers }, exchange.call) });
 };
@@ -22,7 +22,7 @@ export const receiveLayer: RouteHandler = async ({ cluster, request, params, que
   const chunks = request.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
   try {
     await cluster().uploads.receive(
-      { image: parseName(query.get('image')), id: parseLayerId(params['id']) },
+      { image: parseImageReference(query.get('image')), id: parseLayerId(params['id']) },
       chunks,
       call,
     );
@@ -43,7 +43,7 @@ export const preloadLayers: RouteHandler = async (exchange) => {
   const { response, call } = exchange;
   const { image, config, count, nodes } = toFields(await readBody(exchange));
   const preload = {
-    image: parseName(image),
+    image: parseImageReference(image),
     config: parseConfig(config),
     count: parseCount(count),
     nodes: parseNodes(nodes),
@@ -58,7 +58,7 @@ export const preloadLayers: RouteHandler = async (exchange) => {
 export const loadLayers: RouteHandler = async (exchange) => {
   const { response, call, events, log } = exchange;
   const body = toFields(await readBody(exchange));
-  const names = parseList('names', body['names'], limits.image_names_max).map(parseImageName);
+  const names = parseList('names', body['names'], limits.image_names_max).map(parseImageWithPlatforms);
   const [nodes, config] = [parseNodes(body['nodes']), parseConfig(body['config'])];
   const { uploads, containers } = exchange.cluster();
   const images = names.map(({ name }) => name);
@@ -117,13 +117,16 @@ function parseLayerId(value: unknown): string {
   throw invalidFieldError('layer', value, 'expected "sha256:" and 64 hex digits');
 }
 
-function parseName(value: unknown): string {
+function parseImageReference(value: unknown): string {
   if (typeof value === 'string' && /^[\w.:/[\]-]{1,400}$/.test(value)) return value;
   throw invalidFieldError('image', value, 'expected the name of an image, without a digest');
 }
 
 /** `variants` is only set for a multi-platform image: the image names of the single platforms, separated by commas. */
-function parseImageName(value: unknown): ImageName {
+function parseImageWithPlatforms(value: unknown): ImageName {
   const { name, variants } = toFields(value);
-  return { name: parseName(name), variants: variants === undefined ? undefined : parseString('variants', variants) };
+  return {
+    name: parseImageReference(name),
+    variants: variants === undefined ? undefined : parseString('variants', variants),
+  };
 }

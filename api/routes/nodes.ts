@@ -38,8 +38,8 @@ export const updateNode: RouteHandler = async (exchange) => {
   if (!requested.availability) throw missingFieldError('Availability', 'active, pause or drain');
   // Docker's clients do not know our field `drain_deadline` (when tasks that cannot move must stop), so the stored
   // value is kept while the node stays drained.
-  const isSameDrain = requested.availability === 'drain' && stored.availability === 'drain';
-  const drain_deadline = requested.drain_deadline ?? (isSameDrain ? stored.drain_deadline : '');
+  const staysDrained = requested.availability === 'drain' && stored.availability === 'drain';
+  const drain_deadline = requested.drain_deadline ?? (staysDrained ? stored.drain_deadline : '');
   // Nor do they know `former_manager` (the node was a manager until the cluster was rebuilt without it).
   const former_manager = requested.former_manager ?? stored.former_manager;
   const { spec } = makeNode({ spec: { ...requested, drain_deadline, former_manager } });

@@ -7,11 +7,11 @@ import { parseForEngine, readRequestBody } from '../../engine/http/body.js';
 import type { RouteHandler } from '../exchange.js';
 
 /** Versions of the API before 1.42 do not know cluster volumes, and ignore this part of a request. */
-const CLUSTER_VOLUMES_SINCE = 42;
+const CLUSTER_VOLUMES_SINCE_MINOR_VERSION = 42;
 
 export const createVolume: RouteHandler = async ({ engine, request, response, url, apiVersion, api }) => {
   const bytes = await readRequestBody(request);
-  if (api >= CLUSTER_VOLUMES_SINCE && isClusterVolume(bytes)) throw swarmError('CLUSTER_VOLUME', {});
+  if (api >= CLUSTER_VOLUMES_SINCE_MINOR_VERSION && isClusterVolume(bytes)) throw swarmError('CLUSTER_VOLUME', {});
   await engine.forward(request, response, await engine.buildVersionedPath(url, apiVersion), bytes);
   return undefined;
 };

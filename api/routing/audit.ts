@@ -47,11 +47,11 @@ export class Auditor {
   recordLoad(
     { request, call }: Pick<ApiRequest, 'request' | 'call'>,
     load: Omit<ImageLoad, 'author'>,
-    containers: TaskContainerAccess | undefined,
+    taskContainers: TaskContainerAccess | undefined,
   ): void {
     const author = getUserName(request, call);
     this.#log.info({ user: author, node: load.nodeId, image: load.images[0] }, 'somebody loads an image');
-    containers?.recordImageLoad({ ...load, author });
+    taskContainers?.recordImageLoad({ ...load, author });
   }
 }
 

@@ -92,12 +92,16 @@ export async function forwardNonAdminLoad(
  * multi-platform image. `isTrusted` is true for an administrator's archive, whose layers are not verified.
  */
 function withArchiveChecks(archive: Readable, { incoming, record }: ImageLoadRequest, isTrusted: boolean): Readable {
-  const variants = incoming.target.query.get('variants');
+  const platformImageNames = incoming.target.query.get('variants');
   const accept = (images: SavedImage<ImageArchivePart>[]): void => {
     for (const image of images) {
       if (!isTrusted) checkLayersSent(image);
       for (const name of image.names)
-        checkBuiltName(name, { digests: () => listPossibleContentDigests(image), variants, isTrusted });
+        checkBuiltName(name, {
+          digests: () => listPossibleContentDigests(image),
+          variants: platformImageNames,
+          isTrusted,
+        });
     }
     record(listImageNames(images));
   };

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { decode, encode } from 'dns-packet';
 import { resolveQuery } from '../../agent/network/dns/answer.js';
 import { parseQuery } from '../../agent/network/dns/message.js';
-import { NameTable } from '../../agent/network/dns/names.js';
+import { DnsNameTable } from '../../agent/network/dns/names.js';
 import { SeededRandom } from '../../lib/random.js';
 import { computeNodeRecords } from '../../manager/cluster/sessions/networks/node-networks.js';
 import { NetworkProjection } from '../../manager/cluster/sessions/networks/projection.js';
@@ -14,7 +14,7 @@ import { GATEWAY, REPLICAS, runningCluster, STACK_SERVICES, taskAddress } from '
 const asked = { source: taskAddress(0), gateway: GATEWAY, overTcp: false };
 const random = new SeededRandom(1);
 
-function answer(table: NameTable, question: Buffer): Buffer {
+function answer(table: DnsNameTable, question: Buffer): Buffer {
   const query = parseQuery(question);
   assert.ok(query && !('reply' in query));
   const decision = resolveQuery(query, { table, asked, random });
@@ -30,10 +30,10 @@ function check(reply: Buffer, service: number): void {
 async function answering(size: number, { service, isFirst }: { service: number; isFirst: boolean }): Promise<Trial> {
   const question = encode({ type: 'query', id: 1, questions: [{ name: `tasks.service${service}`, type: 'A' }] });
   const records = computeNodeRecords(new NetworkProjection((await runningCluster(size)).view), 'node0');
-  const used = new NameTable(records, 'node0');
+  const used = new DnsNameTable(records, 'node0');
   answer(used, question);
   return trialOf(
-    () => answer(isFirst ? new NameTable(records, 'node0') : used, question),
+    () => answer(isFirst ? new DnsNameTable(records, 'node0') : used, question),
     (reply) => check(reply, service),
   );
 }

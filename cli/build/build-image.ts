@@ -26,7 +26,7 @@ import type { ImageBuilder } from './builder.js';
 import { ExportedImage, type ExportTools } from './exported-image.js';
 import { withLocalEngine } from './local-engine.js';
 import { parsePlatformBuild } from './platforms.js';
-import { readStore } from './store/read-store.js';
+import { readFromImageStore } from './store/read-store.js';
 
 /** The result of one build, for one platform. Services with equal builds share it. */
 export interface ImageVariant {
@@ -115,7 +115,7 @@ async function buildVariant(
     const exported = new ExportedImage(
       tools,
       () => engine.stream('GET', `${getImagePath(inspected.Id)}/get`),
-      (request) => withLocalEngine(io, (storeEngine) => readStore(storeEngine, inspected, request)),
+      (request) => withLocalEngine(io, (localEngine) => readFromImageStore(localEngine, inspected, request)),
     );
     const tag = findContentTag(inspected) ?? toContentTag(await exported.computeDigest());
     const variant = { build: parsePlatformBuild(platform), tag, inspected, exported };

@@ -48,8 +48,11 @@ export class ImageBuilder {
     const output = this.#io.terminalSize ? STDERR : 'pipe';
     const stdio: StdioOptions = ['pipe', this.#isQuiet ? 'ignore' : output, output];
     if (await runDocker(this.#io, { args: [...command, ...quiet, ...args], ...rest }, stdio)) return;
-    const keys = this.#hasBuildx ? [] : listBuildKitKeys(build);
-    const suggestion = keys.length > 0 ? `. For ${keys.join(', ')}, the docker command needs its plugin buildx` : '';
+    const keysNeedingBuildKit = this.#hasBuildx ? [] : listBuildKitKeys(build);
+    const suggestion =
+      keysNeedingBuildKit.length > 0
+        ? `. For ${keysNeedingBuildKit.join(', ')}, the docker command needs its plugin buildx`
+        : '';
     throw swarmError('BUILD_FAILED', { service: build.service, platform: target.platform }, { suggestion });
   }
 }

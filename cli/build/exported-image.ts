@@ -45,20 +45,20 @@ export async function withExportTools<Result>(
 }
 
 /** Reads layers directly from the engine's image store. Resolves to undefined if the image must be exported. */
-export type StoreReader = (request: LayerReadRequest) => Promise<ImageReadResult | undefined>;
+export type ImageStoreReader = (request: LayerReadRequest) => Promise<ImageReadResult | undefined>;
 
 /** All methods throw ARCHIVE_UNREADABLE, FILE_UNWRITABLE, and errors of the local engine. */
 export class ExportedImage {
   /** Returns an archive of the whole image, as `docker save` does. */
   readonly openArchive: () => Promise<Readable>;
   readonly #tools: ExportTools;
-  #readStore: StoreReader | undefined;
+  #readImageStore: ImageStoreReader | undefined;
   #config: ImageConfig | undefined;
   /** The layers that have been read, keyed by diff id. */
   readonly #layers = new Map<string, SpooledFile>();
 
-  constructor(tools: ExportTools, openArchive: () => Promise<Readable>, readStore?: StoreReader) {
-    this.#readStore = readStore;
+  constructor(tools: ExportTools, openArchive: () => Promise<Readable>, readStore?: ImageStoreReader) {
+    this.#readImageStore = readStore;
     this.#tools = tools;
     this.openArchive = openArchive;
   }
@@ -94,9 +94,9 @@ export class ExportedImage {
   }
 
   async #read(isWanted: LayerReadRequest['isWanted']): Promise<ImageConfig> {
-    const fromStore = await this.#readStore?.({ isWanted, spool: this.#tools.spool });
-    if (!fromStore) this.#readStore = undefined;
-    const { config, layers } = fromStore ?? (await this.#export(isWanted));
+    const fromImageStore = await this.#readImageStore?.({ isWanted, spool: this.#tools.spool });
+    if (!fromImageStore) this.#readImageStore = undefined;
+    const { config, layers } = fromImageStore ?? (await this.#export(isWanted));
     for (const [id, layer] of layers) this.#layers.set(id, layer);
     return (this.#config = config);
   }

@@ -5,9 +5,9 @@ import { hasCode, swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
 import { isNotFound, NodeEngineClient } from '../containers/engine.js';
 import { getImagePath, type ImageInspectResponse } from '../containers/node-images.js';
-import type { StoreReader } from './exported-image.js';
+import type { ImageStoreReader } from './exported-image.js';
 import { createLocalEngineClient, withLocalEngine } from './local-engine.js';
-import { readStore } from './store/read-store.js';
+import { readFromImageStore } from './store/read-store.js';
 
 export interface LocalImage {
   /** The image's name, including its tag. */
@@ -16,7 +16,7 @@ export interface LocalImage {
   /** Returns the image's archive, as `docker save` does. */
   save(query: UrlQuery): Promise<Readable>;
   /** Reads layers directly from the engine's image store, for the platform that `inspected` shows. */
-  readStore?: StoreReader;
+  readStore?: ImageStoreReader;
 }
 
 interface ImageSource {
@@ -39,7 +39,8 @@ export async function findLocalImage(app: App, image: string): Promise<LocalImag
     const localImage = await findInSource(dockerSource, image);
     return {
       ...localImage,
-      readStore: (request) => withLocalEngine(app.io, (engine) => readStore(engine, localImage.inspected, request)),
+      readStore: (request) =>
+        withLocalEngine(app.io, (engine) => readFromImageStore(engine, localImage.inspected, request)),
     };
   } catch (error) {
     if (!app.endpoint.isLocal || !FALLBACK_ERROR_CODES.some((code) => hasCode(error, code))) throw error;

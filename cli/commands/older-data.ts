@@ -4,7 +4,7 @@
  */
 import { Option } from 'commander';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
-import type { DataConsent } from '../../client/consent.js';
+import type { OlderDataConsent } from '../../client/consent.js';
 import type { App } from '../app.js';
 import { confirm } from './shared.js';
 
@@ -13,12 +13,12 @@ export const createOlderDataOption = (): Option =>
 
 /**
  * Runs `change`. If the managers refuse it with OLDER_DATA and the user is at a terminal, asks whether to accept the
- * older data, and runs `change` again. `DataConsent` carries that answer, or the value of the flag.
+ * older data, and runs `change` again. `OlderDataConsent` carries that answer, or the value of the flag.
  */
-export async function runWithConsent<Result>(
+export async function runWithOlderDataPrompt<Result>(
   app: App,
-  { acceptOlderData }: DataConsent,
-  change: (consent: DataConsent) => Promise<Result>,
+  { acceptOlderData }: OlderDataConsent,
+  change: (consent: OlderDataConsent) => Promise<Result>,
 ): Promise<Result> {
   try {
     return await change({ acceptOlderData });

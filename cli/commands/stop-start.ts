@@ -11,19 +11,23 @@ import { waitForConvergence, type WaitFlags } from './await-services.js';
 export type StopStartAction = (
   app: App,
   services: readonly Service[],
-  hint: string,
+  statusCommand: string,
   flags: WaitFlags,
 ) => Promise<ExitCode>;
 
-export const stopServices: StopStartAction = async (app, services, hint, flags) => {
-  await setStopped(app, sortDependentsFirst(services), true, hint);
-  return waitForConvergence(app, { services: services.map(toIdAndName), hint }, flags);
+export const stopServices: StopStartAction = async (app, services, statusCommand, flags) => {
+  await setStopped(app, sortDependentsFirst(services), true, statusCommand);
+  return waitForConvergence(app, { services: services.map(toIdAndName), hint: statusCommand }, flags);
 };
 
-export const startServices: StopStartAction = async (app, services, hint, flags) => {
-  await setStopped(app, sortDependentsFirst(services).reverse(), false, hint);
+export const startServices: StopStartAction = async (app, services, statusCommand, flags) => {
+  await setStopped(app, sortDependentsFirst(services).reverse(), false, statusCommand);
   app.io.err(joinLines(formatPausedUpdates(services)));
-  return waitForConvergence(app, { services: services.map(toIdAndName), hint, started: services }, flags);
+  return waitForConvergence(
+    app,
+    { services: services.map(toIdAndName), hint: statusCommand, started: services },
+    flags,
+  );
 };
 
 /** `checkCommand` is suggested to the user if the outcome of the call is unknown. */

@@ -14,7 +14,7 @@ import type { App } from '../app.js';
 const PROGRESS_DELAY_MS: Millis = 2_000;
 const RETRY_MS: Millis = 500;
 
-export class RunFollower {
+export class OneOffTaskFollower {
   readonly #app: App;
   #task: Task;
   #waiters: (() => void)[] = [];
@@ -60,16 +60,16 @@ export class RunFollower {
   }
   /** Stops the task. After a second interrupt, the command no longer waits for the task to exit. */
   interrupt(): void {
-    void this.#endRun();
+    void this.#requestRemoval();
     if (++this.#interruptCount > 1) this.#updateTask(toRemovedTask(this.#task));
     else if (this.#task.status.state === 'running') this.#app.io.err(`Stopping ${formatTaskName(this.#task)}.\n`);
   }
   async close(): Promise<void> {
     this.#closeController.abort();
-    await this.#endRun();
+    await this.#requestRemoval();
   }
 
-  #endRun(): Promise<void> {
+  #requestRemoval(): Promise<void> {
     const { cluster, io } = this.#app;
     return (this.#ending ??= cluster.endRun({ id: this.#task.id }, { isIdempotent: true }).then(
       () => undefined,

@@ -30,7 +30,7 @@ export interface VolumeOnNode {
 
 export const ARCHIVE_FILE_NAME = /\.(tar|tar\.gz|tgz)$/i;
 
-const getVolumePath = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
+const getVolumeUrlPath = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
 
 /**
  * Returns the volume's content as a tar archive. With `live`, the volume may be in use. The stream breaks if the
@@ -49,7 +49,7 @@ export async function readVolume(
     }
   };
   try {
-    const response = await engine.stream('GET', node, `${getVolumePath(name)}/archive`, { query: { live }, signal });
+    const response = await engine.stream('GET', node, `${getVolumeUrlPath(name)}/archive`, { query: { live }, signal });
     return Readable.from(readComplete(response), { objectMode: false });
   } catch (error) {
     throw await toNodeError(engine, node, error);
@@ -72,7 +72,7 @@ const hasErrno = (error: unknown): boolean => (error as NodeJS.ErrnoException).c
 /** Throws NOT_FOUND. */
 export async function inspectVolume(engine: NodeEngineClient, { node, name }: VolumeOnNode): Promise<EngineVolume> {
   try {
-    return await engine.get<EngineVolume>(node, getVolumePath(name));
+    return await engine.get<EngineVolume>(node, getVolumeUrlPath(name));
   } catch (error) {
     if (!(error instanceof EngineFailure) || error.statusCode !== 404) throw error;
     const suggestion = ` on ${node.name}. To see the volumes of all nodes, run "swarm volume ls"`;
@@ -95,7 +95,7 @@ export async function writeVolume(
   for (const [key, value] of Object.entries(labels)) query.append('label', `${key}=${value}`);
   const upload = new PassThrough();
   const put = async (): Promise<VolumeCopyResult> => {
-    const reply = await engine.stream('PUT', node, `${getVolumePath(name)}/archive?${query.toString()}`, {
+    const reply = await engine.stream('PUT', node, `${getVolumeUrlPath(name)}/archive?${query.toString()}`, {
       upload,
       signal,
     });

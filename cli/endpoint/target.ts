@@ -56,10 +56,12 @@ export function resolveTarget(
       context: name,
     });
     if (name === LOCAL_CONTEXT) return buildTarget(DEFAULT_HOST);
-    const { hosts, credentials: contextLine } = contexts.get(name);
+    const { hosts, credentials: encodedCredentials } = contexts.get(name);
     return {
       ...buildTarget(hosts.join()),
-      ...(contextLine !== undefined && { getCredentials: () => decodeContextCredentials(name, contextLine) }),
+      ...(encodedCredentials !== undefined && {
+        getCredentials: () => decodeContextCredentials(name, encodedCredentials),
+      }),
     };
   };
 

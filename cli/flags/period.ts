@@ -1,7 +1,7 @@
 /** Parses times, such as the values of --since and --until, in the same way for all commands. */
 import { DAY, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { isTimeOfDay, MOMENT_FORMS, parsePointInTime } from '../../lib/moment.js';
+import { isTimeOfDay, POINT_IN_TIME_FORMS, parsePointInTime } from '../../lib/moment.js';
 import { localTimeZone, findTimeZone, type TimeZone } from '../../lib/time-zone.js';
 import type { Io } from '../app.js';
 
@@ -14,7 +14,7 @@ export const getTimeZone = ({ env }: Pick<Io, 'env'>): TimeZone =>
 /** `field` is the name of the flag. Throws INVALID_FIELD. */
 export function parseTimeFlag(io: Pick<Io, 'env'>, field: string, value: string, now: Millis): Millis {
   const at = parsePointInTime(value, now, getTimeZone(io));
-  if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: MOMENT_FORMS });
+  if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: POINT_IN_TIME_FORMS });
   return at;
 }
 

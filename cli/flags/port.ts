@@ -21,7 +21,7 @@ export function parsePublishFlag(flag: string, text: string): PortConfig[] {
 
 function parseShortSyntax(flag: string, text: string): PortConfig[] {
   const ports = parsePort(text);
-  if ('error' in ports) throw invalid(flag, text, ports.error);
+  if ('error' in ports) throw createInvalidFlagError(flag, text, ports.error);
   return ports.map(({ target, published = 0, protocol, host_ip = '' }) => {
     const port = { name: '', protocol, target_port: target, published_port: published, host_ip };
     return { ...port, publish_mode: 'ingress' };
@@ -41,10 +41,10 @@ function parseLongSyntax(flag: string, text: string): PortConfig {
     const [key, value] = splitPair(field);
     switch (key.toLowerCase()) {
       case 'published':
-        port.published_port = value === '0' ? 0 : parseNumber(flag, text, field);
+        port.published_port = value === '0' ? 0 : parsePortField(flag, text, field);
         break;
       case 'target':
-        port.target_port = parseNumber(flag, text, field);
+        port.target_port = parsePortField(flag, text, field);
         break;
       case 'protocol':
         port.protocol = parseChoice(`${flag} protocol`, value, PROTOCOLS);
@@ -57,16 +57,16 @@ function parseLongSyntax(flag: string, text: string): PortConfig {
         port.host_ip = parseAddress(flag, text, value);
         break;
       default:
-        throw invalid(flag, text, `no "${key}": use one of published, target, protocol, mode, host_ip`);
+        throw createInvalidFlagError(flag, text, `no "${key}": use one of published, target, protocol, mode, host_ip`);
     }
   }
-  if (port.target_port === 0) throw invalid(flag, text, 'a target, the port in the container');
+  if (port.target_port === 0) throw createInvalidFlagError(flag, text, 'a target, the port in the container');
   return port;
 }
 
 function parseAddress(flag: string, text: string, value: string): string {
   const address = parseHostAddress(value.replace(/^\[(.*)\]$/, '$1'));
-  if (address === undefined) throw invalid(flag, text, `host_ip "${value}" is not an IP address`);
+  if (address === undefined) throw createInvalidFlagError(flag, text, `host_ip "${value}" is not an IP address`);
   return address;
 }
 
@@ -134,13 +134,13 @@ const formatPairHint = (ports: readonly PortConfig[]): string =>
   ports.length === 0 ? '' : `give the port in the container, or the whole pair: ${ports.map(formatPort).join(', ')}`;
 
 /** Parses the port of a field such as "target=80". */
-function parseNumber(flag: string, text: string, field: string): number {
+function parsePortField(flag: string, text: string, field: string): number {
   const [key, value] = splitPair(field);
   const port = Number(value);
   if (/^\d{1,5}$/.test(value) && port >= 1 && port <= 65535) return port;
   const hint = /^\d+-\d+$/.test(value) ? '; ranges are written as in 8000-8009:80-89' : '';
-  throw invalid(flag, text, `${key} "${value}" is not one port from 1 to 65535${hint}`);
+  throw createInvalidFlagError(flag, text, `${key} "${value}" is not one port from 1 to 65535${hint}`);
 }
 
-const invalid = (flag: string, text: string, expected: string) =>
+const createInvalidFlagError = (flag: string, text: string, expected: string) =>
   swarmError('INVALID_FIELD', { field: flag, value: text, expected });

@@ -12,7 +12,7 @@ const TIMEOUT_MS = 90_000;
 /** A failure is only a warning, because the nodes have already joined. */
 export async function testNetworkPaths(app: App, nodes: readonly Node[]): Promise<void> {
   app.io.err('Testing the network paths to the other nodes\n');
-  const lines = await Promise.all(nodes.map((node) => testNodePaths(app, node)));
+  const lines = await Promise.all(nodes.map((node) => testConnectivityOfNode(app, node)));
   for (const line of lines.flat()) app.io.err(`${line}.\n`);
 }
 
@@ -20,21 +20,21 @@ export async function testNetworkPaths(app: App, nodes: readonly Node[]): Promis
  * Returns the lines to print for one node. Each network path leads to one other node. It has failed if the size of the
  * largest packet that got through (`carried`) is below its MTU. `untested` is the reason why no test ran, or "".
  */
-async function testNodePaths({ cluster }: App, node: Node): Promise<string[]> {
+async function testConnectivityOfNode({ cluster }: App, node: Node): Promise<string[]> {
   const notTested = (why: string): string[] => [`Warning: the paths of ${getNodeName(node)} were not tested: ${why}`];
   try {
     const { paths, untested } = await cluster.testPaths({ node_id: node.id }, { timeoutMs: TIMEOUT_MS });
     if (untested !== '') return notTested(untested);
     const nodes = new Map((await fetchSwarmView(cluster)).nodes.map((entry) => [entry.id, entry]));
-    const failed = new Set(paths.filter(({ carried, mtu }) => carried < mtu).map(({ node_id }) => node_id));
-    const reached = [...nodes.values()].filter(
-      ({ id }) => !failed.has(id) && paths.some(({ node_id }) => node_id === id),
+    const failedNodeIds = new Set(paths.filter(({ carried, mtu }) => carried < mtu).map(({ node_id }) => node_id));
+    const reachedNodes = [...nodes.values()].filter(
+      ({ id }) => !failedNodeIds.has(id) && paths.some(({ node_id }) => node_id === id),
     );
-    const names = formatShortList(reached.map(getNodeName).sort(), 8);
-    const broken = explainPaths(listBrokenPaths(nodes.get(node.id) ?? node, nodes, paths));
+    const names = formatShortList(reachedNodes.map(getNodeName).sort(), 8);
+    const pathProblems = explainPaths(listBrokenPaths(nodes.get(node.id) ?? node, nodes, paths));
     const lines = [
-      ...(reached.length > 0 ? [`${getNodeName(node)} reaches ${names}, with small and large packets`] : []),
-      ...broken.map(({ text, advice }) => `Warning: ${text}. ${advice}`),
+      ...(reachedNodes.length > 0 ? [`${getNodeName(node)} reaches ${names}, with small and large packets`] : []),
+      ...pathProblems.map(({ text, advice }) => `Warning: ${text}. ${advice}`),
     ];
     return lines.length > 0 ? lines : notTested('nodes have stopped answering the managers');
   } catch (error) {

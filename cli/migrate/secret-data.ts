@@ -32,9 +32,10 @@ interface DockerTask {
  * Marks the temporary service. If the command was killed, that service may still exist at the next `swarm migrate
  * save`.
  */
-const READER_LABEL = 'swarm-ts.migrate';
+const TEMPORARY_SERVICE_LABEL = 'swarm-ts.migrate';
 /** Whether this is the temporary service that reads the secrets. */
-export const isSecretReader = ({ Spec }: DockerService): boolean => Object.hasOwn(Spec.Labels ?? {}, READER_LABEL);
+export const isSecretReader = ({ Spec }: DockerService): boolean =>
+  Object.hasOwn(Spec.Labels ?? {}, TEMPORARY_SERVICE_LABEL);
 
 const SECRETS_FOLDER = '/run/secrets';
 const POLL_INTERVAL_MS = 200;
@@ -56,7 +57,7 @@ export async function readSecretData(
   const { ID: service } = await engine.post<{ ID: string }>('/services/create', {
     body: {
       Name: `swarm-migrate-${generateId(options.random)}`,
-      Labels: { [READER_LABEL]: '' },
+      Labels: { [TEMPORARY_SERVICE_LABEL]: '' },
       TaskTemplate: {
         ContainerSpec: {
           Image: options.image,

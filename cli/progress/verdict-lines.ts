@@ -73,12 +73,12 @@ export function formatSummaries(
 export function formatFocusedLines(
   names: readonly string[],
   verdicts: readonly ConvergenceVerdict[],
-  focus: ReadonlySet<string>,
+  changingServices: ReadonlySet<string>,
 ): string[] {
   return verdicts.flatMap((verdict, i) => {
     const name = names[i] ?? '';
     const isReplacing = !hasSucceeded(verdict) && !verdict.rollingBack;
-    if (focus.has(name)) return formatSummaryLines(name, verdict, isReplacing ? 'new tasks' : 'tasks');
+    if (changingServices.has(name)) return formatSummaryLines(name, verdict, isReplacing ? 'new tasks' : 'tasks');
     const lines = formatSummaryLines(name, verdict);
     return hasSucceeded(verdict) || (verdict.running === verdict.wanted && lines.length === 1) ? [] : lines;
   });

@@ -13,17 +13,17 @@ import type { Io } from '../app.js';
 const ALWAYS_IGNORED = ['.git', '.DS_Store'];
 
 export class IgnoreRules {
-  readonly #folder: string;
+  readonly #projectFolder: string;
   readonly #swarmRules: Ignore;
   /** The rules of each folder's `.gitignore`. */
   readonly #gitRulesByFolder = new Map<string, Ignore>();
   /** Caches `#findGitIgnoredAncestor` for each folder. */
-  readonly #ignoredFolders = new Map<string, string | undefined>();
+  readonly #ignoredAncestorByFolder = new Map<string, string | undefined>();
   #repositoryRoot: string;
 
   constructor(io: Pick<Io, 'readFile'>, folder: string) {
     const file = join(folder, '.swarmignore');
-    this.#folder = folder;
+    this.#projectFolder = folder;
     this.#swarmRules = ignore({ ignoreCase: false })
       .add(ALWAYS_IGNORED)
       .add(existsSync(file) ? io.readFile(file) : '');
@@ -31,7 +31,7 @@ export class IgnoreRules {
     // If the repository ignores the whole project, as a dotfiles repository does, the project is not part of that
     // repository.
     if (this.#findGitIgnoredAncestor(folder, true) !== undefined) this.#repositoryRoot = folder;
-    this.#ignoredFolders.clear();
+    this.#ignoredAncestorByFolder.clear();
   }
 
   /** Whether `.swarmignore` excludes the path. */
@@ -52,7 +52,7 @@ export class IgnoreRules {
 
   /** Patterns are relative to the project's folder. A path outside that folder is matched without its leading "../". */
   #testSwarmRules(absolute: string, isFolder: boolean): ReturnType<Ignore['test']> {
-    return testRules(this.#swarmRules, relative(this.#folder, absolute).replace(/^(\.\.(\/|$))+/, ''), isFolder);
+    return testRules(this.#swarmRules, relative(this.#projectFolder, absolute).replace(/^(\.\.(\/|$))+/, ''), isFolder);
   }
 
   /**
@@ -62,8 +62,9 @@ export class IgnoreRules {
   #findGitIgnoredAncestor(path: string, isFolder: boolean): string | undefined {
     if (!getSubpath(this.#repositoryRoot, path)) return undefined;
     const parent = dirname(path);
-    if (!this.#ignoredFolders.has(parent)) this.#ignoredFolders.set(parent, this.#findGitIgnoredAncestor(parent, true));
-    const ignoredAncestor = this.#ignoredFolders.get(parent);
+    if (!this.#ignoredAncestorByFolder.has(parent))
+      this.#ignoredAncestorByFolder.set(parent, this.#findGitIgnoredAncestor(parent, true));
+    const ignoredAncestor = this.#ignoredAncestorByFolder.get(parent);
     if (ignoredAncestor !== undefined) return ignoredAncestor;
     for (const folder of listAncestors(parent, this.#repositoryRoot)) {
       const { ignored, unignored } = testRules(this.#getGitRules(folder), relative(folder, path), isFolder);

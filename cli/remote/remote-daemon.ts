@@ -25,12 +25,17 @@ export async function ensureRemoteDaemon(
   app: App,
   ssh: SshHost,
   options: DaemonStartOptions,
-  yes: boolean,
+  skipConfirmations: boolean,
 ): Promise<void> {
   const { io } = app;
   if (await isRemoteDaemonRunning(ssh, options.host)) return warnAboutIgnoredOptions(io, options);
-  if ((await ssh.run('command -v swarm')).code !== 0) await setUpHost(app, ssh, options.engine !== undefined, yes);
-  await offerProxyPorts(app, [{ name: ssh.address.text, shell: withRootAccess(ssh, ssh.address.text) }], yes);
+  if ((await ssh.run('command -v swarm')).code !== 0)
+    await setUpHost(app, ssh, options.engine !== undefined, skipConfirmations);
+  await offerProxyPorts(
+    app,
+    [{ name: ssh.address.text, shell: withRootAccess(ssh, ssh.address.text) }],
+    skipConfirmations,
+  );
   const flags = [
     '--state-dir',
     options.stateDir,
@@ -46,11 +51,11 @@ export async function ensureRemoteDaemon(
  * interrupted setup is repeated the next time. `adopt` makes the unpacked version the host's `swarm` and `swarmd`
  * commands.
  */
-async function setUpHost(app: App, ssh: SshHost, hasOwnEngine: boolean, yes: boolean): Promise<void> {
+async function setUpHost(app: App, ssh: SshHost, hasOwnEngine: boolean, skipConfirmations: boolean): Promise<void> {
   const host = createSshHost(ssh, loadInstallerKit(app.io));
   const { archive } = await readOwnPackage(app.io);
   const install = async (): Promise<void> => void (await host.adopt(await host.unpack(archive)));
-  await prepareHosts(app, [{ ...(await planFirstNode(host, hasOwnEngine)), install }], yes);
+  await prepareHosts(app, [{ ...(await planFirstNode(host, hasOwnEngine)), install }], skipConfirmations);
 }
 
 async function isRemoteDaemonRunning(ssh: SshHost, socket: string): Promise<boolean> {

@@ -85,8 +85,8 @@ const CAUSES: Record<ServiceRevision['cause'], string> = {
  * `restores` is the number of the revision that a rollback has returned to, and `stack_revision` is the number of the
  * stack deploy that has made the change. Both are 0 if there is none.
  */
-function formatCause({ cause, restores, stack_revision: deploy }: ServiceRevision): string {
-  return `${CAUSES[cause]}${restores > 0 ? ` to ${restores}` : ''}${deploy > 0 ? ` (stack revision ${deploy})` : ''}`;
+function formatCause({ cause, restores, stack_revision: stackRevision }: ServiceRevision): string {
+  return `${CAUSES[cause]}${restores > 0 ? ` to ${restores}` : ''}${stackRevision > 0 ? ` (stack revision ${stackRevision})` : ''}`;
 }
 
 const diffSpecs = (old: ServiceSpec, next: ServiceSpec, networks: readonly Network[]): SettingDifference[] =>

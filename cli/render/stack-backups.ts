@@ -13,7 +13,7 @@ import { renderList, type ListColumn } from './list.js';
 import { joinLines } from './escape.js';
 
 export function renderBackupSets(
-  sets: readonly BackupSet[],
+  backupSets: readonly BackupSet[],
   { format, ownCluster }: { format: string; ownCluster: string },
   now: Millis,
 ): string {
@@ -35,17 +35,18 @@ export function renderBackupSets(
     { key: 'Target', header: 'TARGET', value: ({ target }) => target, extra: true },
     { key: 'Snapshot', header: 'SNAPSHOT', value: ({ snapshot }) => snapshot, extra: true },
   ];
-  return renderList(sets, columns, { format, quiet: false });
+  return renderList(backupSets, columns, { format, quiet: false });
 }
 
 const ACTION_SIGNS: Partial<Record<string, string>> = { create: '+', load: '+', replace: '~', remove: '-', keep: '=' };
 
-export function renderRestorePlan({ stack, steps }: RestoreStackResponse, set: BackupSet, now: Millis): string {
-  const subject = stack === set.stack ? `Stack ${stack}` : `Stack ${stack}, as a copy of ${set.stack}`;
-  const revision = set.revision > 0 ? `, revision ${set.revision}${set.release && ` (${set.release})`}` : '';
+export function renderRestorePlan({ stack, steps }: RestoreStackResponse, backupSet: BackupSet, now: Millis): string {
+  const subject = stack === backupSet.stack ? `Stack ${stack}` : `Stack ${stack}, as a copy of ${backupSet.stack}`;
+  const revision =
+    backupSet.revision > 0 ? `, revision ${backupSet.revision}${backupSet.release && ` (${backupSet.release})`}` : '';
   return joinLines([
-    `${subject}: backup set ${set.id} of ${truncateToSecond(set.time)} (${formatHumanDuration(now - parseTime(set.time)).toLowerCase()} ago)`,
-    `From the cluster ${set.cluster_id}${revision}`,
+    `${subject}: backup set ${backupSet.id} of ${truncateToSecond(backupSet.time)} (${formatHumanDuration(now - parseTime(backupSet.time)).toLowerCase()} ago)`,
+    `From the cluster ${backupSet.cluster_id}${revision}`,
     ...steps.map(
       ({ action, kind, name, detail }) => `${ACTION_SIGNS[action] ?? '?'} ${kind} ${name}${detail && ` (${detail})`}`,
     ),

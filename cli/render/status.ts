@@ -22,7 +22,7 @@ import { joinLines } from './escape.js';
 const PROBLEM_GROUPS_MAX = 8;
 const LINES_MAX = 6;
 
-export function renderStatus(health: Health, trunc: boolean): string {
+export function renderStatus(health: Health, shouldTruncate: boolean): string {
   const {
     troubles: problemGroups,
     counts,
@@ -34,7 +34,7 @@ export function renderStatus(health: Health, trunc: boolean): string {
   } = health;
   const now = parseTime(health.time);
   const renderTruncated = <T>(items: readonly T[], maxItems: number, renderItem: (item: T) => string[]): string[] => {
-    const shown = trunc ? items.slice(0, maxItems) : items;
+    const shown = shouldTruncate ? items.slice(0, maxItems) : items;
     const omittedCount = items.length - shown.length;
     return [
       ...shown.flatMap(renderItem),

@@ -79,13 +79,13 @@ export class TimelineRenderer {
    * `parentDeploy` is the entry under which this one is indented, if any. `entry.deploy` is the number of the deploy
    * that the entry belongs to, or 0.
    */
-  #renderEntry(entry: TimelineEntry, deploy: TimelineEntry | undefined): string[] {
+  #renderEntry(entry: TimelineEntry, parentDeploy: TimelineEntry | undefined): string[] {
     const { type, time, last_time, subject, facts } = entry;
-    const [tone, indent] = [getEntryTone(entry), deploy ? '  ' : ''];
+    const [tone, indent] = [getEntryTone(entry), parentDeploy ? '  ' : ''];
     const [day, timeOfDay = ''] = this.#splitDateAndTime(time);
     const annotations = [
-      deploy && day !== this.#splitDateAndTime(deploy.time)[0] && `on ${day}`,
-      !deploy && entry.deploy > 0 && subject?.kind !== 'stack' && `in deploy ${entry.deploy} of ${entry.stack}`,
+      parentDeploy && day !== this.#splitDateAndTime(parentDeploy.time)[0] && `on ${day}`,
+      !parentDeploy && entry.deploy > 0 && subject?.kind !== 'stack' && `in deploy ${entry.deploy} of ${entry.stack}`,
       type === 'cluster.outage' && this.#formatTimeRange(facts['from'] ?? time, facts['to'] ?? time),
       last_time !== '' && this.#formatRepeatedUntil(time, last_time),
       this.#style.details && subject?.kind === 'task' && subject.id !== '' && `task ${subject.id}`,

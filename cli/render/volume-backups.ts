@@ -147,9 +147,14 @@ export function renderBackupStates(states: readonly BackupStateRow[], format: st
 }
 
 /** Returns the lines below the table of backups, which show the periods that can be restored. */
-export const formatRestorableSpans = (repositories: readonly BackupRepository[], withOrigin: boolean): string[] =>
+export const formatRestorableSpans = (
+  repositories: readonly BackupRepository[],
+  showsClusterAndVolume: boolean,
+): string[] =>
   repositories.flatMap(({ cluster_id, volume_id, spans }) =>
-    spans.map((span) => `Restorable${withOrigin ? ` (${volume_id} of ${cluster_id})` : ''} ${formatSpans([span])}`),
+    spans.map(
+      (span) => `Restorable${showsClusterAndVolume ? ` (${volume_id} of ${cluster_id})` : ''} ${formatSpans([span])}`,
+    ),
   );
 
 type SnapshotRow = BackupSnapshot & { of: BackupRepository };
@@ -157,13 +162,23 @@ type SnapshotRow = BackupSnapshot & { of: BackupRepository };
 /** Renders the table of backups. Optional columns show the swarm and the volume that each backup came from. */
 export function renderSnapshots(
   repositories: readonly BackupRepository[],
-  { format, withOrigin }: { format: string; withOrigin: boolean },
+  { format, withOrigin: showsClusterAndVolume }: { format: string; withOrigin: boolean },
   now: Millis,
 ): string {
   const hasSuspect = repositories.some(({ backups }) => backups.some(({ suspect }) => suspect));
   const columns: ListColumn<SnapshotRow>[] = [
-    { key: 'Cluster', header: 'CLUSTER', value: ({ of: repository }) => repository.cluster_id, extra: !withOrigin },
-    { key: 'Volume', header: 'VOLUME', value: ({ of: repository }) => repository.volume_id, extra: !withOrigin },
+    {
+      key: 'Cluster',
+      header: 'CLUSTER',
+      value: ({ of: repository }) => repository.cluster_id,
+      extra: !showsClusterAndVolume,
+    },
+    {
+      key: 'Volume',
+      header: 'VOLUME',
+      value: ({ of: repository }) => repository.volume_id,
+      extra: !showsClusterAndVolume,
+    },
     { key: 'ID', header: 'SNAPSHOT', value: ({ id }) => id, cell: ({ id }) => id.slice(0, 8) },
     { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => truncateToSecond(time) },
     { key: 'Age', header: 'AGE', value: ({ time }) => formatHumanDuration(now - parseTime(time)) },

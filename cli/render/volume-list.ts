@@ -82,7 +82,7 @@ export function toVolumeRows({
   const toRow = (nodeId: string, volume: Pick<VolumeRow, 'Name' | 'Driver' | 'Labels'>, absence: string): VolumeRow => {
     const [node, copy] = [nodes.get(nodeId), copiesByVolume.get(getKey(nodeId, volume.Name))];
     const usingTasks = (usesByVolume.get(getKey(nodeId, volume.Name)) ?? []).map(({ task }) => task);
-    const boundServices = copy?.state === 'true' ? copy.volume.services.filter((name) => services.has(name)) : [];
+    const recordedServices = copy?.state === 'true' ? copy.volume.services.filter((name) => services.has(name)) : [];
     const anonymous = anonymousByVolume.get(getKey(nodeId, volume.Name));
     return {
       ...volume,
@@ -91,7 +91,7 @@ export function toVolumeRows({
       tasks: anonymous?.kept_until === '' ? [anonymous.slot] : usingTasks.map(formatTaskName).sort(compareNaturally),
       services: [
         ...new Set([
-          ...boundServices,
+          ...recordedServices,
           ...(anonymous ? [anonymous.service] : []),
           ...usingTasks.map(({ service_name }) => service_name),
         ]),

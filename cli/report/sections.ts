@@ -85,8 +85,8 @@ export async function printHostSections(
 ): Promise<void> {
   const { io } = app;
   const getStateDir = (): string => {
-    const unit = findDaemonUnit(io, socket);
-    return options.stateDir ?? (unit && readUnitPaths(unit).stateDir) ?? DEFAULT_STATE_DIR;
+    const systemdUnit = findDaemonUnit(io, socket);
+    return options.stateDir ?? (systemdUnit && readUnitPaths(systemdUnit).stateDir) ?? DEFAULT_STATE_DIR;
   };
   await printSection(io, 'Checks of the host', async () => {
     const engine = options.engine ?? findEngineInEnv(io.env, parseSocketPath(socket)) ?? DEFAULT_ENGINE;

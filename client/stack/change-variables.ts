@@ -151,7 +151,9 @@ async function planVariableChange(
     ...serviceChanges.flatMap(({ current }) => describeDeferredVariables(current.spec, change)),
     ...describeOutdatedDerivedVariables(request, before, changed),
     ...listUnappliedVariableWarnings(specs, names),
-    ...(serviceChanges.some(({ hasAdopted }) => hasAdopted) ? [STILL_READABLE_WARNING] : []),
+    ...(serviceChanges.some(({ hasAdopted: hasReplacedLiteral }) => hasReplacedLiteral)
+      ? [STILL_READABLE_WARNING]
+      : []),
   ];
   return {
     planned: {

@@ -8,7 +8,7 @@ import { hasDefault } from '../../model/defaults.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { LocalFileset } from '../../stackfiles/project-files/reader.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
-import { withDefaultOrders } from '../../stackfiles/convert/default-orders.js';
+import { withDefaultUpdateOrders } from '../../stackfiles/convert/default-orders.js';
 import type { DeployContext } from '../context.js';
 
 export async function withSwarmDefaults(
@@ -17,7 +17,7 @@ export async function withSwarmDefaults(
   filesets: readonly LocalFileset[] = [],
 ): Promise<StackSpecs> {
   const cluster = await api.getCluster({}, call);
-  const withUpdateOrders = { ...wanted, services: await withDefaultOrders(wanted, cluster, filesets) };
+  const withUpdateOrders = { ...wanted, services: await withDefaultUpdateOrders(wanted, cluster, filesets) };
   return hasDefault(cluster, 'migration_tries_once')
     ? { ...withUpdateOrders, services: withoutMigrationRetries(withUpdateOrders) }
     : withUpdateOrders;

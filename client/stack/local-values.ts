@@ -18,7 +18,7 @@ import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js'
 import type { LocalValue } from '../../stackfiles/variables/local-values.js';
 import type { DeployContext } from '../context.js';
 import { createConflictError, type ShellValue } from './shell-conflict.js';
-import { previewSettings, fetchStoredVariables } from './variables.js';
+import { previewVariableChanges, fetchStoredVariables } from './variables.js';
 
 type StoredByName = ReadonlyMap<string, StoredVariable>;
 
@@ -31,7 +31,7 @@ export async function checkLocalValues(
   context: DeployContext,
   stack: string,
   localValues: readonly LocalValue[],
-  settings: readonly { name: string }[],
+  setEnvVariables: readonly { name: string }[],
 ): Promise<string[]> {
   if (localValues.length === 0) return [];
   const { variables, removed_names } = await fetchStoredVariables(context, stack);
@@ -49,7 +49,7 @@ export async function checkLocalValues(
     const explanation = isImported ? 'Deploys ignore it since the import' : 'The stored values win';
     return `${origin} differs from the stored variables in ${names}. ${explanation}. "swarm stack env set" changes them`;
   });
-  const setNames = settings.map(({ name }) => name);
+  const setNames = setEnvVariables.map(({ name }) => name);
   const conflicts: ShellValue[] = [];
   for (const local of differing) {
     // An imported env file has used this shell variable to compute others (its `dependents`). The shell variable itself
@@ -101,7 +101,7 @@ async function matchSealedValues(
         : { name, value, generate: false, visibility: 'as_before' as const, derived_from: [] },
     );
     if (set.length === 0) continue;
-    const { variables } = await previewSettings(context, stack, set);
+    const { variables } = await previewVariableChanges(context, stack, set);
     const requestedNames = new Set(set.map(({ name }) => name));
     for (const { name, secret_id } of variables)
       if (requestedNames.has(name) && secret_id === stored.get(name)?.secret_id) matching.add(name);

@@ -250,14 +250,19 @@ async function resolveImages(
   );
   const getImage = ({ task_template }: ServiceSpecInput): string => task_template?.container_spec?.image ?? '';
   const results = await Promise.all(
-    [...new Set(toResolve.map(getImage))].map(async (asked) => {
-      const specs = toResolve.filter((spec) => getImage(spec) === asked);
-      const registry_auth = await credentials(asked);
-      const request = { image: asked, registry_auth, services: specs.map(({ name = '' }) => name), dry_run: isDryRun };
+    [...new Set(toResolve.map(getImage))].map(async (requestedImage) => {
+      const specs = toResolve.filter((spec) => getImage(spec) === requestedImage);
+      const registry_auth = await credentials(requestedImage);
+      const request = {
+        image: requestedImage,
+        registry_auth,
+        services: specs.map(({ name = '' }) => name),
+        dry_run: isDryRun,
+      };
       const response = await cluster.resolveImage(request, call);
       const hasDigest = ({ name = '' }: ServiceSpecInput): boolean => {
         const { image = '' } = current.get(name)?.task_template.container_spec ?? {};
-        return image.includes('@') && matchesImageReference(image, asked);
+        return image.includes('@') && matchesImageReference(image, requestedImage);
       };
       /**
        * Whether all these services are already pinned to a digest of the image, which they keep if the registry fails.
@@ -266,7 +271,7 @@ async function resolveImages(
       const reusesPlatforms = isDryRun && response.warning === '' && response.platforms.length === 0;
       const currentPlacement = reusesPlatforms ? current.get(specs[0]?.name ?? '')?.task_template.placement : undefined;
       return {
-        asked,
+        asked: requestedImage,
         withAuth: registry_auth !== '',
         isKept,
         ...response,
@@ -276,12 +281,17 @@ async function resolveImages(
   );
   const images = results
     .filter(({ warning }) => warning !== '')
-    .map(({ asked, reason, withAuth, isKept }) => ({ image: asked, reason, withAuth, isKept }));
+    .map(({ asked: requestedImage, reason, withAuth, isKept }) => ({
+      image: requestedImage,
+      reason,
+      withAuth,
+      isKept,
+    }));
   if (images.length > 0) report({ type: 'images-unresolved', images });
   return new Map(
-    results.map(({ asked, image, platforms }) => {
-      const isResolved = image !== asked || platforms.length > 0;
-      return [asked, isResolved ? { image, platforms } : undefined];
+    results.map(({ asked: requestedImage, image, platforms }) => {
+      const isResolved = image !== requestedImage || platforms.length > 0;
+      return [requestedImage, isResolved ? { image, platforms } : undefined];
     }),
   );
 }

@@ -48,11 +48,12 @@ export async function makeRollbackPlan(
    */
   const isRestoreUnfinished =
     latest && latest.steps_done < latest.steps.length && findRemovalAfter(revisions, latest.restores);
-  const number = to ?? (!stackExists ? numberBeforeRemoval : isRestoreUnfinished ? latest.restores : undefined);
-  const target = number === undefined ? findRollbackTarget(revisions) : getRevisionByNumber(revisions, stack, number);
+  const targetNumber = to ?? (!stackExists ? numberBeforeRemoval : isRestoreUnfinished ? latest.restores : undefined);
+  const target =
+    targetNumber === undefined ? findRollbackTarget(revisions) : getRevisionByNumber(revisions, stack, targetNumber);
   if (!target && numberBeforeRemoval) throw swarmError('STACK_REPLACED', { stack, number: numberBeforeRemoval });
   if (!target) throw swarmError('NO_EARLIER_REVISION', { stack });
-  if (number === undefined && hasRevisionFailed(target))
+  if (targetNumber === undefined && hasRevisionFailed(target))
     throw swarmError('EARLIER_REVISION_FAILED', { stack, number: target.number });
   // A revision without services is the state before the stack's first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });

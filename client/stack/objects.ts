@@ -19,7 +19,7 @@ import { retryUntilNetworkRemoved, createNetwork } from '../create-network.js';
 import { fetchRevisionNeeds } from '../history.js';
 import type { RegistryAuthLookup, PlannedDeploy } from './make-plan.js';
 
-type PayloadOperation = ObjectOperation<'secret'> | ObjectOperation<'config'>;
+type SecretOrConfigOperation = ObjectOperation<'secret'> | ObjectOperation<'config'>;
 
 /**
  * Creates and updates the objects that services need. Returns the plan's service operations, with the objects' ids and
@@ -37,7 +37,7 @@ export async function prepareObjects(
     const id =
       operation.kind === 'network'
         ? (operation.current?.id ?? (await createNetwork(context, operation.spec, report)))
-        : await applyPayloadOperation(context, operation, report);
+        : await applySecretOrConfigOperation(context, operation, report);
     ids.set(`${operation.kind} ${operation.name}`, id);
   }
   const recreatedByOldId = await recoverRemovedObjects(context, plan, report);
@@ -84,20 +84,20 @@ export async function removeUnusedPayloads(
   report: DeployReporter,
 ): Promise<void> {
   const removals = operations.filter(
-    (operation): operation is PayloadOperation => operation.kind !== 'service' && operation.action === 'remove',
+    (operation): operation is SecretOrConfigOperation => operation.kind !== 'service' && operation.action === 'remove',
   );
   if (removals.length === 0) return;
   const neededIds = new Set((await fetchRevisionNeeds(context)).payloads.map(({ id }) => id));
   for (const operation of removals.filter(({ current }) => !neededIds.has(current?.id ?? ''))) {
     report({ type: 'step', step: toPlanStep(operation) });
-    await applyPayloadOperation(context, operation, report);
+    await applySecretOrConfigOperation(context, operation, report);
   }
 }
 
 /** Returns the id of the secret or config. */
-async function applyPayloadOperation(
+async function applySecretOrConfigOperation(
   context: DeployContext,
-  operation: PayloadOperation,
+  operation: SecretOrConfigOperation,
   report: DeployReporter,
 ): Promise<string> {
   const { cluster, call } = context;

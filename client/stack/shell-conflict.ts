@@ -29,7 +29,9 @@ interface ShellConflict {
 
 export function createConflictError(conflict: ShellConflict): SwarmError {
   const { stack, conflicts } = conflict;
-  const values = conflicts.map((local) => `\n  ${describeValue(local, conflict)}${describeDerivation(local)}`).join('');
+  const values = conflicts
+    .map((shellValue) => `\n  ${describeValue(shellValue, conflict)}${describeDerivation(shellValue)}`)
+    .join('');
   return swarmError('VARIABLE_CONFLICT', { stack, remedy: listRemedies(conflict).join('. '), values });
 }
 
@@ -37,10 +39,10 @@ function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConfli
   const listUnique = (names: string[]): string[] => [...new Set(names)].filter((name) => !setNames.includes(name));
   const shellNames = listUnique(conflicts.flatMap(({ name, origin }) => (origin === 'shell' ? name : [])));
   const derivedNames = listUnique(
-    conflicts.flatMap((local) => (local.origin === 'shell' ? local.dependents : local.name)),
+    conflicts.flatMap((shellValue) => (shellValue.origin === 'shell' ? shellValue.dependents : shellValue.name)),
   ).filter((name) => !shellNames.includes(name));
   const namesToUnset = listUnique(
-    conflicts.flatMap((local) => (local.origin === 'shell' ? local.name : local.sources)),
+    conflicts.flatMap((shellValue) => (shellValue.origin === 'shell' ? shellValue.name : shellValue.sources)),
   );
   const flags = [...shellNames, ...derivedNames.map((name) => `${name}=VALUE`)]
     .map((argument) => `--set-env ${argument}`)
@@ -66,9 +68,12 @@ function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConfli
   return [`To deploy and store the new values, add "${flags}"`, ...keepAdvice, ...(isRemovable ? [removeAdvice] : [])];
 }
 
-function describeDerivation(local: ShellValue): string {
-  if (local.origin === 'derived') return ` (${local.file} builds it from ${formatShortList(local.sources)})`;
-  return local.dependents.length > 0 ? ` (the import has built ${formatShortList(local.dependents)} from it)` : '';
+function describeDerivation(shellValue: ShellValue): string {
+  if (shellValue.origin === 'derived')
+    return ` (${shellValue.file} builds it from ${formatShortList(shellValue.sources)})`;
+  return shellValue.dependents.length > 0
+    ? ` (the import has built ${formatShortList(shellValue.dependents)} from it)`
+    : '';
 }
 
 /** Describes one conflict. `readings` are the ways to parse the local value, of which the first is shown. */
@@ -76,6 +81,6 @@ function describeValue({ name, readings: [value = ''] }: ShellValue, { stored, s
   const variable = stored.get(name);
   if (setNames.includes(name)) return `${name}: --set-env changes it`;
   if (!variable?.is_plain) return `${name}: another value in the shell than the sealed one`;
-  const [shellValue, storedValue] = [value, variable.value].map((text) => JSON.stringify(maskValue(name, text)));
-  return `${name}: ${shellValue} in the shell, but ${storedValue} in the cluster`;
+  const [shellText, storedValue] = [value, variable.value].map((text) => JSON.stringify(maskValue(name, text)));
+  return `${name}: ${shellText} in the shell, but ${storedValue} in the cluster`;
 }

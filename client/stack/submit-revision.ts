@@ -1,6 +1,6 @@
 /**
  * Submits the service changes of a stack deploy's plan to the managers in one request. They store it as a revision (an
- * entry of the stack's history), which the leader applies. `DataConsent` is the user's consent that a service gets
+ * entry of the stack's history), which the leader applies. `OlderDataConsent` is the user's consent that a service gets
  * older data than it has last written.
  */
 import { Backoff } from '../../lib/backoff.js';
@@ -13,12 +13,12 @@ import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackReq
 import { isSameMessage } from '../../proto/objects.js';
 import type { StackRevision } from '../../proto/types.js';
 import type { ServiceOperation } from '../../stackfiles/plan/operations.js';
-import { encodeConsent, type DataConsent } from '../consent.js';
+import { encodeOlderDataConsent, type OlderDataConsent } from '../consent.js';
 import type { DeployContext } from '../context.js';
 import type { PlannedDeploy } from './make-plan.js';
 import { classifyTransientError } from '../transient-errors.js';
 
-export interface DeployOptions extends DataConsent {
+export interface DeployOptions extends OlderDataConsent {
   rollbackOnFailure?: boolean;
   /**
    * How long after the deploy a problem of the new version, such as crashes, still triggers a rollback. Implies
@@ -43,7 +43,7 @@ export async function submitRevision(
   context: DeployContext<'deployStack'>,
   { plan, sources, settings = [], history: { revisions } }: PlannedDeploy,
   operations: readonly ServiceOperation[],
-  { rollbackOnFailure = false, rollbackWithin = 0, message = '', timeout = 0, ...consent }: DeployOptions,
+  { rollbackOnFailure = false, rollbackWithin = 0, message = '', timeout = 0, ...olderDataConsent }: DeployOptions,
 ): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
   const wanted = operations.filter((operation) => operation.action !== 'remove');
   validateStackSize({ stack: plan.stack, services: wanted.map(({ spec }) => spec) });
@@ -83,7 +83,7 @@ export async function submitRevision(
     set_variables: settings,
     name: message,
     timeout,
-    ...encodeConsent(consent),
+    ...encodeOlderDataConsent(olderDataConsent),
   };
   const revision = await sendWithRetry(context, request);
   return { revision, isOwn: revision?.request_id === request.id };

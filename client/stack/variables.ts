@@ -31,7 +31,11 @@ export async function fetchStoredVariables(
 }
 
 /** Returns the variables as they would be after a deploy that sets the values in `set`. Changes nothing. */
-export const previewSettings = (context: DeployContext, stack: string, set: VariableSetting[]): Promise<VariableList> =>
+export const previewVariableChanges = (
+  context: DeployContext,
+  stack: string,
+  set: VariableSetting[],
+): Promise<VariableList> =>
   set.length > 0
     ? context.cluster.setStackVariables({ stack, set, remove: [], imported_file: '', dry_run: true }, context.call)
     : fetchStoredVariables(context, stack);
@@ -48,7 +52,7 @@ export async function withLatestVariables(
 ): Promise<{ wanted: StackSpecs; warnings: string[] }> {
   if (!wanted.services.some(({ task_template }) => task_template?.container_spec?.variables?.length))
     return { wanted, warnings: [] };
-  const { variables: stored } = await previewSettings(context, stack, settings);
+  const { variables: stored } = await previewVariableChanges(context, stack, settings);
   const services = wanted.services.map(({ task_template: task, ...spec }) => {
     const variables = (task?.container_spec?.variables ?? []).map(({ name = '', in_files = false }) => {
       const variable = stored.find((candidate) => candidate.name === name);

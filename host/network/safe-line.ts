@@ -23,9 +23,9 @@ export const safeLine = (texts: TemplateStringsArray, ...words: (string | number
   texts.reduce((result, text, i) => result + toSafeWord(words[i - 1] ?? '') + text);
 
 /** Calls `buildLines`. Returns the error's message if it threw WORD_REFUSED, otherwise undefined. */
-export function catchUnsafeWord(write: () => void): string | undefined {
+export function catchUnsafeWord(buildLines: () => void): string | undefined {
   try {
-    write();
+    buildLines();
   } catch (error) {
     if (hasCode(error, 'WORD_REFUSED')) return getErrorMessage(error);
     throw error;

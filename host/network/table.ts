@@ -209,8 +209,8 @@ export function buildChainRules(name: string): string[] {
     const mark = parseInt(name.slice('from_'.length), 16);
     return [`ct mark set ct mark and ${formatHex(~MARK_MASK)} or ${formatHex(mark)}`];
   }
-  const buildChoice = (number: string): string =>
-    `${BACKEND_INDEX} set ${number} goto ${DNAT_CHAINS[letter.toLowerCase()] ?? ''}`;
+  const buildChoice = (indexExpression: string): string =>
+    `${BACKEND_INDEX} set ${indexExpression} goto ${DNAT_CHAINS[letter.toLowerCase()] ?? ''}`;
   if (letter === letter.toLowerCase()) return [buildChoice(`numgen inc mod ${backends}`)];
   // The fixed seed makes every node choose the same backend.
   const families = letter === 'P' ? ['ip', 'ip6'] : ['ip'];
@@ -218,7 +218,7 @@ export function buildChainRules(name: string): string[] {
 }
 
 /** Whether this is one of the chains that are added and removed at runtime. */
-export const isOwnChain = (name: string): boolean =>
+export const isDynamicChain = (name: string): boolean =>
   BALANCER_CHAIN.test(name) || CLAMP_CHAIN.test(name) || /^from_[0-9a-f]+$/.test(name);
 
 const SHORT_TIMEOUT_POLICY = Object.entries(SHORT_TIMEOUT_SECONDS).map(

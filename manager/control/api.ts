@@ -35,7 +35,7 @@ import { BackupTargetApi } from '../data/backups/target-requests.js';
 import { FilesetApi, type FilesetApiOptions } from '../data/filesets/requests.js';
 import { findHostPaths } from '../data/host-paths/find.js';
 import { measureHostFolder } from '../data/host-paths/measure.js';
-import { withFreshPaths } from '../data/host-paths/preview.js';
+import { withFreshHostPaths } from '../data/host-paths/preview.js';
 import { moveVolume, previewMove } from '../data/volumes/move-requests.js';
 import { EngineInventory } from '../data/volumes/engine-inventory.js';
 import { VolumeApi } from '../data/volumes/requests.js';
@@ -250,16 +250,16 @@ function createHandlers(options: ClusterApiOptions): Handlers {
       );
     },
     preview: async (request, { signal, caller }) => {
-      // Only an administrator may learn which bind mount sources exist on the hosts. `withFreshPaths` asks the nodes
-      // about those in `specs`.
+      // Only an administrator may learn which bind mount sources exist on the hosts. `withFreshHostPaths` asks the
+      // nodes about those in `specs`.
       const specs = findRestrictedHolder(caller) ? [] : request.specs.map(makeServiceSpec);
-      const view = await withFreshPaths(options, store.view, specs, signal);
+      const view = await withFreshHostPaths(options, store.view, specs, signal);
       return runInSlices(previewServiceChanges(view, request, clock.now()), clock, signal);
     },
     previewDrain: async ({ ref, drain_time }, { signal }) => {
       const tasks = [...store.view.tasks.byNode(resolveNode(store.view, ref).id)];
       const specs = tasks.flatMap(({ service_id }) => store.view.services.get(service_id)?.spec ?? []);
-      const view = await withFreshPaths(options, store.view, [...new Set(specs)], signal);
+      const view = await withFreshHostPaths(options, store.view, [...new Set(specs)], signal);
       const time = drain_time === undefined ? Infinity : nanosToMillis(drain_time);
       return runInSlices(previewDrain(view, resolveNode(view, ref), clock.now(), time), clock, signal);
     },

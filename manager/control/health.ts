@@ -37,19 +37,20 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
    * Why the managers have no quorum, or undefined if they have one. `barrier` is a raft read barrier, which fails
    * without a quorum.
    */
-  const outage = await options.barrier().then(() => undefined, describeQuorumLoss);
+  const quorumLossReason = await options.barrier().then(() => undefined, describeQuorumLoss);
   const refusal = findCallerRejection(store.view, caller, 'managers');
   if (refusal) throw refusal;
   // Only the leader has the nodes' measurements, so another manager asks the leader for the report. It does not if the
   // caller is itself a manager, since that might cause a forwarding loop.
-  const leaderHealth = outage === undefined && caller.kind !== 'node' ? await fetchLeaderHealth(options) : undefined;
+  const leaderHealth =
+    quorumLossReason === undefined && caller.kind !== 'node' ? await fetchLeaderHealth(options) : undefined;
   const { view } = store;
   const input: HealthContext = {
     ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured, findSince, wasExplained },
     explainUnmovable: (volume) => explainUnmovable({ view, now: clock.now() }, volume),
   };
-  const health = leaderHealth ?? (await runInSlices(assessHealth(view, input, outage), clock, signal));
-  return { ...health, leader_id: outage === undefined ? (group.status().leader ?? '') : '' };
+  const health = leaderHealth ?? (await runInSlices(assessHealth(view, input, quorumLossReason), clock, signal));
+  return { ...health, leader_id: quorumLossReason === undefined ? (group.status().leader ?? '') : '' };
 }
 
 /**
@@ -59,10 +60,12 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
 function* assessHealth(
   view: StoreView,
   input: HealthContext,
-  outage: string | undefined,
+  quorumLossReason: string | undefined,
 ): PausableWork<Omit<Health, 'leader_id'>> {
-  const health = yield* buildHealthReport(input, outage);
-  return outage === undefined ? { ...health, notes: [...(yield* findSpreadHints(view)), ...health.notes] } : health;
+  const health = yield* buildHealthReport(input, quorumLossReason);
+  return quorumLossReason === undefined
+    ? { ...health, notes: [...(yield* findSpreadHints(view)), ...health.notes] }
+    : health;
 }
 
 function describeQuorumLoss(error: unknown): string {

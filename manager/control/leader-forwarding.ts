@@ -75,7 +75,7 @@ const DIAGNOSTICS_TIMEOUT_MS = 60_000;
  * the leader yet, and might send it back and forth.
  */
 export function routeDiagnostics(options: LeaderForwardingOptions, caller: Caller): NetworkDiagnostics {
-  const { questions } = options;
+  const { questions: localDiagnostics } = options;
   const runOnLeader = async <Result>(
     runLocally: () => Promise<Result>,
     forward: (leader: ControlClient) => Promise<Result>,
@@ -88,15 +88,15 @@ export function routeDiagnostics(options: LeaderForwardingOptions, caller: Calle
   const callOptions = { timeoutMs: DIAGNOSTICS_TIMEOUT_MS };
   return {
     verifyNetworks: () =>
-      runOnLeader(questions.verifyNetworks, (leader) => unary(leader, 'VerifyNetworks', {}, callOptions)),
+      runOnLeader(localDiagnostics.verifyNetworks, (leader) => unary(leader, 'VerifyNetworks', {}, callOptions)),
     testPaths: (request) =>
       runOnLeader(
-        () => questions.testPaths(request),
+        () => localDiagnostics.testPaths(request),
         (leader) => unary(leader, 'TestPaths', request, callOptions),
       ),
     findListeners: (request) =>
       runOnLeader(
-        () => questions.findListeners(request),
+        () => localDiagnostics.findListeners(request),
         (leader) => unary(leader, 'FindListeners', request, callOptions),
       ),
   };

@@ -98,14 +98,21 @@ export class SettingsApi {
       const unlock_key = computeNextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
       // Anyone who had the old root CA's key may also have the key of the Docker API's CA, so that CA is discarded too.
       const api_ca = rotation ? null : cluster.api_ca;
-      const object = makeCluster({ ...cluster, ...request.address_pools, spec, root_ca: ca, unlock_key, api_ca });
+      const updatedCluster = makeCluster({
+        ...cluster,
+        ...request.address_pools,
+        spec,
+        root_ca: ca,
+        unlock_key,
+        api_ca,
+      });
       if (request.address_pools) {
-        validateAddressing(object);
-        checkPoolsUsable(object, view.nodes.values());
+        validateAddressing(updatedCluster);
+        checkPoolsUsable(updatedCluster, view.nodes.values());
       }
-      if (canSign(cluster) && !canSign(object))
+      if (canSign(cluster) && !canSign(updatedCluster))
         throw swarmError('ROOT_INVALID', { detail: 'its key is missing, and no external CA signs with it' });
-      return [{ action: 'update', kind: 'cluster', object }];
+      return [{ action: 'update', kind: 'cluster', object: updatedCluster }];
     });
     return this.get();
   }

@@ -5,7 +5,7 @@
  */
 import { parseTime } from '../../lib/clock.js';
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
-import { formatSetsRepositoryId, findStackBackupPolicy } from '../../model/stack/backup.js';
+import { formatBackupSetRepositoryId, findStackBackupPolicy } from '../../model/stack/backup.js';
 import { hasSplitCopy, mayLackData } from '../../model/volume/copies.js';
 import { MANAGERS_VOLUME_ID } from '../../model/volume/repository.js';
 import type { BackupStatus } from '../../proto/types.js';
@@ -21,7 +21,7 @@ export function listBackupSubjects({ services, stackBackups, volumes, backupTarg
   return [
     ...[...stackBackups.values()].flatMap(({ id, status }) => {
       const policy = findStackBackupPolicy(services.byStack(id));
-      const volume = formatSetsRepositoryId(id);
+      const volume = formatBackupSetRepositoryId(id);
       return policy ? [{ id: volume, labels: { volume, target: policy.target }, status }] : [];
     }),
     ...[...volumes.values()].flatMap(({ id, in_use, policy: { backup }, backup_status: status }) =>
@@ -43,7 +43,7 @@ const createBackupGauge = (name: string, help: string, getValue: (status: Backup
 export const BACKUP_METRICS: ScrapedMetric<StoreView>[] = [
   createBackupGauge(
     'swarm_backup_last_success_timestamp_seconds',
-    `When the last good backup of a volume began; 0 if there is none. The managers' own have the volume \`${MANAGERS_VOLUME_ID}\`, and a stack's sets \`${formatSetsRepositoryId('NAME')}\``,
+    `When the last good backup of a volume began; 0 if there is none. The managers' own have the volume \`${MANAGERS_VOLUME_ID}\`, and a stack's sets \`${formatBackupSetRepositoryId('NAME')}\``,
     ({ last_good_at: time }) => toUnixSeconds(time),
   ),
   createBackupGauge(

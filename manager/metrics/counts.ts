@@ -12,7 +12,7 @@ import {
   type MetricSeries,
 } from '../../lib/metrics.js';
 import { listDeployedStacks, listRevisionsSinceRemoval } from '../../model/revision/stack-history.js';
-import { parseSetsRepositoryId } from '../../model/stack/backup.js';
+import { parseBackupSetRepositoryId } from '../../model/stack/backup.js';
 import type { Service } from '../../proto/types.js';
 import { isJobService } from '../../model/service/job-runs.js';
 import type { StoreView } from '../store/types.js';
@@ -150,7 +150,7 @@ export class OutcomeCounters {
         volumes.get(id) ??
         backupTargets.get(id) ??
         listRevisionsSinceRemoval(stackRevisions.byStack(id))[0];
-      if (!stored && !stackBackups.get(parseSetsRepositoryId(id) ?? '')) this.#counts.delete(id);
+      if (!stored && !stackBackups.get(parseBackupSetRepositoryId(id) ?? '')) this.#counts.delete(id);
     }
   }
 

@@ -22,7 +22,7 @@ export class ManagerMetrics {
   readonly #source: ManagerMetricsSource;
   readonly #clock: Clock;
   readonly #counts = new OutcomeCounters();
-  readonly #runs = new JobRunTracker();
+  readonly #jobRuns = new JobRunTracker();
   readonly #proposals = new DurationHistogram(PROPOSAL_DURATION);
   readonly #raft = { leaderChanges: 0, failedProposals: 0 };
   readonly #cancels: Cancel[];
@@ -32,7 +32,7 @@ export class ManagerMetrics {
     this.#source = source;
     this.#clock = clock;
     const { store, raft } = source;
-    this.#runs.rebuild({ view: store.view, now: clock.now() });
+    this.#jobRuns.rebuild({ view: store.view, now: clock.now() });
     let lastLeader: string | undefined;
     this.#cancels = [
       store.watch((commit) => this.#handleCommit(commit)),
@@ -57,7 +57,7 @@ export class ManagerMetrics {
       ...createMetricPrinters([...STATE_METRICS, ...BACKUP_METRICS, ...STANDBY_METRICS], store.view),
       ...createMetricPrinters(CERTIFICATE_METRICS, { view: store.view, now: this.#clock.now() }),
       ...this.#counts.listPrinters(store.view),
-      ...(this.#isLeading ? listLeaderPrinters(this.#source, this.#runs) : []),
+      ...(this.#isLeading ? listLeaderPrinters(this.#source, this.#jobRuns) : []),
       ...(this.#isLeading ? listRequestPrinters(this.#source, this.#clock.now()) : []),
     ];
   }
@@ -68,12 +68,13 @@ export class ManagerMetrics {
   }
 
   #handleCommit(commit: Commit): void {
-    const moment = { view: this.#source.store.view, now: this.#clock.now() };
-    if (commit.reset) this.#runs.rebuild(moment);
-    const runs = this.#runs.handleCommit(commit, moment);
+    const stateNow = { view: this.#source.store.view, now: this.#clock.now() };
+    if (commit.reset) this.#jobRuns.rebuild(stateNow);
+    const jobOutcomes = this.#jobRuns.handleCommit(commit, stateNow);
     if (this.#isLeading)
-      for (const outcome of [...commit.events.map(classifyEvent), ...runs]) if (outcome) this.#counts.add(outcome);
+      for (const outcome of [...commit.events.map(classifyEvent), ...jobOutcomes])
+        if (outcome) this.#counts.add(outcome);
     if (commit.reset || commit.events.some(({ action, kind }) => action === 'remove' && kind !== 'task'))
-      this.#counts.forgetRemoved(moment.view);
+      this.#counts.forgetRemoved(stateNow.view);
   }
 }

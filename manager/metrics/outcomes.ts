@@ -1,7 +1,7 @@
 /** Classifies a store event as an outcome for the metrics, such as a failed task or a completed update. Pure. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { getTaskReason } from '../../model/reasons.js';
-import { formatSetsRepositoryId } from '../../model/stack/backup.js';
+import { formatBackupSetRepositoryId } from '../../model/stack/backup.js';
 import type {
   BackupTarget,
   Service,
@@ -106,7 +106,7 @@ function classifyStackBackup(
 ): CountedOutcome | undefined {
   const outcome = operation?.kind === 'backup' && history.find(({ id }) => id === operation.id)?.state;
   if (outcome !== 'succeeded' && outcome !== 'failed') return undefined;
-  return { topic: 'backup', subject: formatSetsRepositoryId(stack), outcome };
+  return { topic: 'backup', subject: formatBackupSetRepositoryId(stack), outcome };
 }
 
 function classifyManagersBackup(old: BackupTarget, current: BackupTarget): CountedOutcome | undefined {

@@ -27,7 +27,7 @@ class Index<T extends { id: string }> implements TableIndex<T> {
    * Row ids by key. A single id is stored without a set: most slots have one task, and a set for each would need more
    * memory than the tasks.
    */
-  #groups = new Map<string, string | Set<string>>();
+  #idsByKey = new Map<string, string | Set<string>>();
 
   /**
    * Rows whose key is '' are left out. `hasSameKey`: compares the keys of two rows, for keys that are expensive to
@@ -43,7 +43,7 @@ class Index<T extends { id: string }> implements TableIndex<T> {
     this.#hasSameKey = hasSameKey;
   }
   *get(key: string): Generator<T, void> {
-    const ids = this.#groups.get(key) ?? [];
+    const ids = this.#idsByKey.get(key) ?? [];
     for (const id of typeof ids === 'string' ? [ids] : ids) yield must(this.#rows.get(id), `the row ${id} of an index`);
   }
   put(row: T, old: T | undefined): void {
@@ -53,21 +53,21 @@ class Index<T extends { id: string }> implements TableIndex<T> {
     }
     const key = this.#getKey(row);
     if (key === '') return;
-    const group = this.#groups.get(key);
-    if (group === undefined) this.#groups.set(key, row.id);
+    const group = this.#idsByKey.get(key);
+    if (group === undefined) this.#idsByKey.set(key, row.id);
     else if (typeof group !== 'string') group.add(row.id);
-    else if (group !== row.id) this.#groups.set(key, new Set([group, row.id]));
+    else if (group !== row.id) this.#idsByKey.set(key, new Set([group, row.id]));
   }
   adopt(other: this): void {
     this.#rows = other.#rows;
-    this.#groups = other.#groups;
+    this.#idsByKey = other.#idsByKey;
   }
   delete(row: T): void {
     const key = this.#getKey(row);
-    const group = this.#groups.get(key);
+    const group = this.#idsByKey.get(key);
     if (group === undefined) return;
     if (typeof group !== 'string') group.delete(row.id);
-    if (typeof group === 'string' ? group === row.id : group.size === 0) this.#groups.delete(key);
+    if (typeof group === 'string' ? group === row.id : group.size === 0) this.#idsByKey.delete(key);
   }
 }
 
@@ -79,7 +79,7 @@ class MultiIndex<T extends { id: string }> implements TableIndex<T> {
   #rows: ReadonlyMap<string, T>;
   readonly #getKeys: (row: T) => readonly string[];
   readonly #hasSameKeys: ((a: T, b: T) => boolean) | undefined;
-  #groups = new Map<string, Set<string>>();
+  #idsByKey = new Map<string, Set<string>>();
 
   constructor(
     rows: ReadonlyMap<string, T>,
@@ -91,26 +91,26 @@ class MultiIndex<T extends { id: string }> implements TableIndex<T> {
     this.#getKeys = getKeys;
   }
   *get(key: string): Generator<T, void> {
-    for (const id of this.#groups.get(key) ?? []) yield must(this.#rows.get(id), `the row ${id} of an index`);
+    for (const id of this.#idsByKey.get(key) ?? []) yield must(this.#rows.get(id), `the row ${id} of an index`);
   }
   put(row: T, old: T | undefined): void {
     if (old && this.#hasSameKeys?.(row, old)) return;
     if (old) this.delete(old);
     for (const key of this.#getKeys(row)) {
-      const group = this.#groups.get(key);
+      const group = this.#idsByKey.get(key);
       if (group) group.add(row.id);
-      else this.#groups.set(key, new Set([row.id]));
+      else this.#idsByKey.set(key, new Set([row.id]));
     }
   }
   adopt(other: this): void {
     this.#rows = other.#rows;
-    this.#groups = other.#groups;
+    this.#idsByKey = other.#idsByKey;
   }
   delete(row: T): void {
     for (const key of this.#getKeys(row)) {
-      const group = this.#groups.get(key);
+      const group = this.#idsByKey.get(key);
       group?.delete(row.id);
-      if (group?.size === 0) this.#groups.delete(key);
+      if (group?.size === 0) this.#idsByKey.delete(key);
     }
   }
 }

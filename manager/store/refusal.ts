@@ -170,7 +170,11 @@ class PendingState implements ReferenceLookup, RouteLookup {
   }
   #isNameTaken(kind: NamedKind, id: string, name: string): boolean {
     if (this.#takenNames.has(`${kind} ${name}`)) return true;
-    const holder = findByName(this.#view, kind, name);
-    return holder !== undefined && holder.id !== id && !this.#changedNamedObjects.has(`${kind} ${holder.id}`);
+    const objectWithName = findByName(this.#view, kind, name);
+    return (
+      objectWithName !== undefined &&
+      objectWithName.id !== id &&
+      !this.#changedNamedObjects.has(`${kind} ${objectWithName.id}`)
+    );
   }
 }

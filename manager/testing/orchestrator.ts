@@ -13,7 +13,7 @@ import { buildRevisionedWrites, type ChangeOrigin } from '../rules/specs/service
 import type { CanaryRequestStats } from '../rules/tasks/plan.js';
 import { isOnLostNode } from '../rules/tasks/task.js';
 import { reconcileServiceById } from '../services/orchestrator/reconcile.js';
-import type { GetZoneWarning } from '../services/orchestrator/time-zone-check.js';
+import type { GetTimeZoneWarning } from '../services/orchestrator/time-zone-check.js';
 import { setStopped } from '../services/requests/stop-start.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import { fitTransaction } from '../store/transaction.js';
@@ -47,7 +47,7 @@ export class World {
   stops: (task: Task) => boolean = () => true;
   /** Whether the node has room for the task. */
   fitsNode: (task: Task, nodeId: string) => boolean = () => true;
-  zoneWarning: GetZoneWarning = () => '';
+  zoneWarning: GetTimeZoneWarning = () => '';
   answers: CanaryRequestStats | undefined;
   /** Called after each commit of a decision. */
   afterDecision: () => void = () => undefined;

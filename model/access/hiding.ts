@@ -41,15 +41,16 @@ export const hideValues = (map: StringMap, hide = hideAlways): StringMap =>
 
 /** Returns functions that each hide one kind of field: a map of strings, a command, or a driver's options. */
 function createFieldHiders(hide: ValueHider) {
-  const values = (path: string, map: StringMap): StringMap => hideValues(map, withPathPrefix(hide, path));
+  const values = (fieldPath: string, map: StringMap): StringMap => hideValues(map, withPathPrefix(hide, fieldPath));
   return {
     values,
-    words: (path: string, command: string[]) => {
+    words: (fieldPath: string, command: string[]) => {
       const line = command.map(formatInline).join(' ');
-      const placeholder = line && hide(path, line);
+      const placeholder = line && hide(fieldPath, line);
       return placeholder === line ? command : [placeholder];
     },
-    driver: (path: string, config: Driver | null) => config && { ...config, options: values(path, config.options) },
+    driver: (fieldPath: string, config: Driver | null) =>
+      config && { ...config, options: values(fieldPath, config.options) },
   };
 }
 

@@ -66,13 +66,13 @@ function pickBestPerSlot(tasks: readonly Task[]): Task[] {
 /** Returns the message for the first canary that is in a crash loop. */
 function findCanaryCrashLoop(canaries: readonly Task[], tasks: readonly Task[]): string | undefined {
   const bySlot = groupBy(tasks, (task) => (task.canary ? task.slot : 0));
-  const loops = canaries.flatMap((task) => {
+  const crashLoopMessages = canaries.flatMap((task) => {
     const attempts =
       bySlot.get(task.slot)?.filter(({ spec_version }) => spec_version.index === task.spec_version.index) ?? [];
     const err = attempts.findLast(({ status }) => status.err !== '')?.status.err;
     return describeCrashLoop(attempts, task, err ?? task.status.state) ?? [];
   });
-  return loops[0];
+  return crashLoopMessages[0];
 }
 
 const describePromotionWait = (service: Service): string =>

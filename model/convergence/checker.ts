@@ -20,7 +20,7 @@ import { listProgressBlockers } from './format.js';
 import { assessSchedule } from './job.js';
 import type { ConvergenceVerdict, ObservedState } from './observed.js';
 import { isOnDownNode } from './observed.js';
-import { PathWaitTracker } from './path-waits.js';
+import { HostPathWaitTracker } from './path-waits.js';
 import { StabilityTimer } from './stability-timer.js';
 import { assessStart } from './start.js';
 import { describeMonitorDelay } from './update-delay.js';
@@ -65,7 +65,7 @@ export class ConvergenceChecker {
    * Tracks tasks that wait because the host path of a bind mount is missing, or because starting would put their data
    * at risk.
    */
-  readonly #pathWaits: PathWaitTracker;
+  readonly #pathWaits: HostPathWaitTracker;
   /**
    * The verdicts of services that have failed too often, by id. They are final, even if the next attempt runs for a
    * while.
@@ -76,7 +76,7 @@ export class ConvergenceChecker {
     this.#options = options;
     this.#stability = new StabilityTimer(clock, options.serviceIds, options.endsEarly);
     this.#crashes = new CrashTracker(clock);
-    this.#pathWaits = new PathWaitTracker(clock);
+    this.#pathWaits = new HostPathWaitTracker(clock);
   }
 
   /**

@@ -47,15 +47,15 @@ export function evaluateConvergence(
   if (isJob(service.spec) || service.run_skipped) return assessJob(observed, service);
   /** A task that is `prepared_ahead` belongs to a slot whose turn in the update has not come yet. */
   const tasks = [...(observed.tasks.get(serviceId)?.values() ?? [])].filter((task) => !task.prepared_ahead);
-  const reachable = tasks.filter((task) => isFinished(task) || !isOnDownNode(observed, task));
-  if (isInCanaryTrial(service)) return assessCanaries(service, reachable, observed.synced);
+  const relevantTasks = tasks.filter((task) => isFinished(task) || !isOnDownNode(observed, task));
+  if (isInCanaryTrial(service)) return assessCanaries(service, relevantTasks, observed.synced);
   /** For each slot whose task waits for a volume, the reason. */
   const volumeWaits = collectVolumeWaits(tasks);
-  const bySlot = summarizeSlots(service, reachable, observed.nodes);
-  const slots = listDesiredSlots(service, reachable, bySlot);
+  const bySlot = summarizeSlots(service, relevantTasks, observed.nodes);
+  const slots = listDesiredSlots(service, relevantTasks, bySlot);
   const running = slots.filter((slot) => bySlot.get(slot)?.running).length;
   const countedIds = new Set([...bySlot.values()].map(({ best }) => best.id));
-  const hasSurplusTasks = reachable.some(
+  const hasSurplusTasks = relevantTasks.some(
     (task) => task.status.state === 'running' && !(countedIds.has(task.id) && slots.includes(getSlotKey(task))),
   );
   const update = summarizeUpdate(
@@ -98,7 +98,7 @@ export function evaluateConvergence(
       verdict.phase = update.rolledBack && !isRollback ? 'failed' : 'converged';
   } else if (
     !service.update_status &&
-    missing.some((slot) => slot && isEarlierAttempt(service, slot.best, reachable, observed.nodes))
+    missing.some((slot) => slot && isEarlierAttempt(service, slot.best, relevantTasks, observed.nodes))
   ) {
     return verdict;
   } else if (missing.every((slot) => slot !== undefined && hasGivenUp(slot))) {

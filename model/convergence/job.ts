@@ -23,7 +23,7 @@ import {
 export function assessJob(observed: ObservedState, service: Service): ConvergenceVerdict {
   if (service.spec.schedule !== '' && service.job_status?.job_iteration?.index !== service.spec_version.index)
     return assessSchedule(service);
-  if (service.run_skipped) return { ...NO_RUN, phase: 'converged', isSkipped: true };
+  if (service.run_skipped) return { ...NO_PROGRESS, phase: 'converged', isSkipped: true };
   const tasks = listCurrentRunTasks(observed, service);
   const slots = listJobSlots(service, tasks);
   const bySlot = groupBy(tasks, getSlotKey);
@@ -62,15 +62,15 @@ export function assessJob(observed: ObservedState, service: Service): Convergenc
   return { ...verdict, phase: 'failed', message: `a task failed and will not restart: ${reason}` };
 }
 
-const NO_RUN = { running: 0, wanted: 0, active: { now: 0, most: 0 }, rollingBack: false, slots: [], message: '' };
+const NO_PROGRESS = { running: 0, wanted: 0, active: { now: 0, most: 0 }, rollingBack: false, slots: [], message: '' };
 
 /**
  * Assesses a change of a scheduled job that did not run the job. It is complete once the leader has applied the
  * schedule.
  */
 export function assessSchedule({ spec, schedule_status: status }: Service): ConvergenceVerdict {
-  if (status?.schedule !== spec.schedule) return { ...NO_RUN, phase: 'waiting' };
-  return { ...NO_RUN, phase: 'converged', scheduleNote: describeNextRun(status) };
+  if (status?.schedule !== spec.schedule) return { ...NO_PROGRESS, phase: 'waiting' };
+  return { ...NO_PROGRESS, phase: 'converged', scheduleNote: describeNextRun(status) };
 }
 
 function listCurrentRunTasks(observed: ObservedState, service: Service): Task[] {

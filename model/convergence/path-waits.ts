@@ -9,7 +9,7 @@ import type { Task } from '../../proto/types.js';
 import { isHeldForData, getTaskReason } from '../reasons.js';
 import { isDesiredToRun } from '../task/state.js';
 
-export interface PathWait {
+export interface HostPathWait {
   err: string;
   /**
    * The rest of the grace period. That period is needed because the user may just have created the host path, which the
@@ -18,7 +18,7 @@ export interface PathWait {
   leftMs: Millis;
 }
 
-export class PathWaitTracker {
+export class HostPathWaitTracker {
   readonly #clock: Clock;
   /** When each task was first seen waiting, by task id. */
   readonly #waitingSince = new Map<string, Millis>();
@@ -31,7 +31,7 @@ export class PathWaitTracker {
    * Returns the longest wait among the tasks of a service. Must be called each time the tasks are observed, since it
    * records when each wait began.
    */
-  findLongestWait(tasks: readonly Task[]): PathWait | undefined {
+  findLongestWait(tasks: readonly Task[]): HostPathWait | undefined {
     const now = this.#clock.monotonic();
     const waits = tasks.flatMap((task) => {
       const { id, status } = task;

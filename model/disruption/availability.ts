@@ -128,7 +128,7 @@ function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly 
     !isDesiredToRun(other) && other.status.state === 'running' && !isNodeDown(other, view);
   if (tasks.some(isStopping)) return { state: 'stopping' };
   if (!node || !servesAsMember(task, view)) return { state: assessNonServingTask(task) };
-  if (listVolumesUsedByTask(task, view).some(({ hold }) => hold) || isOwnerStopping(task, view))
+  if (listVolumesUsedByTask(task, view).some(({ hold }) => hold) || isNetworkOwnerStopping(task, view))
     return { state: 'stopping' };
   if (node.status.state !== 'ready' || getNodeReason(node.status) === 'unreachable') return { state: 'not_ready' };
   if (task.status.unheard) return { state: 'starting' };
@@ -147,7 +147,7 @@ function assessNonServingTask(task: Task): MemberWait['state'] {
 }
 
 /** A task stops together with its owner, which is the task whose network namespace it shares. */
-function isOwnerStopping({ owner_task: owner, spec }: Task, view: MemberLookup): boolean {
+function isNetworkOwnerStopping({ owner_task: owner, spec }: Task, view: MemberLookup): boolean {
   if (!owner) return false;
   const service = [...view.services.values()].find((candidate) => candidate.spec.name === spec.network_owner);
   return ![...view.tasks.byService(service?.id ?? '')].some((task) => task.id === owner.id && isDesiredToRun(task));

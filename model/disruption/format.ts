@@ -24,14 +24,15 @@ const WHEN_BY_ACTION: Phrases<DowntimeAction> = {
 
 const describeStop = ({ stopped_tasks: count, members }: ServiceDowntime): string =>
   members > 0 ? 'a member stops first' : count > 1 ? `all ${count} tasks stop first` : 'its only task stops first';
-const getRolloutName = ({ action }: ServiceDowntime): string => (action === 'rollback' ? 'rollback' : 'update');
+const getUpdateOrRollbackWord = ({ action }: ServiceDowntime): string =>
+  action === 'rollback' ? 'rollback' : 'update';
 const explainStop =
   (describeCause: (subject: string) => string) =>
   (downtime: ServiceDowntime): string =>
     `${describeStop(downtime)}, since ${describeCause(downtime.subject)}`;
 
 const REASONS: Phrases<DisruptionReason['code']> = {
-  configured: (downtime) => `${describeStop(downtime)}, by its ${getRolloutName(downtime)} order`,
+  configured: (downtime) => `${describeStop(downtime)}, by its ${getUpdateOrRollbackWord(downtime)} order`,
   default: describeStop,
   pod: ({ subject }) => `it shares its network with ${subject || 'another service'}`,
   volume: explainStop(

@@ -20,7 +20,7 @@ export const findDnsZone = (name: string, zones: Iterable<DnsZone>): DnsZone | u
  * Whether the leader manages the name's records (the state "kept"), and so removes the addresses of dead nodes from
  * them.
  */
-export const isManagedName = (name: string, zones: Iterable<DnsZone>): boolean =>
+export const isManagedDnsName = (name: string, zones: Iterable<DnsZone>): boolean =>
   findDnsZone(name, zones)?.status.names.some((entry) => entry.name === name && entry.state === 'kept') ?? false;
 
 /**
@@ -29,7 +29,7 @@ export const isManagedName = (name: string, zones: Iterable<DnsZone>): boolean =
  * because a user with the limited role `deploy` can write any route, even for mail.example.com. A name that the cluster
  * already manages stays allowed, whoever deploys next.
  */
-export const mayUseZone = (host: string, zone: DnsZone, services: ServiceLookup): boolean =>
+export const mayUseDnsZone = (host: string, zone: DnsZone, services: ServiceLookup): boolean =>
   [host, toWildcardHost(host)].some((pattern) => zone.spec.deploy_names.includes(pattern)) ||
   [...services.byRouteHost(host)].some((service) => listApprovedHosts(service).includes(host)) ||
-  isManagedName(host, [zone]);
+  isManagedDnsName(host, [zone]);

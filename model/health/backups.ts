@@ -15,18 +15,18 @@ export interface BackupHealthInput {
   changedAt: string;
 }
 
-const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
-  failed: (of) => `the backup of ${of} has failed`,
-  overdue: (of) => `the backup of ${of} is overdue`,
-  suspect: (of) => `the last backup of ${of} is suspect`,
-  damaged: (of) => `the backups of ${of} are damaged`,
-  'log not stored': (of) => `the WAL of ${of} is not being archived`,
-  gap: (of) => `the backups of ${of} have a gap`,
-  'no base': (of) => `new commits in ${of} cannot be restored yet`,
-  replaced: (of) => `${of} has a new database in place of its former one`,
-  'test failed': (of) => `the test of a restore of ${of} has failed`,
-  'test overdue': (of) => `the test of a restore of ${of} is overdue`,
-  'not restored': (of) => `${of} was not restored after the loss of its node`,
+const TITLES: Record<BackupProblem['kind'], (subject: string) => string> = {
+  failed: (subject) => `the backup of ${subject} has failed`,
+  overdue: (subject) => `the backup of ${subject} is overdue`,
+  suspect: (subject) => `the last backup of ${subject} is suspect`,
+  damaged: (subject) => `the backups of ${subject} are damaged`,
+  'log not stored': (subject) => `the WAL of ${subject} is not being archived`,
+  gap: (subject) => `the backups of ${subject} have a gap`,
+  'no base': (subject) => `new commits in ${subject} cannot be restored yet`,
+  replaced: (subject) => `${subject} has a new database in place of its former one`,
+  'test failed': (subject) => `the test of a restore of ${subject} has failed`,
+  'test overdue': (subject) => `the test of a restore of ${subject} is overdue`,
+  'not restored': (subject) => `${subject} was not restored after the loss of its node`,
 };
 
 /**
@@ -35,10 +35,10 @@ const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
  */
 export const createBackupRule =
   (kind: BackupProblem['kind']) =>
-  ({ of, problems, changedAt }: BackupHealthInput, { now }: HealthContext): HealthFinding | undefined => {
+  ({ of: subject, problems, changedAt }: BackupHealthInput, { now }: HealthContext): HealthFinding | undefined => {
     const problem = problems.find((candidate) => candidate.kind === kind);
     if (!problem) return undefined;
-    const title = TITLES[kind](of);
+    const title = TITLES[kind](subject);
     const since = changedAt === '' ? now : parseTime(changedAt);
     const { text: detail, advice = 'Use "swarm volume backups" to see why' } = problem;
     return { title, text: title, detail, since, advice, isUnrelatedToChange: true };

@@ -29,15 +29,15 @@ export interface ProblemDiagnosis {
 
 /** `problems`: all problems of the group, with `mainProblem` (the most informative one) first. */
 export function diagnoseProblems(
-  lead: TracedProblem,
+  mainProblem: TracedProblem,
   problems: readonly TracedProblem[],
   context: HealthContext,
 ): ProblemDiagnosis {
-  if (lead.rule.topic === 'lost') return diagnoseNodeLoss(lead, problems, context);
-  if (lead.external) return diagnoseExternalCause(lead, lead.external, problems, context);
-  const { title, advice, subject, since, mayBeCausedByChange } = lead;
-  if (lead.isUnrelatedToChange) return { title, advice, wayBack: null };
-  const dataChange = findDataChange(lead, context);
+  if (mainProblem.rule.topic === 'lost') return diagnoseNodeLoss(mainProblem, problems, context);
+  if (mainProblem.external) return diagnoseExternalCause(mainProblem, mainProblem.external, problems, context);
+  const { title, advice, subject, since, mayBeCausedByChange } = mainProblem;
+  if (mainProblem.isUnrelatedToChange) return { title, advice, wayBack: null };
+  const dataChange = findDataChange(mainProblem, context);
   if (dataChange)
     return {
       title,
@@ -49,36 +49,39 @@ export function diagnoseProblems(
   // service in a crash loop stays in backoff for a while after that cause has ended.
   if (context.wasExplained?.(getChangeKey(subject, context))) return { title, advice, wayBack: null };
   const service = mayBeCausedByChange ? context.view.services.get(subject.id) : undefined;
-  const before = describePrecedingChange(lead, context);
+  const before = describePrecedingChange(mainProblem, context);
   const isChangeSuspected = before !== undefined || problems.some(({ rule }) => rule.code === 'deploy_faulty');
   return {
     title,
     before,
     advice: service ? appendRollbackIfSuspect(advice, service, since, context) : advice,
-    wayBack: isChangeSuspected ? findRollbackSuggestion(lead, context) : null,
+    wayBack: isChangeSuspected ? findRollbackSuggestion(mainProblem, context) : null,
   };
 }
 
 function diagnoseNodeLoss(
-  lead: TracedProblem,
+  mainProblem: TracedProblem,
   problems: readonly TracedProblem[],
   context: HealthContext,
 ): ProblemDiagnosis {
   const losses = problems.filter(({ rule }) => rule.topic === 'lost');
-  if (lead.rule.code === 'nodes_silent') return { title: lead.title, advice: lead.advice, wayBack: null };
+  if (mainProblem.rule.code === 'nodes_silent')
+    return { title: mainProblem.title, advice: mainProblem.advice, wayBack: null };
   const names = [...groupBy(losses, ({ key }) => key).values()].flatMap(([first]) => first?.subject.name ?? []);
   const ids = losses.filter(({ rule }) => rule.code === 'node_down').map(({ subject }) => subject.id);
   const nodes = ids.flatMap((id) => context.view.nodes.get(id) ?? []);
   return {
-    title: names.length > 1 ? `${names.length} nodes are lost: ${formatShortList(names.sort())}` : lead.title,
+    title: names.length > 1 ? `${names.length} nodes are lost: ${formatShortList(names.sort())}` : mainProblem.title,
     advice:
-      lead.rule.code === 'node_down' ? adviseOnNodeLoss(nodes, listNodeLossSteps(ids, context), context) : lead.advice,
+      mainProblem.rule.code === 'node_down'
+        ? adviseOnNodeLoss(nodes, listNodeLossSteps(ids, context), context)
+        : mainProblem.advice,
     wayBack: null,
   };
 }
 
 function diagnoseExternalCause(
-  lead: TracedProblem,
+  mainProblem: TracedProblem,
   cause: ExternalCause,
   problems: readonly TracedProblem[],
   context: HealthContext,
@@ -87,8 +90,8 @@ function diagnoseExternalCause(
     const service = context.view.services.get(subject.id);
     return external && service && causeChain.length === 0 ? listCauseRemedies(external, service, context) : [];
   });
-  const advice = [...new Set(sentences)].join('. ') || lead.advice;
-  return { title: `${describeExternalCause(cause, context)}, and ${lead.title}`, advice, wayBack: null };
+  const advice = [...new Set(sentences)].join('. ') || mainProblem.advice;
+  return { title: `${describeExternalCause(cause, context)}, and ${mainProblem.title}`, advice, wayBack: null };
 }
 
 /**

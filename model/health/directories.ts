@@ -58,8 +58,8 @@ function findSecondServer({ service }: ServiceHealth, context: HealthContext): H
     if (!own.mounts.some(({ mayConflict, isSoleTask }) => mayConflict && (isSoleTask || own.server))) continue;
     for (const earlier of view.tasks.byNode(task.node_id)) {
       if (!isWriter(earlier) || `${earlier.created_at} ${earlier.id}` >= `${task.created_at} ${task.id}`) continue;
-      const holder = toTaskWorkload(earlier);
-      const overlap = findMountOverlaps(own, holder, view.nodes.get(task.node_id)).find((candidate) =>
+      const earlierWorkload = toTaskWorkload(earlier);
+      const overlap = findMountOverlaps(own, earlierWorkload, view.nodes.get(task.node_id)).find((candidate) =>
         isConflict(candidate, view.cluster()),
       );
       if (!overlap) continue;
@@ -68,7 +68,7 @@ function findSecondServer({ service }: ServiceHealth, context: HealthContext): H
         title: `${service.spec.name} is a second server on the ${directory}`,
         text: `${formatTaskName(task)} and ${formatTaskName(earlier)} both run on the ${directory}, which can destroy its files`,
         since: parseTime(task.running_since || task.updated_at),
-        advice: `First take a dump from each server, since each may have writes that the other lacks. ${adviseOnConflict(own, holder, overlap, true)}`,
+        advice: `First take a dump from each server, since each may have writes that the other lacks. ${adviseOnConflict(own, earlierWorkload, overlap, true)}`,
         isUnrelatedToChange: true,
       };
     }

@@ -10,7 +10,7 @@ import type { HealthContext, HealthFinding } from './problem.js';
 const INSPECT_ADVICE = 'Use "swarm dns ls" to see why';
 const FAILURE_EFFECT = 'A dead node would stay in DNS, and certificates that need the zone are not renewed';
 
-const listFailedNames = ({ status }: DnsZone) => status.names.filter(({ state }) => state === 'failed');
+const listFailedDnsNames = ({ status }: DnsZone) => status.names.filter(({ state }) => state === 'failed');
 const adviseOnProvider = ({ spec, status }: DnsZone): string =>
   status.is_denied ? `Give it a new one with "swarm dns update ${spec.name} --credential-file FILE"` : INSPECT_ADVICE;
 
@@ -20,7 +20,7 @@ const adviseOnProvider = ({ spec, status }: DnsZone): string =>
  */
 export function findStaleDnsAddresses(zone: DnsZone, { now }: HealthContext): HealthFinding | undefined {
   const stale = zone.status.addresses.filter((entry) => !entry.is_published && entry.cached_until === '');
-  const detail = zone.status.failure || listFailedNames(zone)[0]?.detail;
+  const detail = zone.status.failure || listFailedDnsNames(zone)[0]?.detail;
   if (stale.length === 0 || !detail) return undefined;
   const addresses = formatShortList(stale.map(({ address }) => address));
   const title = `zone ${zone.spec.name} still leads visitors to ${addresses}`;
@@ -44,7 +44,7 @@ export const findDnsDenied = createProviderRule(true, 'does not accept the crede
 export const findDnsFailing = createProviderRule(false, 'fails');
 
 export function findFailedDnsNames(zone: DnsZone, { now }: HealthContext): HealthFinding | undefined {
-  const failed = listFailedNames(zone);
+  const failed = listFailedDnsNames(zone);
   const [first] = failed;
   if (!first) return undefined;
   const names = failed.map(({ name }) => name);

@@ -34,14 +34,14 @@ export function describeWorkInProgress({ services, stacks }: HealthScan, context
   const stopped = [...services.values()]
     .filter(({ service }) => service.stopped)
     .map(({ service }) => service.spec.name);
-  const inMaintenance = [...getMaintenanceHosts(context.view.cluster())];
+  const hostNamesInMaintenance = [...getMaintenanceHosts(context.view.cluster())];
   return [
     ...[...stacks.values()].map((stack) => describeStackWork(stack, context)),
     ...[...nodes.values()].map((node) => describeNodeWork(node, context)),
     ...[...volumes.values()].map(describeVolumeWork),
     ...[...services.values()].map((service) => describeServiceWork(service, context)),
     stopped.length > 0 ? `stopped by a user: ${formatShortList(stopped.sort())}` : undefined,
-    inMaintenance.length > 0 ? `in maintenance: ${formatShortList(inMaintenance)}` : undefined,
+    hostNamesInMaintenance.length > 0 ? `in maintenance: ${formatShortList(hostNamesInMaintenance)}` : undefined,
   ].filter((line) => line !== undefined);
 }
 

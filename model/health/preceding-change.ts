@@ -102,11 +102,12 @@ function describeAuthor({ author, cause }: ServiceRevision): string {
 }
 
 function formatRevisionName(
-  { number, stack_revision: deploy, spec }: ServiceRevision,
+  { number, stack_revision: stackRevisionNumber, spec }: ServiceRevision,
   { view }: HealthContext,
 ): string {
   const stack = spec.labels[STACK_LABEL];
-  if (deploy === 0 || stack === undefined) return `revision ${number}`;
-  const name = view.stackRevisions.byStack(stack).find((revision) => revision.number === deploy)?.name ?? '';
-  return `${formatRevisionTitle({ number: deploy, name })} of stack ${stack}`;
+  if (stackRevisionNumber === 0 || stack === undefined) return `revision ${number}`;
+  const name =
+    view.stackRevisions.byStack(stack).find((revision) => revision.number === stackRevisionNumber)?.name ?? '';
+  return `${formatRevisionTitle({ number: stackRevisionNumber, name })} of stack ${stack}`;
 }

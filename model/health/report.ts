@@ -31,7 +31,10 @@ import { summarizeTraffic, summarizeCanaryTrial } from './traffic.js';
 import { describeWorkInProgress } from './in-progress.js';
 
 /** `quorumLossReason` is set if this manager has no quorum. It says why, and what to do about it. */
-export function* buildHealthReport(context: HealthContext, outage?: string): PausableWork<Omit<Health, 'leader_id'>> {
+export function* buildHealthReport(
+  context: HealthContext,
+  quorumLossReason?: string,
+): PausableWork<Omit<Health, 'leader_id'>> {
   const { view, now } = context;
   const scan = yield* runHealthRules(context);
   const silences = listActiveSilences(context);
@@ -46,7 +49,9 @@ export function* buildHealthReport(context: HealthContext, outage?: string): Pau
   return {
     time: formatRfc3339(now),
     troubles: [
-      ...(outage === undefined ? [] : [buildStandaloneProblem('no_leader', 'this manager has no majority', outage)]),
+      ...(quorumLossReason === undefined
+        ? []
+        : [buildStandaloneProblem('no_leader', 'this manager has no majority', quorumLossReason)]),
       ...troubles.sort((a, b) => rank(a) - rank(b) || b.since.localeCompare(a.since)),
       ...[...view.alertChannels.values()].flatMap((channel) => toChannelEntry(channel) ?? []),
     ],
@@ -55,9 +60,9 @@ export function* buildHealthReport(context: HealthContext, outage?: string): Pau
     traffic: traffic.filter((entry) => entry !== undefined),
     trials: services.flatMap((service) => summarizeCanaryTrial(service, context) ?? []),
     silences,
-    is_own_copy: outage !== undefined,
+    is_own_copy: quorumLossReason !== undefined,
     notes:
-      outage === undefined
+      quorumLossReason === undefined
         ? [
             ...buildRecentOutageNotes(context),
             ...buildAnonymousVolumeNotes(context),
@@ -84,14 +89,14 @@ function toReportEntry(
 ): TroubleMessage | undefined {
   const summary = summarizeProblems(problems, context);
   if (!summary) return undefined;
-  const { lead, others, title, severity, before = '', advice, wayBack } = summary;
+  const { lead: mainProblem, others, title, severity, before = '', advice, wayBack } = summary;
   const until = findProblemsEnd(problems) && findProblemsEnd(summary.titled);
   return {
     title,
     severity,
     since: formatRfc3339(findSummaryStart(summary, incident)),
     until: until === undefined ? '' : formatRfc3339(until),
-    problems: [lead, ...others].map(({ rule, subject, text, detail = '' }) => ({
+    problems: [mainProblem, ...others].map(({ rule, subject, text, detail = '' }) => ({
       rule: rule.code,
       labels: { ...buildSubjectLabels(subject, context), ...findOwningStack(subject, context) },
       text,

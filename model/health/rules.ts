@@ -70,7 +70,7 @@ import {
   findPendingTasks,
   findTooFewTasks,
 } from './tasks.js';
-import { createDoubtRule, findCriticalSplit, findShadowedVolume } from './volumes.js';
+import { createDataLocationRule, findCriticalSplit, findShadowedVolume } from './volumes.js';
 
 const NODE_RULES = [
   { code: 'clock_wrong', topic: 'clock', severity: 'warning', waits: 4, find: findWrongClock },
@@ -188,16 +188,22 @@ const STACK_RULES = [
  * (another copy may have data that the copy in use lacks).
  */
 const VOLUME_RULES = [
-  { code: 'volume_unanswered', topic: 'data', severity: 'critical', waits: 1, find: createDoubtRule('unanswered') },
-  { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: createDoubtRule('missing') },
-  { code: 'volume_bypassed', topic: 'data', severity: 'critical', waits: 1, find: createDoubtRule('bypassed') },
+  {
+    code: 'volume_unanswered',
+    topic: 'data',
+    severity: 'critical',
+    waits: 1,
+    find: createDataLocationRule('unanswered'),
+  },
+  { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: createDataLocationRule('missing') },
+  { code: 'volume_bypassed', topic: 'data', severity: 'critical', waits: 1, find: createDataLocationRule('bypassed') },
   { code: 'volume_split', topic: 'split', severity: 'critical', waits: 1, find: findCriticalSplit },
   { code: 'failover_blocked', topic: 'standby', severity: 'critical', waits: 1, find: findBlockedFailover },
   { code: 'database_unprotected', topic: 'standby', severity: 'warning', waits: 10, find: findUnprotectedDatabase },
   { code: 'logical_slots_at_risk', topic: 'slots', severity: 'warning', waits: 10, find: findLogicalSlotsAtRisk },
   { code: 'stale_copies', topic: 'stale', severity: 'warning', waits: 10, find: findExcessStaleCopies },
   { code: 'volume_shadowed', topic: 'mount', severity: 'warning', waits: 1, find: findShadowedVolume },
-  { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: createDoubtRule('split') },
+  { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: createDataLocationRule('split') },
 ] as const satisfies readonly HealthRule<Volume>[];
 
 const BACKUP_RULES = [

@@ -11,11 +11,11 @@ import { findPasswordSharingProblem } from '../volume/target-passwords.js';
 import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 
 export function findSharedPassword(target: BackupTarget, { view }: HealthContext): HealthFinding | undefined {
-  const sharing = findPasswordSharingProblem(view, target);
-  if (!sharing) return undefined;
+  const sharingProblem = findPasswordSharingProblem(view, target);
+  if (!sharingProblem) return undefined;
   const { name } = target.spec;
   const [title, reason] =
-    sharing === 'exposed'
+    sharingProblem === 'exposed'
       ? [`the managers' backups in ${name} are open to workers`, 'they get the same password for volumes']
       : [`the managers' backups in ${name} block those of volumes on workers`, 'no worker gets their password'];
   return {

@@ -4,7 +4,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import { parseIpAddress } from '../../lib/ip.js';
 import type { Node, Route } from '../../proto/types.js';
 import { listPublicAddresses } from '../dns/addresses.js';
-import { isManagedName } from '../dns/names.js';
+import { isManagedDnsName } from '../dns/names.js';
 import { getServedRoutes } from '../route/hosts.js';
 import { runsProxy } from '../route/settings.js';
 import type { HealthView } from './problem.js';
@@ -20,7 +20,7 @@ export function adviseOnStaleDnsRecords(node: Node, view: HealthView): string {
   const routes = [...view.services.values()].flatMap(getServedRoutes);
   const [addressesByHost, unresolvedHosts] = [new Map<string, string[]>(), new Set<string>()];
   for (const { host, tls } of routes) {
-    if (parseIpAddress(host) || isManagedName(host, view.dnsZones.values())) continue;
+    if (parseIpAddress(host) || isManagedDnsName(host, view.dnsZones.values())) continue;
     const resolved = findResolvedAddresses({ host, tls }, view);
     const nodeAddresses = resolved?.flatMap(({ address, node_id }) => (node_id === node.id ? address : []));
     if (!nodeAddresses) unresolvedHosts.add(host);

@@ -41,9 +41,9 @@ export const SHORT_LIFE_MS: Millis = 5 * 60_000;
 const INSTANT_EXIT_MS: Millis = 10_000;
 export const REASON_BYTES_MAX = 250;
 
-export function findOutOfMemory(state: ServiceHealth, context: HealthContext): HealthFinding | undefined {
+export function findOutOfMemory(health: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const { now, times } = context;
-  const { service, slots, unhealthySlots } = state;
+  const { service, slots, unhealthySlots } = health;
   if (isJob(service.spec)) return undefined;
   const isKilled = (task: Task): boolean => hasFailed(task) && getTaskReason(task.status) === 'out_of_memory';
   const isRecent = (task: Task): boolean => isKilled(task) && now - getEndTime(task) < times.event;
@@ -58,16 +58,16 @@ export function findOutOfMemory(state: ServiceHealth, context: HealthContext): H
   const since = findEarliest(killed.map(getEndTime));
   return {
     title: `${name} is out of memory`,
-    text: `${describeTaskCount(state)}: ${unhealthySlots.length > 0 ? 'out of memory' : 'one ran out of memory, and was replaced'}`,
+    text: `${describeTaskCount(health)}: ${unhealthySlots.length > 0 ? 'out of memory' : 'one ran out of memory, and was replaced'}`,
     since,
-    until: unhealthySlots.length > 0 || state.up < state.wanted ? undefined : Math.max(...killed.map(getEndTime)),
+    until: unhealthySlots.length > 0 || health.up < health.wanted ? undefined : Math.max(...killed.map(getEndTime)),
     advice: remedy,
     mayBeCausedByChange: hasLimit && Boolean(template.resources?.limits?.memory_bytes),
   };
 }
 
-export function findCrashLoop(state: ServiceHealth, context: HealthContext): HealthFinding | undefined {
-  const { service, slots } = state;
+export function findCrashLoop(health: ServiceHealth, context: HealthContext): HealthFinding | undefined {
+  const { service, slots } = health;
   if (isJob(service.spec)) return undefined;
   const loops = slots
     .map((slot) => listLoopCrashes(slot, service, context.now))
@@ -85,7 +85,7 @@ export function findCrashLoop(state: ServiceHealth, context: HealthContext): Hea
     `If the cause is on its host, such as a full disk, switch over to its standby with "swarm volume move ${standbyVolume.id}"`;
   return {
     title: `${service.spec.name} fails again and again`,
-    text: `${describeTaskCount(state)}, and fails again and again: ${describeTaskFailure(last)}`,
+    text: `${describeTaskCount(health)}, and fails again and again: ${describeTaskFailure(last)}`,
     detail: last.status.err,
     since,
     advice: switchover
@@ -158,41 +158,41 @@ export function findFailedJob({ service, slots }: ServiceHealth): HealthFinding 
   };
 }
 
-export function findDataWait(state: ServiceHealth, context: HealthContext): HealthFinding | undefined {
-  const slot = state.slots.find((candidate) => candidate.state === 'awaits_data');
+export function findDataWait(health: ServiceHealth, context: HealthContext): HealthFinding | undefined {
+  const slot = health.slots.find((candidate) => candidate.state === 'awaits_data');
   if (!slot) return undefined;
-  const { name } = state.service.spec;
+  const { name } = health.service.spec;
   return {
     title: `${name} waits for its data`,
     text:
-      describePossiblyServing(state, context) ??
-      `${isJob(state.service.spec) ? `job ${name} cannot run` : describeTaskCount(state)}: a task waits for its data`,
+      describePossiblyServing(health, context) ??
+      `${isJob(health.service.spec) ? `job ${name} cannot run` : describeTaskCount(health)}: a task waits for its data`,
     detail: slot.task.status.err,
     since: parseTime(slot.task.updated_at),
     advice: `Use "swarm task why ${formatTaskName(slot.task)}" to see where the data is, and how to go on without it`,
   };
 }
 
-export function findServiceDown(state: ServiceHealth, context: HealthContext): HealthFinding | undefined {
-  return state.up === 0 ? buildShortageFinding(state, state.unhealthySlots, 'is down', context) : undefined;
+export function findServiceDown(health: ServiceHealth, context: HealthContext): HealthFinding | undefined {
+  return health.up === 0 ? buildShortageFinding(health, health.unhealthySlots, 'is down', context) : undefined;
 }
 
 /** Ignores the tasks that cannot be scheduled: `findPendingTasks` reports those, after a longer delay. */
-export function findTooFewTasks(state: ServiceHealth, context: HealthContext): HealthFinding | undefined {
-  if (state.up >= (parseAlertSettings(state.service.spec).minTasks ?? state.wanted)) return undefined;
-  const unhealthySlots = state.unhealthySlots.filter((slot) => slot.state !== 'no_place');
-  return buildShortageFinding(state, unhealthySlots, 'has too few tasks', context);
+export function findTooFewTasks(health: ServiceHealth, context: HealthContext): HealthFinding | undefined {
+  if (health.up >= (parseAlertSettings(health.service.spec).minTasks ?? health.wanted)) return undefined;
+  const unhealthySlots = health.unhealthySlots.filter((slot) => slot.state !== 'no_place');
+  return buildShortageFinding(health, unhealthySlots, 'has too few tasks', context);
 }
 
 function buildShortageFinding(
-  state: ServiceHealth,
+  health: ServiceHealth,
   unhealthySlots: readonly SlotHealth[],
   description: string,
   context: HealthContext,
 ): HealthFinding | undefined {
   const [slot] = unhealthySlots;
   if (!slot) return undefined;
-  const { service } = state;
+  const { service } = health;
   const since = findEarliest(unhealthySlots.map(({ task }) => parseTime(task.not_ready_since || task.updated_at)));
   const advice =
     slot.state === 'no_place'
@@ -201,7 +201,8 @@ function buildShortageFinding(
   return {
     title: `${service.spec.name} ${description}`,
     text:
-      describePossiblyServing(state, context) ?? `${describeTaskCount(state)}: ${describeUnhealthySlot(slot, context)}`,
+      describePossiblyServing(health, context) ??
+      `${describeTaskCount(health)}: ${describeUnhealthySlot(slot, context)}`,
     detail: slot.task.status.err,
     since,
     advice,

@@ -19,7 +19,7 @@ const TITLES: Record<DoubtKind, string> = {
   split: 'is split',
 };
 
-export const createDoubtRule =
+export const createDataLocationRule =
   (kind: DoubtKind) =>
   (volume: Volume, { view, now }: HealthContext): HealthFinding | undefined => {
     const doubt = listVolumeDoubts(volume, view, now).find((candidate) => candidate.kind === kind);
@@ -40,7 +40,7 @@ export const createDoubtRule =
  */
 export const findCriticalSplit = (volume: Volume, context: HealthContext): HealthFinding | undefined =>
   volume.in_use && mayLackData(volume) && resolveOnLossPolicy(volume, context.view.cluster()) !== 'empty'
-    ? createDoubtRule('split')(volume, context)
+    ? createDataLocationRule('split')(volume, context)
     : undefined;
 
 /**

@@ -118,7 +118,7 @@ export function withStoredExtensions(requested: ServiceSpecInput, stored: Servic
   const container = requested.task_template?.container_spec ?? {};
   return {
     ...fillFromStored(requested, stored, SERVICE_EXTENSIONS),
-    ...(keepsUnsetOrder(requested, stored) && { update_config: stored.update_config }),
+    ...(keepsUnsetUpdateOrder(requested, stored) && { update_config: stored.update_config }),
     // A volume's policy is dropped together with its mount.
     volumes: requested.volumes ?? filterMountedPolicies(stored.volumes, makeServiceSpec(requested).task_template),
     ...(requested.endpoint_spec && {
@@ -138,7 +138,7 @@ export function withStoredExtensions(requested: ServiceSpecInput, stored: Servic
  * Whether the request leaves an unset update order unchanged. Docker's clients read an unset order as stop-first, and
  * send that back. `order_unset` records that the user has never chosen an order.
  */
-const keepsUnsetOrder = ({ update_config: requested }: ServiceSpecInput, stored: ServiceSpec): boolean =>
+const keepsUnsetUpdateOrder = ({ update_config: requested }: ServiceSpecInput, stored: ServiceSpec): boolean =>
   Boolean(requested) && isSameMessage(makeUpdateConfig({ ...requested, order_unset: true }), stored.update_config);
 
 function fillFromStored<Input extends object, Key extends keyof Input>(

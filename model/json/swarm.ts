@@ -84,19 +84,21 @@ interface SwarmSpec {
 }
 
 /** The expected JSON types of the parts of the settings that `fromApiJson` does not check. */
-const SWARM_SPEC: JsonShape = {
+const SWARM_SPEC_SHAPE: JsonShape = {
   fields: {
     Orchestration: ANY_OBJECT,
     Dispatcher: ANY_OBJECT,
     CAConfig: { fields: { ExternalCAs: { list: { fields: { CACert: 'string' } } } } },
   },
 };
-const SIGNING_CA: JsonShape = { fields: { CAConfig: { fields: { SigningCACert: 'string', SigningCAKey: 'string' } } } };
+const SIGNING_CA_SHAPE: JsonShape = {
+  fields: { CAConfig: { fields: { SigningCACert: 'string', SigningCAKey: 'string' } } },
+};
 
 /** Parses the root CA (PEM) that a client sends with the cluster's settings. Throws REQUEST_UNFIT. */
 export function parseSigningCa(json: unknown): { certificate: string; key: string } {
   const { CAConfig } = parseWithShape<{ CAConfig?: { SigningCACert?: string; SigningCAKey?: string } }>(
-    SIGNING_CA,
+    SIGNING_CA_SHAPE,
     json,
   );
   return { certificate: CAConfig?.SigningCACert ?? '', key: CAConfig?.SigningCAKey ?? '' };
@@ -108,7 +110,7 @@ export function parseSigningCa(json: unknown): { certificate: string; key: strin
  */
 export function parseSwarmSpec(json: unknown, root: Buffer = Buffer.alloc(0)): ClusterSpecInput {
   const { Labels, Orchestration, Raft, Dispatcher, CAConfig, EncryptionConfig } = parseWithShape<SwarmSpec>(
-    SWARM_SPEC,
+    SWARM_SPEC_SHAPE,
     json,
   );
   return fromApiJson<ClusterSpecInput>('ClusterSpec', {

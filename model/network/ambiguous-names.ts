@@ -14,7 +14,7 @@ import { describeHostnameConflict, findHostnameConflicts } from './hostname-conf
 import { listClusterNetworks } from './needs.js';
 import { searchOwnStackFirst } from './short-names.js';
 
-interface AmbiguousName {
+interface AmbiguousDnsName {
   name: string;
   /** The networks in which the callers resolve the name. This and the following lists are sorted names. */
   networks: string[];
@@ -28,7 +28,7 @@ interface AmbiguousName {
  * A DNS name (the service's own name or an alias) that a service has in a network. Services without a stack have the
  * stack "", and count as one stack here.
  */
-interface NameClaim {
+interface ServiceDnsName {
   name: string;
   network: string;
   service: string;
@@ -44,7 +44,7 @@ export function describeNameConflicts(
   getNetworkName: (target: string) => string,
   onlyServices?: ReadonlySet<string>,
 ): string[] {
-  const isRelevant = ({ services, callers }: Pick<AmbiguousName, 'services' | 'callers'>): boolean =>
+  const isRelevant = ({ services, callers }: Pick<AmbiguousDnsName, 'services' | 'callers'>): boolean =>
     !onlyServices || [...services, ...callers].some((name) => onlyServices.has(name));
   return [
     ...findHostnameConflicts(specs, getNetworkName).filter(isRelevant).map(describeHostnameConflict),
@@ -55,7 +55,7 @@ export function describeNameConflicts(
 function findAmbiguousNames(
   specs: readonly ServiceSpec[],
   getNetworkName: (target: string) => string,
-): AmbiguousName[] {
+): AmbiguousDnsName[] {
   // The helper services that the swarm creates for databases (WAL receivers and standbys) only use full names.
   const attachedServices = specs
     .filter(({ labels }) => !isWalReceiver(labels) && !isStandby(labels))
@@ -69,11 +69,11 @@ function findAmbiguousNames(
     }));
   const claims = attachedServices.flatMap(({ service, stack, attached }) =>
     attached.flatMap(({ network, aliases }) =>
-      [service, ...aliases].map((name): NameClaim => ({ name: name.toLowerCase(), network, service, stack })),
+      [service, ...aliases].map((name): ServiceDnsName => ({ name: name.toLowerCase(), network, service, stack })),
     ),
   );
   const claimsOfSharedNames = [...groupBy(claims, ({ name }) => name).values()].filter(spansStacks).flat();
-  const byNetwork = new Map<string, Map<string, NameClaim[]>>();
+  const byNetwork = new Map<string, Map<string, ServiceDnsName[]>>();
   for (const [network, all] of groupBy(claimsOfSharedNames, (claim) => claim.network))
     byNetwork.set(
       network,
@@ -84,7 +84,7 @@ function findAmbiguousNames(
   /**
    * Keyed by the name and the networks that have it. A value of undefined means that the name is not ambiguous there.
    */
-  const ambiguousByKey = new Map<string, AmbiguousName | undefined>();
+  const ambiguousByKey = new Map<string, AmbiguousDnsName | undefined>();
   for (const { service, stack, attached } of attachedServices) {
     const networkNames = attached.map(({ network }) => network).sort();
     for (const name of new Set(networkNames.flatMap((network) => [...(byNetwork.get(network)?.keys() ?? [])]))) {
@@ -112,11 +112,12 @@ function findAmbiguousNames(
   );
 }
 
-const spansStacks = (claims: readonly NameClaim[]): boolean => claims.some(({ stack }) => stack !== claims[0]?.stack);
+const spansStacks = (claims: readonly ServiceDnsName[]): boolean =>
+  claims.some(({ stack }) => stack !== claims[0]?.stack);
 const sortUnique = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 
 /** Returns one text for each network, or set of networks. */
-function describeAmbiguousNames(all: readonly AmbiguousName[]): string[] {
+function describeAmbiguousNames(all: readonly AmbiguousDnsName[]): string[] {
   return [...groupBy(all, ({ networks }) => networks.join(', '))].map(([networks, group]) => {
     const networksText = `network${networks.includes(',') ? 's' : ''} ${networks}`;
     const names = sortUnique(group.map(({ name, services }) => `"${name}" (${formatShortList(services, 3)})`));

@@ -18,7 +18,7 @@ export interface HostnameConflict {
 }
 
 /** Stands for the ingress network. No real network has this name. */
-const MESH_NETWORK_KEY = '';
+const INGRESS_NETWORK_KEY = '';
 
 /**
  * Returns the normalized hostname, or "" if it has a template other than the slot. Such hostnames differ from stack to
@@ -53,7 +53,7 @@ export function findHostnameConflicts(
     );
     return {
       ...{ service: spec.name, stack: readStackLabel(spec.labels), hostname },
-      networks: usesMesh(spec) ? [...networks, MESH_NETWORK_KEY] : networks,
+      networks: usesMesh(spec) ? [...networks, INGRESS_NETWORK_KEY] : networks,
       names: names.filter(({ name }) => hostnames.has(name)),
     };
   });

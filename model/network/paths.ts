@@ -96,7 +96,8 @@ function explainPath({ from, to, path, cause }: BrokenPath, peers: string): Path
   const title = `node ${getNodeName(from)} ${cause === 'mtu' ? 'loses large packets to' : 'cannot reach'} ${peers}`;
   const titleWithPort = `${title} on UDP port ${port} (${encrypted ? 'WireGuard' : 'VXLAN'})`;
   const tunnelPort = encrypted ? port : getWireguardPort(port);
-  const hasFallenBack = !encrypted && [from, to].every(({ description }) => description?.encryption?.state === 'ready');
+  const couldAlsoUseWireguard =
+    !encrypted && [from, to].every(({ description }) => description?.encryption?.state === 'ready');
   switch (cause) {
     case 'routing':
       return {
@@ -108,7 +109,7 @@ function explainPath({ from, to, path, cause }: BrokenPath, peers: string): Path
       return {
         title,
         text: `${titleWithPort}. Likely cause: a firewall`,
-        advice: `Allow UDP ${hasFallenBack ? `ports ${port} and ${tunnelPort}` : `port ${port}`}${may_lack_icmp ? ' and ICMP' : ''} between these nodes in both directions, on the hosts and at their provider`,
+        advice: `Allow UDP ${couldAlsoUseWireguard ? `ports ${port} and ${tunnelPort}` : `port ${port}`}${may_lack_icmp ? ' and ICMP' : ''} between these nodes in both directions, on the hosts and at their provider`,
       };
     case 'nat':
       return {

@@ -58,7 +58,7 @@ export const SLOT_PLACEHOLDER = '#';
  * Whether `name` (in lower case) could be the stable DNS name of one of the service's tasks, in some slot or on some
  * node.
  */
-export function mayBeTaskName(service: NetworkService, name: string): boolean {
+export function mayBeTaskDnsName(service: NetworkService, name: string): boolean {
   if ([service.name, ...service.aliases].some((entry) => name.endsWith(`.tasks.${entry.toLowerCase()}`))) return true;
   const [first = '', ...others] = service.slot_hostname.toLowerCase().split(SLOT_PLACEHOLDER);
   if (others.length === 0) return false;

@@ -74,23 +74,23 @@ export function computeBaseline(periods: readonly TimedPeriod[], from: Millis, u
 
 export function evaluateReleaseResponses(
   periods: readonly TimedPeriod[],
-  { before, since, minPeriods }: ReleaseComparison,
+  { before: baseline, since, minPeriods }: ReleaseComparison,
 ): ReleaseResponseVerdict {
   const releaseTallies = listNonEmptyTallies(periods.filter(({ from }) => from >= since));
   const latest = releaseTallies.at(-1);
   if (!latest) {
     const mixedTally = sumTallies(listNonEmptyTallies(periods.filter(({ until }) => until >= since)));
-    return { kind: shouldWaitForMoreResponses(mixedTally, before) ? 'doubtful' : 'no_worse' };
+    return { kind: shouldWaitForMoreResponses(mixedTally, baseline) ? 'doubtful' : 'no_worse' };
   }
   const windows = listSuffixes(releaseTallies).filter(({ length }) => length >= minPeriods);
-  const worseWindow = before && windows.find((window) => isWorse(window, before));
+  const worseWindow = baseline && windows.find((window) => isWorse(window, baseline));
   if (worseWindow) {
-    const earlier = before.requests > 0 ? `, against ${before.errors} of ${before.requests} before` : '';
+    const earlier = baseline.requests > 0 ? `, against ${baseline.errors} of ${baseline.requests} before` : '';
     return { kind: 'answers_worse', figures: formatErrorCounts(worseWindow) + earlier };
   }
   const failingWindow = windows.find(isMostlyFailing);
   if (failingWindow) return { kind: 'still_fails', figures: formatErrorCounts(failingWindow) };
-  return { kind: computeErrorRate(latest) >= computeAlarmRate(before) ? 'doubtful' : 'no_worse' };
+  return { kind: computeErrorRate(latest) >= computeAlarmRate(baseline) ? 'doubtful' : 'no_worse' };
 }
 
 /**
@@ -98,8 +98,8 @@ export function evaluateReleaseResponses(
  * release's share of these requests may be tiny, as after a rush of visitors or a slow start. So the number of errors
  * counts too, not only the rate.
  */
-export function shouldWaitForMoreResponses(mixedTally: RequestTally, before: RequestTally | undefined): boolean {
-  const baselineRate = getBaselineRate(before);
+export function shouldWaitForMoreResponses(mixedTally: RequestTally, baseline: RequestTally | undefined): boolean {
+  const baselineRate = getBaselineRate(baseline);
   return (
     computeErrorRate(mixedTally) >= Math.min(baselineRate + SLIGHT_ERROR_RATE_RISE, CLEAR_ERROR_RATE_RISE) ||
     mixedTally.errors >= 2 * baselineRate * mixedTally.requests + EXTRA_ERRORS_MIN
@@ -107,9 +107,9 @@ export function shouldWaitForMoreResponses(mixedTally: RequestTally, before: Req
 }
 
 /** Whether there were enough requests in these periods, and no more errors than usual. */
-export function areResponsesHealthy(periods: readonly RequestPeriod[], before: RequestTally | undefined): boolean {
+export function areResponsesHealthy(periods: readonly RequestPeriod[], baseline: RequestTally | undefined): boolean {
   const all = sumTallies(listNonEmptyTallies(periods));
-  return all.requests >= MIN_REQUESTS && computeErrorRate(all) < computeAlarmRate(before);
+  return all.requests >= MIN_REQUESTS && computeErrorRate(all) < computeAlarmRate(baseline);
 }
 
 /**
@@ -117,16 +117,16 @@ export function areResponsesHealthy(periods: readonly RequestPeriod[], before: R
  * likely chance alone is to give the second tally that many more errors than the first. It also serves canary deploys,
  * hence the names `stable` and `canary`.
  */
-function isWorse(window: readonly RequestTally[], before: RequestTally): boolean {
+function isWorse(window: readonly RequestTally[], baseline: RequestTally): boolean {
   // If a working site now mostly fails, no statistical test is needed. A site without requests is assumed to have
   // worked.
-  if (getBaselineRate(before) < CLEAR_ERROR_RATE_RISE && isMostlyFailing(window)) return true;
+  if (getBaselineRate(baseline) < CLEAR_ERROR_RATE_RISE && isMostlyFailing(window)) return true;
   const after = sumTallies(window);
-  if (Math.min(before.requests, after.requests) < MIN_REQUESTS) return false;
-  if (!failsThroughout(window, computeErrorRate(before) + CLEAR_ERROR_RATE_RISE)) return false;
+  if (Math.min(baseline.requests, after.requests) < MIN_REQUESTS) return false;
+  if (!failsThroughout(window, computeErrorRate(baseline) + CLEAR_ERROR_RATE_RISE)) return false;
   return (
-    computeErrorRate(before) < MAJORITY_ERROR_RATE &&
-    computeErrorProbability([{ stable: before, canary: after }]) <= FALSE_POSITIVE_RISK
+    computeErrorRate(baseline) < MAJORITY_ERROR_RATE &&
+    computeErrorProbability([{ stable: baseline, canary: after }]) <= FALSE_POSITIVE_RISK
   );
 }
 
@@ -141,9 +141,10 @@ function failsThroughout(window: readonly RequestTally[], errorRate: number): bo
 }
 
 /** Returns the error rate from which a release may be at fault. */
-const computeAlarmRate = (before: RequestTally | undefined): number =>
-  Math.min(MAJORITY_ERROR_RATE, getBaselineRate(before) + CLEAR_ERROR_RATE_RISE);
-const getBaselineRate = (before: RequestTally | undefined): number => (before?.requests ? computeErrorRate(before) : 0);
+const computeAlarmRate = (baseline: RequestTally | undefined): number =>
+  Math.min(MAJORITY_ERROR_RATE, getBaselineRate(baseline) + CLEAR_ERROR_RATE_RISE);
+const getBaselineRate = (baseline: RequestTally | undefined): number =>
+  baseline?.requests ? computeErrorRate(baseline) : 0;
 
 function formatErrorCounts(window: readonly RequestTally[]): string {
   const { requests, errors } = sumTallies(window);

@@ -9,7 +9,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, StackBackup } from '../../proto/types.js';
 import { listBackupStatusProblems, type BackupProblem } from '../volume/backup-health.js';
 import { truncateToSecond } from '../volume/spans.js';
-import { formatSuspectSetAdvice } from './operation-text.js';
+import { formatSuspectStackBackupAdvice } from './operation-text.js';
 import { findStackBackupPolicy } from './backup.js';
 
 /**
@@ -36,7 +36,7 @@ export function listStackBackupProblems(
     problems.push({
       kind: 'suspect',
       text: `the last backup set is suspect: ${reason}`,
-      advice: formatSuspectSetAdvice(id),
+      advice: formatSuspectStackBackupAdvice(id),
     });
   }
   const advice = `Use "swarm stack restore --test ${stack}" to test it again`;

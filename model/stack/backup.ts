@@ -21,7 +21,7 @@ const DEFAULT_RETENTION = makeBackupRetention({ last: 3, daily: 7, weekly: 4 });
 
 export const ADD_STACK_BACKUP_ADVICE = 'add "x-backup: {to: TARGET}" at the top of the stack file';
 
-export const getSetRetention = ({ keep }: Pick<StackBackupPolicy, 'keep'>): BackupRetention =>
+export const getBackupSetRetention = ({ keep }: Pick<StackBackupPolicy, 'keep'>): BackupRetention =>
   keep ?? DEFAULT_RETENTION;
 
 /**
@@ -43,7 +43,7 @@ export const isCoveredByStackBackup = ({ stack_backup: policy }: ServiceSpec, so
  */
 export function buildInheritedPolicy(policy: StackBackupPolicy, service: string): BackupPolicy {
   const { target, max_pause, timeout } = policy;
-  return makeBackupPolicy({ method: 'stop', target, keep: getSetRetention(policy), max_pause, timeout, service });
+  return makeBackupPolicy({ method: 'stop', target, keep: getBackupSetRetention(policy), max_pause, timeout, service });
 }
 
 /** Returns the service's policy for the volume with this mount source, including backups inherited from the stack. */
@@ -63,8 +63,8 @@ export const formatRehearsalStackName = (stack: string): string => `${stack}-reh
 const REPOSITORY_PREFIX = '_stack.';
 
 /** Returns the id that takes the place of a volume id in the path of the repository with a stack's backup sets. */
-export const formatSetsRepositoryId = (stack: string): string => REPOSITORY_PREFIX + stack;
+export const formatBackupSetRepositoryId = (stack: string): string => REPOSITORY_PREFIX + stack;
 
 /** Returns the stack's name if `volumeId` names a repository of backup sets. */
-export const parseSetsRepositoryId = (volumeId: string): string | undefined =>
+export const parseBackupSetRepositoryId = (volumeId: string): string | undefined =>
   volumeId.startsWith(REPOSITORY_PREFIX) ? volumeId.slice(REPOSITORY_PREFIX.length) : undefined;

@@ -36,7 +36,7 @@ export function describeStackOperationOutcome(stack: string, { kind, state, mess
  * Returns advice for a backup of a whole stack (a "set") that is suspect: it is empty, or much smaller than the last
  * good one.
  */
-export const formatSuspectSetAdvice = (stack: string): string =>
+export const formatSuspectStackBackupAdvice = (stack: string): string =>
   `If that is right, accept it with "swarm stack backup --accept ${shellQuote(stack)}". ` +
   `Otherwise "swarm stack restore ${shellQuote(stack)}" brings back the last good set. ` +
   'To leave out a queue or a cache, give its volume "x-backup: false"';

@@ -39,7 +39,7 @@ export interface StackVolumeRemovalPlan {
 
 export function planStackVolumeRemoval(
   stack: string,
-  { specs, live, found, records, held }: VolumeOwnershipInput,
+  { specs, live, found, records, held: removedStackByVolume }: VolumeOwnershipInput,
 ): StackVolumeRemovalPlan {
   const stackByVolume = new Map([
     ...found.filter((entry) => entry.stack === stack).map(({ name }) => [name, stack] as const),
@@ -59,7 +59,7 @@ export function planStackVolumeRemoval(
     const labelStacks = locations.flatMap((entry) => entry.stack ?? []);
     const creators = labelStacks.length > 0 ? labelStacks : volumeRecords.flatMap((record) => record.creator || []);
     const creator = creators.find((entry) => entry !== stack);
-    const removedStack = held.get(name);
+    const removedStack = removedStackByVolume.get(name);
     // Compose or a user may have created the volume without the stack's label.
     const belongsToStack = labelStacks.includes(stack) || hasStackPrefix(name, stack);
     const reasonToKeep = [

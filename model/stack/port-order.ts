@@ -37,17 +37,17 @@ export function sortPortReleasersFirst<T extends ServiceSpecChange>(changes: rea
    * Whether `change` takes over a port, directly or indirectly, from one of the services in `visiting`, or is one of
    * them.
    */
-  const comesAfter = (change: T, path: readonly T[], seen = new Set<T>()): boolean => {
-    if (path.includes(change)) return true;
+  const comesAfter = (change: T, visiting: readonly T[], seen = new Set<T>()): boolean => {
+    if (visiting.includes(change)) return true;
     if (seen.has(change)) return false;
     seen.add(change);
-    return findReleasers(change).some((releaser) => comesAfter(releaser, path, seen));
+    return findReleasers(change).some((releaser) => comesAfter(releaser, visiting, seen));
   };
   const ordered = new Set<T>();
-  const visit = (change: T, before: readonly T[]): void => {
+  const visit = (change: T, ancestors: readonly T[]): void => {
     if (ordered.has(change)) return;
-    if (before.includes(change)) {
-      const cycle = before.slice(before.indexOf(change));
+    if (ancestors.includes(change)) {
+      const cycle = ancestors.slice(ancestors.indexOf(change));
       const names = cycle.map(({ spec }) => spec.name).join(', ');
       throw swarmError(
         cycle.some((member) => listReleasedPorts(member).length > 0) ? 'PORTS_SWAPPED' : 'ROUTES_SWAPPED',
@@ -56,10 +56,10 @@ export function sortPortReleasersFirst<T extends ServiceSpecChange>(changes: rea
         },
       );
     }
-    const path = [...before, change];
-    for (const releaser of findReleasers(change)) visit(releaser, path);
+    const visiting = [...ancestors, change];
+    for (const releaser of findReleasers(change)) visit(releaser, visiting);
     for (const dependency of listEarlierDependencies(change))
-      if (!ordered.has(dependency) && !comesAfter(dependency, path)) visit(dependency, path);
+      if (!ordered.has(dependency) && !comesAfter(dependency, visiting)) visit(dependency, visiting);
     ordered.add(change);
   };
   for (const change of changes) visit(change, []);

@@ -23,11 +23,11 @@ const KEY_COST = 32;
 type Scope = Map<string, TemplateValue>[];
 
 /** Returns a value for the field `name` that `holder` lacks. */
-export type MissingFieldHandler = (name: string, holder: TemplateValue, at: number) => TemplateValue;
+export type MissingFieldHandler = (name: string, holder: TemplateValue, sourceOffset: number) => TemplateValue;
 
 /** Go's option missingkey=error, which Docker sets for tasks: a missing label is an error, not an empty text. */
-const throwOnMissingField: MissingFieldHandler = (name, _, at) => {
-  throw new TemplateError(at, `can't evaluate field ${name}`);
+const throwOnMissingField: MissingFieldHandler = (name, _, sourceOffset) => {
+  throw new TemplateError(sourceOffset, `can't evaluate field ${name}`);
 };
 
 /** Throws TemplateError. */
@@ -143,28 +143,29 @@ class TemplateEvaluator {
     return this.#resolveFields(result, operand);
   }
 
-  #resolveFields(value: TemplateValue, { at, path }: Operand): TemplateValue {
+  #resolveFields(value: TemplateValue, { at: sourceOffset, path }: Operand): TemplateValue {
     return path.reduce((holder, name): TemplateValue => {
       const isStruct = typeof holder === 'object' && holder !== null && !isList(holder);
       const next = isStruct && Object.hasOwn(holder, name) ? holder[name] : undefined;
-      return next === undefined ? this.#onMissingField(name, holder, at) : next;
+      return next === undefined ? this.#onMissingField(name, holder, sourceOffset) : next;
     }, value);
   }
 
-  #countSteps(count: number, at: number): void {
+  #countSteps(count: number, sourceOffset: number): void {
     this.#steps += count;
-    if (this.#steps > limits.template_steps_max) throw new TemplateError(at, 'takes too many steps');
+    if (this.#steps > limits.template_steps_max) throw new TemplateError(sourceOffset, 'takes too many steps');
   }
   /** Returns the value, after counting the work of reading it. */
-  #countRead(value: TemplateValue, at: number): TemplateValue {
+  #countRead(value: TemplateValue, sourceOffset: number): TemplateValue {
     if (typeof value === 'string') this.#readLength += value.length;
     else if (typeof value === 'object' && value !== null) this.#readLength += KEY_COST * Object.keys(value).length;
-    if (this.#readLength > READ_CHARACTERS_MAX) throw new TemplateError(at, 'reads more text than the limit');
+    if (this.#readLength > READ_CHARACTERS_MAX) throw new TemplateError(sourceOffset, 'reads more text than the limit');
     return value;
   }
-  #write(text: string, at: number): void {
+  #write(text: string, sourceOffset: number): void {
     this.#outputLength += text.length;
-    if (this.#outputLength > limits.template_output_max) throw new TemplateError(at, 'expands to more than the limit');
+    if (this.#outputLength > limits.template_output_max)
+      throw new TemplateError(sourceOffset, 'expands to more than the limit');
     this.#output.push(text);
   }
 }
@@ -190,9 +191,9 @@ function setVariable(scope: Scope, name: string, value: TemplateValue, declares:
 }
 
 /** Returns the entries in the order of their keys, as in Go. */
-function listSortedEntries(value: TemplateValue, at: number): [TemplateValue, TemplateValue][] {
+function listSortedEntries(value: TemplateValue, sourceOffset: number): [TemplateValue, TemplateValue][] {
   if (value === undefined || value === null) return [];
   if (isList(value)) return [...value.entries()];
-  if (typeof value !== 'object') throw new TemplateError(at, "range can't iterate over this value");
+  if (typeof value !== 'object') throw new TemplateError(sourceOffset, "range can't iterate over this value");
   return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
 }

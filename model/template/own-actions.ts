@@ -15,9 +15,9 @@ const QUOTED = /"(?:[^"\\\n]|\\.)*"?|`[^`]*`?/g;
 const ESCAPE = /^-?\s*["`](?:\{\{|\}\})/;
 const KEYWORD = /^-?\s*(if|with|range|else|end)\b/;
 const VARIABLE = /\$\w+/g;
-const DECLARED = /\$\w+(?=\s*(?:,\s*\$\w+\s*)?:=)/g;
+const DECLARED_VARIABLE = /\$\w+(?=\s*(?:,\s*\$\w+\s*)?:=)/g;
 /** A chain of field names with its leading "$" or ".", such as "$.Task.Slot". */
-const CHAIN = /[\w$.)]+/g;
+const FIELD_CHAIN = /[\w$.)]+/g;
 
 /**
  * Returns undefined if the whole text is a valid template of ours. Otherwise returns the positions of our actions:
@@ -28,7 +28,7 @@ export function findOwnActions(text: string, functions: ReadonlySet<string>): re
   const actions = Array.from(text.matchAll(ACTION), ({ index: at, 1: inside = '' }) => {
     return { at, inside, code: inside.replace(QUOTED, '""') };
   });
-  const allDeclared = new Set(actions.flatMap(({ code }) => code.match(DECLARED) ?? []));
+  const allDeclared = new Set(actions.flatMap(({ code }) => code.match(DECLARED_VARIABLE) ?? []));
   const areVariablesDeclared = actions.every(({ code }) =>
     (code.match(VARIABLE) ?? []).every((name) => allDeclared.has(name)),
   );
@@ -44,7 +44,7 @@ export function findOwnActions(text: string, functions: ReadonlySet<string>): re
   for (const { at, inside, code } of actions) {
     const keyword = KEYWORD.exec(code)?.[1];
     const block = openBlocks.at(-1);
-    const chains = code.match(CHAIN) ?? [];
+    const chains = code.match(FIELD_CHAIN) ?? [];
     const isOwn =
       keyword === 'else' || keyword === 'end'
         ? block?.isOwn === true
@@ -56,7 +56,7 @@ export function findOwnActions(text: string, functions: ReadonlySet<string>): re
       openBlocks.push({ isOwn, hasOwnDot: (isOwn && keyword !== 'if') || block?.hasOwnDot === true });
     if (!isOwn) continue;
     ownPositions.push(at);
-    for (const name of code.match(DECLARED) ?? []) declared.add(name);
+    for (const name of code.match(DECLARED_VARIABLE) ?? []) declared.add(name);
   }
   return ownPositions;
 }

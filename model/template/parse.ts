@@ -32,7 +32,7 @@ export type TemplateAstNode =
 
 const BRANCHES: readonly string[] = ['if', 'with', 'range'] satisfies BranchKind[];
 const isBranch = (word: string): word is BranchKind => BRANCHES.includes(word);
-const isSign = (token: PositionedToken | undefined, text: string): boolean =>
+const isPunctuation = (token: PositionedToken | undefined, text: string): boolean =>
   token?.kind === 'sign' && token.text === text;
 
 /**
@@ -128,7 +128,7 @@ class TemplateParser {
     const commands: TemplateCommand[] = [];
     for (;;) {
       const operands: Operand[] = [];
-      while (rest.length > 0 && !isSign(rest[0], '|') && !isSign(rest[0], ')')) {
+      while (rest.length > 0 && !isPunctuation(rest[0], '|') && !isPunctuation(rest[0], ')')) {
         const parsed = this.#parseOperand(rest);
         operands.push(parsed.operand);
         rest = parsed.rest;
@@ -140,7 +140,7 @@ class TemplateParser {
         throw new TemplateError(first.at, 'only a function can follow a |');
       }
       commands.push(operands);
-      if (!isSign(rest[0], '|')) break;
+      if (!isPunctuation(rest[0], '|')) break;
       rest = rest.slice(1);
     }
     return { pipeline: { at, variables, declares, commands }, rest };
@@ -183,7 +183,7 @@ class TemplateParser {
         if (first.text !== '(') throw new TemplateError(at, `unexpected "${first.text}"`);
         this.#enterNesting(at);
         const inner = this.#parsePipeline(rest, 0, at);
-        if (!isSign(inner.rest[0], ')')) throw new TemplateError(at, 'unclosed left paren');
+        if (!isPunctuation(inner.rest[0], ')')) throw new TemplateError(at, 'unclosed left paren');
         this.#depth--;
         rest = inner.rest.slice(1);
         return withPath({ kind: 'pipeline', pipeline: inner.pipeline });
@@ -214,8 +214,9 @@ function parseDeclaration(
     const [variable, sign] = [tokens[at], tokens[at + 1]];
     if (variable?.kind !== 'variable') break;
     variables.push(variable.text);
-    if (isSign(sign, ':=') || isSign(sign, '=')) return { variables, declares: isSign(sign, ':='), length: at + 2 };
-    if (!isSign(sign, ',')) break;
+    if (isPunctuation(sign, ':=') || isPunctuation(sign, '='))
+      return { variables, declares: isPunctuation(sign, ':='), length: at + 2 };
+    if (!isPunctuation(sign, ',')) break;
   }
   return { variables: [], declares: false, length: 0 };
 }

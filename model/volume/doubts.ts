@@ -17,10 +17,10 @@ import { listFallbacks, isTrueCopyLost, findStandbyFallback, type VolumeFallback
 import {
   describeWholeRestore,
   findMembership,
-  getStoreName,
+  getDataStoreName,
   isMemberRestoreRefused,
   type ServiceLookup,
-  type StoreMembership,
+  type DataStoreMembership,
 } from './membership.js';
 import { listStableVolumeNames, type MountingTask } from './names.js';
 import { createNodeNameLookup, formatVolumeRef } from './refs.js';
@@ -98,7 +98,7 @@ export const listRecoveryOptions = (volume: Volume, view: DoubtView, now?: Milli
  * Returns the volume's membership in a clustered store, if advice should consider it. Returns undefined if the managers
  * restore the volume automatically, so that no advice contradicts them.
  */
-export function findAdvisedMembership(volume: Volume, view: DoubtView): StoreMembership | undefined {
+export function findAdvisedMembership(volume: Volume, view: DoubtView): DataStoreMembership | undefined {
   const membership = findMembership(volume, view.services);
   if (!membership || isMemberRestoreRefused(membership, view.cluster())) return membership;
   return resolveOnLossPolicy(volume, view.cluster()) === 'restore' && hasBackup(volume, view) ? undefined : membership;
@@ -255,7 +255,7 @@ class VolumeAdviceFormatter {
    * Returns the options for a member of a clustered store. If the membership is only guessed, only the user knows
    * whether it is real, so the options cover both cases.
    */
-  #listMemberOptions(membership: StoreMembership): string[] {
+  #listMemberOptions(membership: DataStoreMembership): string[] {
     const recovery = this.#describeMemberRecovery(membership);
     if (!membership.isGuessed) return [recovery];
     const needsAloneFlag = isMemberRestoreRefused(membership, this.#view.cluster());
@@ -278,7 +278,7 @@ class VolumeAdviceFormatter {
   }
 
   /** Only a majority of the members is sure to have every confirmed write, and can admit a new member. */
-  #describeMemberRecovery(membership: StoreMembership): string {
+  #describeMemberRecovery(membership: DataStoreMembership): string {
     const [volume, view] = [this.#volume, this.#view];
     const hasData = (member: MountingTask): boolean =>
       listStableVolumeNames(member)
@@ -286,15 +286,15 @@ class VolumeAdviceFormatter {
         .filter(({ services }) => services.includes(member.service_name))
         .every((candidate) => candidate.id !== volume.id && !isTrueCopyLost(candidate, view));
     const { members, service } = membership;
-    const [store, survivors] = [getStoreName(service.spec), members.filter(hasData).length];
+    const [storeName, survivors] = [getDataStoreName(service.spec), members.filter(hasData).length];
     if (survivors > members.length / 2)
-      return `replace this member of ${store} by the procedure of its program, and let it recover from its peers with ${this.#useEmptyCommand}`;
+      return `replace this member of ${storeName} by the procedure of its program, and let it recover from its peers with ${this.#useEmptyCommand}`;
     if (hasBackup(volume, view)) return describeWholeRestore(volume, membership);
     const lastResort =
       survivors > 0
         ? `rebuild it from a surviving member by the disaster recovery of its program, and only then add this member again with ${this.#useEmptyCommand}`
         : this.#startEmptyAdvice;
-    return `bring back hosts until most members of ${store} have their data, or else ${lastResort}`;
+    return `bring back hosts until most members of ${storeName} have their data, or else ${lastResort}`;
   }
 
   #describeFallback(fallback: VolumeFallback, needsAloneFlag = false): string {

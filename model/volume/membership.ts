@@ -16,7 +16,7 @@ export interface ServiceLookup {
   values(): Iterable<Service>;
 }
 
-export interface StoreMembership {
+export interface DataStoreMembership {
   /** The service whose task writes to the volume. */
   service: Service;
   /** All services of the data store. */
@@ -28,13 +28,13 @@ export interface StoreMembership {
 }
 
 /** Returns the data store's name, which is the same for all services of a stack that form it. */
-export const getStoreName = ({ quorum, name }: ServiceSpec): string => quorum?.group || name;
+export const getDataStoreName = ({ quorum, name }: ServiceSpec): string => quorum?.group || name;
 
 /**
  * Returns undefined if no member writes to the volume, or if several members share it. Guesses a data store even if the
  * cluster's settings do not enable that guess.
  */
-export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMembership | undefined {
+export function findMembership(volume: Volume, lookup: ServiceLookup): DataStoreMembership | undefined {
   const service = volume.services
     .flatMap((name) => lookup.byName(name) ?? [])
     .find(({ spec }) => looksClustered(spec) && buildSlotTasks(spec).some((task) => writesToVolume(task, volume.name)));
@@ -54,13 +54,13 @@ export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMemb
  * guess.
  */
 export const isMemberRestoreRefused = (
-  { isGuessed, service }: StoreMembership,
+  { isGuessed, service }: DataStoreMembership,
   cluster: Cluster | undefined,
 ): boolean => !isGuessed || findQuorumGroup(service.spec, cluster) !== undefined;
 
 /** Returns a clause with the commands that restore the whole data store. */
-export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: StoreMembership): string {
-  const all = `all members of ${getStoreName(service.spec)}`;
+export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: DataStoreMembership): string {
+  const all = `all members of ${getDataStoreName(service.spec)}`;
   const hasStackBackups = services.every(({ spec }) => spec.stack_backup);
   if (stack !== undefined && hasStackBackups)
     return `restore ${all} together with "swarm stack restore ${shellQuote(stack)}"`;

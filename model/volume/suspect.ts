@@ -32,7 +32,7 @@ export function isSuspectBackup(backup: BackupSize, good: readonly BackupSize[],
  * backup passes if the last one was empty too. A volume with its own schedule is compared at any size, since this
  * backup becomes the baseline of its next backup.
  */
-export function isSuspectInSet(
+export function isSuspectInStackBackup(
   backup: BackupSize,
   good: readonly BackupSize[],
   { schedule }: Pick<BackupPolicy, 'schedule'>,

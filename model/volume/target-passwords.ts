@@ -78,8 +78,8 @@ export function getPasswordExposure(view: PasswordView, target: BackupTarget): B
  * upgrade must not break any backups.
  */
 export function findReservingTarget(view: PasswordView, target: BackupTarget): BackupTarget | undefined {
-  const holder = listTargetsWithSamePassword(view, target).find(holdsManagersBackups);
-  return holder && getPasswordExposure(view, target) === 'managers' ? holder : undefined;
+  const reservingTarget = listTargetsWithSamePassword(view, target).find(holdsManagersBackups);
+  return reservingTarget && getPasswordExposure(view, target) === 'managers' ? reservingTarget : undefined;
 }
 
 /**
@@ -101,7 +101,7 @@ export function findPasswordSharingProblem(
     : undefined;
 }
 
-export const describeReservation = ({ name }: BackupTargetSpec, holder: BackupTargetSpec): string =>
-  name === holder.name
+export const describeReservation = ({ name }: BackupTargetSpec, reservingTarget: BackupTargetSpec): string =>
+  name === reservingTarget.name
     ? `the target ${name} has the managers' backups`
-    : `the target ${name} has the same password as ${holder.name}, which has the managers' backups`;
+    : `the target ${name} has the same password as ${reservingTarget.name}, which has the managers' backups`;

@@ -66,10 +66,10 @@ function mayAffectPlacement({ spec, before }: ProposedChange): boolean {
 }
 
 async function loadContext(access: WarningRuleAccess): Promise<BindMountContext> {
-  const records = await fetchVolumeContext(access);
+  const volumeContext = await fetchVolumeContext(access);
   const nodes =
-    records?.nodes ?? (await collectItems((await access.cluster.listNodes({ filters: {} }, access.call)).nodes));
-  return { nodes, records };
+    volumeContext?.nodes ?? (await collectItems((await access.cluster.listNodes({ filters: {} }, access.call)).nodes));
+  return { nodes, records: volumeContext };
 }
 
 function listMovedTaskWarnings(spec: ServiceSpec, forecast: ChangeForecast): string[] {
@@ -82,13 +82,13 @@ function listMovedTaskWarnings(spec: ServiceSpec, forecast: ChangeForecast): str
     const paths = new Set(tasks.flatMap((task) => listPathsLeftBehind(task, { from, spec })));
     return [
       ...listLeftFolderWarnings({ tasks, from, spec }),
-      ...[...paths].flatMap((path) => listSplitFolderWarnings(spec, from, path, forecast)),
+      ...[...paths].flatMap((path) => listRemainingWriterWarnings(spec, from, path, forecast)),
     ];
   });
 }
 
 /** Warns if other services keep writing to the folder that this service leaves behind. */
-function listSplitFolderWarnings(
+function listRemainingWriterWarnings(
   { name }: ServiceSpec,
   from: Node,
   path: string,
@@ -130,12 +130,15 @@ function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: B
  * move, which has its own warning.
  */
 function listUnpinnedFolders(spec: ServiceSpec, context: BindMountContext): string[] {
-  const { records } = context;
+  const { records: volumeContext } = context;
   const eligible = listEligibleNodes(spec, context);
-  if (eligible.length < 2 || (records && listRequiredVolumes(spec, records).some(({ onLoss }) => onLoss === 'wait')))
+  if (
+    eligible.length < 2 ||
+    (volumeContext && listRequiredVolumes(spec, volumeContext).some(({ onLoss }) => onLoss === 'wait'))
+  )
     return [];
   const returnsToFolder = (folder: string): boolean =>
-    tracksHostPaths(records?.cluster) && isSoleUser(spec, folder, buildFirstSlotTask(spec));
+    tracksHostPaths(volumeContext?.cluster) && isSoleUser(spec, folder, buildFirstSlotTask(spec));
   const isShared = (folder: string): boolean =>
     eligible.some((node) => getHostPathState(node, cleanPath(folder)).shared);
   return listNodeLocalFolders(spec).filter((folder) => !returnsToFolder(folder) && !isShared(folder));

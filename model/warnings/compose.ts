@@ -100,8 +100,8 @@ function listRunningProjectWarnings(
   const conflictingClaims = [
     ...new Set(claims.filter((claim) => composeClaims.some((other) => claimsConflict(claim, other))).map(formatClaim)),
   ];
-  const keys = name === stack ? services.map(({ spec }) => stripStackPrefix(stack, spec.name)) : [];
-  const duplicates = keys.filter((key) => running.some(({ service }) => service === key));
+  const serviceNames = name === stack ? services.map(({ spec }) => stripStackPrefix(stack, spec.name)) : [];
+  const duplicates = serviceNames.filter((key) => running.some(({ service }) => service === key));
   if (conflictingClaims.length + duplicates.length === 0) return [];
   const what =
     conflictingClaims.length > 0

@@ -47,7 +47,7 @@ interface NamedNode {
   node: Node;
 }
 
-interface VolumeState extends VolumeRecords {
+interface VolumeRecordsWithMoves extends VolumeRecords {
   /** The names of volumes whose moves start before the node is changed. */
   moving: readonly string[];
 }
@@ -85,12 +85,12 @@ export async function listDataLeftWarnings(
   const records = { ...volumeRecords, moving: [...moving, ...volumesWithStandby.map(({ name }) => name)] };
   const leaving = isDrain
     ? tasksWithData
-    : listUnfitTasks(node, { ...node, spec }, tasksWithData, await fetchServices(access));
+    : listTasksViolatingConstraints(node, { ...node, spec }, tasksWithData, await fetchServices(access));
   const impact = computeTaskImpact(node, leaving, records);
   return [
     ...(isDrain
       ? await listDrainWarnings(access, namedNode, spec, impact, records)
-      : listUnfitWarnings(namedNode, impact)),
+      : listConstraintWarnings(namedNode, impact)),
     ...(await listFolderWarnings(access, { from: node, isExcluded: !isDrain }, leaving, records)),
   ];
 }
@@ -124,7 +124,7 @@ async function listFolderWarnings(
   access: DataLeftAccess,
   { from, isExcluded }: { from: Node; isExcluded: boolean },
   tasks: readonly Task[],
-  records: VolumeState,
+  records: VolumeRecordsWithMoves,
 ): Promise<string[]> {
   const followsVolume = (task: Task): boolean =>
     listBoundVolumes(from, task, records).some(
@@ -142,7 +142,7 @@ async function listFolderWarnings(
     const others = serviceTasks.length > 0 ? listAllowedNodes(spec, { nodes }) : [];
     const context = { cluster: records.cluster, from, others, isExcluded };
     const awaitedPathsByTask = serviceTasks.map((task) => ({ task, paths: listAwaitedPaths(task, spec, context) }));
-    const moving = awaitedPathsByTask.flatMap(({ task, paths }) =>
+    const relocatingTasks = awaitedPathsByTask.flatMap(({ task, paths }) =>
       paths.length > 0 || followsVolume(task) ? [] : task,
     );
     const [onlyNode, secondNode] = others;
@@ -151,7 +151,12 @@ async function listFolderWarnings(
         paths.length > 0 ? formatAwaitedFolderWarning(task, paths, context) : [],
       ),
       ...(onlyNode
-        ? listLeftFolderWarnings({ tasks: moving, from, spec, to: secondNode ? undefined : getNodeName(onlyNode) })
+        ? listLeftFolderWarnings({
+            tasks: relocatingTasks,
+            from,
+            spec,
+            to: secondNode ? undefined : getNodeName(onlyNode),
+          })
         : []),
     ];
   });
@@ -171,7 +176,7 @@ async function listDrainWarnings(
   { name, node }: NamedNode,
   spec: NodeSpec,
   { waiting, empty, isMovable }: TaskImpact,
-  records: VolumeState,
+  records: VolumeRecordsWithMoves,
 ): Promise<string[]> {
   const plan = waiting || isMovable ? await previewDrainMoves(access, node, records) : undefined;
   const canAllMove =
@@ -197,16 +202,16 @@ async function listDrainWarnings(
  */
 function describePartialMove(
   plan: DrainMoves<MovePreview | undefined> | undefined,
-  records: VolumeState,
+  records: VolumeRecordsWithMoves,
   node?: string,
 ): string[] {
-  const isAwaited = ({ volume }: { volume: Volume }): boolean =>
+  const isAwaitedByTasks = ({ volume }: { volume: Volume }): boolean =>
     resolveOnLossPolicy(volume, records.cluster) !== 'empty' && !isMoving(volume, records);
-  const moves = (plan?.moves ?? []).filter(isAwaited);
+  const moves = (plan?.moves ?? []).filter(isAwaitedByTasks);
   const commands = moves
     .filter(({ answer }) => !answer?.obstacle)
     .map(({ ref }) => `"swarm volume move ${shellQuote(ref)}"`);
-  const refusals = (plan?.unmovable ?? []).filter(isAwaited).map(({ why }) => capitalize(why));
+  const refusals = (plan?.unmovable ?? []).filter(isAwaitedByTasks).map(({ why }) => capitalize(why));
   return [
     ...(commands.length > 0 ? [`To move what can move, use ${commands.join(' and ')}`] : []),
     ...moves.flatMap(({ answer }) => (answer?.obstacle ? [capitalize(answer.obstacle)] : [])),
@@ -216,7 +221,12 @@ function describePartialMove(
 }
 
 /** Returns the tasks that may not stay when the labels or the role of their node change. */
-function listUnfitTasks(before: Node, after: Node, tasks: readonly Task[], services: readonly Service[]): Task[] {
+function listTasksViolatingConstraints(
+  before: Node,
+  after: Node,
+  tasks: readonly Task[],
+  services: readonly Service[],
+): Task[] {
   const constraints = new Map(
     services.map(({ id, spec }) => [id, (spec.task_template.placement?.constraints ?? []).map(parseConstraint)]),
   );
@@ -227,7 +237,7 @@ function listUnfitTasks(before: Node, after: Node, tasks: readonly Task[], servi
   return tasks.filter(mustLeave);
 }
 
-function listUnfitWarnings({ name }: NamedNode, { waiting, empty }: TaskImpact): string[] {
+function listConstraintWarnings({ name }: NamedNode, { waiting, empty }: TaskImpact): string[] {
   const unfit = `${name} does not meet the constraints of these tasks any more`;
   return [
     waiting && `${unfit}. They stop and wait, since their data stays there: ${waiting}. ${MOVE_HINT}`,
@@ -246,7 +256,7 @@ interface TaskImpact {
   isMovable: boolean;
 }
 
-function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeState): TaskImpact {
+function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeRecordsWithMoves): TaskImpact {
   const impact = { waiting: [] as string[], empty: [] as string[], isMovable: false };
   // Skip WAL receivers (helper services that archive a database's log): the next receiver gets the WAL that it needs
   // from its database.
@@ -290,7 +300,7 @@ function listBoundVolumes(node: Node, task: Task, { volumes }: VolumeRecords): V
   );
 }
 
-const isMoving = (volume: Volume, { moving }: VolumeState): boolean =>
+const isMoving = (volume: Volume, { moving }: VolumeRecordsWithMoves): boolean =>
   isBeingMoved(volume) || moving.includes(volume.name);
 
 /**

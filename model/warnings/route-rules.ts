@@ -66,9 +66,11 @@ const isOpenToVisitors = ({ protocol, host_ip }: PortConfig): boolean => protoco
  * suffices. But if the guarded route covers its whole host, the other host is assumed to be another site.
  */
 function reachesSamePages(open: Route, guarded: Route): boolean {
-  const [outer, inner] = [getBackendPath(open), getBackendPath(guarded)];
+  const [openPath, guardedPath] = [getBackendPath(open), getBackendPath(guarded)];
   if (open.port !== guarded.port) return false;
-  return open.host === guarded.host ? outer === inner : guarded.path !== '' && `${inner}/`.startsWith(`${outer}/`);
+  return open.host === guarded.host
+    ? openPath === guardedPath
+    : guarded.path !== '' && `${guardedPath}/`.startsWith(`${openPath}/`);
 }
 
 const RULE_PREDICATES: Readonly<Record<string, (route: Route) => boolean>> = {

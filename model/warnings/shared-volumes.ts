@@ -38,7 +38,7 @@ export async function listSharedVolumeWarnings(
   const specs = await fetchSpecsAfterChanges(proposal, access);
   const warnings: string[] = [];
   for (const name of names)
-    warnings.push(...describeSharing(name, await fetchVolumeUsers(name, specs, context, access), context));
+    warnings.push(...describeSharing(name, await fetchServicesUsingVolume(name, specs, context, access), context));
   return warnings;
 }
 
@@ -53,7 +53,7 @@ function listNewlySharedVolumes(spec: ServiceSpec, before: ServiceSpec | null): 
     .flatMap((source) => resolveStableVolumeName(source, buildFirstSlotTask(spec)) ?? []);
 }
 
-async function fetchVolumeUsers(
+async function fetchServicesUsingVolume(
   name: string,
   allSpecs: readonly ServiceSpec[],
   context: VolumeWarningContext,
@@ -76,15 +76,15 @@ async function fetchVolumeUsers(
   }));
 }
 
-function describeSharing(name: string, users: readonly PlaceableService[], context: VolumeWarningContext): string[] {
-  const sharingServices = users.filter(({ shares }) => shares);
+function describeSharing(name: string, services: readonly PlaceableService[], context: VolumeWarningContext): string[] {
+  const sharingServices = services.filter(({ shares }) => shares);
   const records = context.volumes.filter((volume) => volume.name === name);
   const getNode = ({ node_id }: Volume): Node | undefined => context.nodes.find(({ id }) => id === node_id);
   const isPlaceable = (volume: Volume): boolean => {
     const node = getNode(volume);
     return !node || sharingServices.some(({ nodes }) => nodes.includes(node));
   };
-  const chosenRecord = chooseSharedRecord(users, { records, getNode, isPlaceable });
+  const chosenRecord = chooseSharedRecord(services, { records, getNode, isPlaceable });
   if (chosenRecord?.has_driver) return [];
   const dataNode = chosenRecord?.has_data ? getNode(chosenRecord) : undefined;
   if (!chosenRecord || !dataNode) return listDisjointConstraintWarnings(name, sharingServices);
@@ -103,15 +103,15 @@ function describeSharing(name: string, users: readonly PlaceableService[], conte
   ].filter((sentence) => sentence !== false);
   // Services that already use this copy get the general warning about constraints that exclude a task's data.
   const excludedServices = sharingServices.filter(
-    (user) => !user.nodes.includes(dataNode) && !isServiceBoundTo(chosenRecord, user.name),
+    (service) => !service.nodes.includes(dataNode) && !isServiceBoundTo(chosenRecord, service.name),
   );
   return [
     ...(details.length > 0
       ? [[`volume ${name}: all tasks will use the copy on ${getNodeName(dataNode)}`, ...details].join('. ')]
       : []),
     ...excludedServices.map(
-      (user) =>
-        `${user.name}: its constraints exclude ${getNodeName(dataNode)}, which has the shared volume ${name}. So its tasks wait`,
+      (service) =>
+        `${service.name}: its constraints exclude ${getNodeName(dataNode)}, which has the shared volume ${name}. So its tasks wait`,
     ),
   ];
 }
@@ -120,6 +120,6 @@ function listDisjointConstraintWarnings(name: string, sharingServices: readonly 
   const placeable = sharingServices.filter(({ nodes }) => nodes.length > 0);
   const [first] = placeable;
   if (!first || first.nodes.some((node) => placeable.every(({ nodes }) => nodes.includes(node)))) return [];
-  const names = formatShortList(placeable.map((user) => user.name));
+  const names = formatShortList(placeable.map((service) => service.name));
   return [`volume ${name}: no node meets the constraints of all services that share it (${names}). So some tasks wait`];
 }

@@ -13,7 +13,7 @@ import { buildFirstSlotTask, findUntrackedReason } from '../volume/policy.js';
 
 export function listVolumePolicyWarnings(spec: ServiceSpec): string[] {
   return spec.volumes.flatMap((policy) =>
-    [listSharedWarnings, listOnLossWarnings, listMethodWarnings].flatMap((rule) => rule(spec, policy)),
+    [listSharedWarnings, listOnLossWarnings, listBackupMethodWarnings].flatMap((rule) => rule(spec, policy)),
   );
 }
 
@@ -41,7 +41,7 @@ function explainUnbound(spec: ServiceSpec, source: string): string | undefined {
 const formatPerSlotAdvice = (source: string): string =>
   `To give each replica its own persistent data, name the volume "${source}-{{.Task.Slot}}"`;
 
-function listMethodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): string[] {
+function listBackupMethodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): string[] {
   if (!backup || (backup.service !== '' && backup.service !== spec.name)) return []; // that service gets the warnings
   return getBackupMethod(backup).listWarnings?.(spec, source, backup) ?? [];
 }

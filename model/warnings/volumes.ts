@@ -41,7 +41,7 @@ export async function listVolumeWarnings(proposal: ProposedChanges, access: Warn
   const renames = services.flatMap(({ spec, before }) => (before ? [] : listNewServiceRenames(spec, specs, context)));
   return [
     ...movedWarnings,
-    ...(await dropExistingVolumes(renames, access)),
+    ...(await dropWarningsForExistingVolumes(renames, access)),
     ...new Set(perService),
     ...listDefaultOnLossWarnings(specs, context),
   ];
@@ -51,7 +51,7 @@ export async function listVolumeWarnings(proposal: ProposedChanges, access: Warn
  * `renames` warn that a new service may get a new, empty volume. Drops those whose volume an engine already has, for
  * example from Docker Compose.
  */
-async function dropExistingVolumes(
+async function dropWarningsForExistingVolumes(
   renames: readonly VolumeRenameWarning[],
   { cluster, call }: WarningRuleAccess,
 ): Promise<string[]> {

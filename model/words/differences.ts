@@ -46,7 +46,7 @@ export function diffServiceSpecs(old: ServiceSpec | null, next: ServiceSpec): Se
   const omitTaskTemplate = (spec: ServiceSpec | null): object => ({ ...spec, name: '', task_template: null });
   const formatted = [...taskChanges, ...diffSettings(serviceFormat, old, next)];
   return fallBackToRawFields(
-    formatted.length > 0 ? formatted : compareOrderChoice(old, next),
+    formatted.length > 0 ? formatted : diffExplicitUpdateOrder(old, next),
     omitTaskTemplate(old),
     omitTaskTemplate(next),
   );
@@ -57,7 +57,7 @@ export function diffServiceSpecs(old: ServiceSpec | null, next: ServiceSpec): Se
  * `order_unset` is true if the user has written no order. Updates stop first by default, so this only changes how tasks
  * move between nodes.
  */
-function compareOrderChoice(old: ServiceSpec | null, next: ServiceSpec): SettingDifference[] {
+function diffExplicitUpdateOrder(old: ServiceSpec | null, next: ServiceSpec): SettingDifference[] {
   return (['update_config', 'rollback_config'] as const).flatMap((which) => {
     const [oldValue, newValue] = [old?.[which]?.order_unset, next[which]?.order_unset];
     if (oldValue === undefined || newValue === undefined || oldValue === newValue) return [];

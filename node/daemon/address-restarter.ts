@@ -16,7 +16,7 @@ export class AddressRestarter implements LifecyclePart {
     const { interfaces, clock, log } = membership.dependencies;
     const state = () => membership.member?.state;
     this.#membership = membership;
-    this.#watcher = new AddressWatcher({ interfaces, clock, log, state, onMoved: () => this.#handleMoved() });
+    this.#watcher = new AddressWatcher({ interfaces, clock, log, state, onMoved: () => this.#handleAddressChange() });
   }
 
   start(): void {
@@ -32,7 +32,7 @@ export class AddressRestarter implements LifecyclePart {
     return this.#watcher.notice;
   }
 
-  #handleMoved(): void {
+  #handleAddressChange(): void {
     const membership = this.#membership;
     const { member, isChanging, dependencies } = membership;
     if (!member || isChanging) return; // the watcher's next check will retry

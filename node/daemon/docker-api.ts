@@ -32,12 +32,12 @@ export function createDockerApiPart(
   options: SwarmdOptions,
   membership: HostMembership,
   host: HostApi,
-  control: ControlSocket,
+  controlSocket: ControlSocket,
   faults: FaultTracker,
 ): LifecyclePart {
   const { dockerApi, interfaces, version, clock, log } = options;
   if (!dockerApi) return {};
-  const { engine, socket, readOnlySocket, at, names = [] } = dockerApi;
+  const { engine, socket, readOnlySocket, at: tcpAddress, names: serverNames = [] } = dockerApi;
   let api: DockerApi | undefined;
   /** Whether this node runs a manager. False as soon as that manager begins to close. */
   let hasManager = false;
@@ -68,7 +68,7 @@ export function createDockerApiPart(
     start: async () => {
       /** Rejects requests to the engine while systemd is stopping it or has stopped it. */
       const guard = options.engine.unit?.guard;
-      const serveControl = control.serve.bind(control);
+      const serveControl = controlSocket.serve.bind(controlSocket);
       api = new DockerApi({
         cluster: getLocalManagerApi,
         reads: getApiForReads,
@@ -82,10 +82,10 @@ export function createDockerApiPart(
         log,
       });
       const onOutcome = (err: string): void => faults.reportError(createListenerFault('--api'), err);
-      if (at)
+      if (tcpAddress)
         api.listenNetwork(
-          at,
-          () => listClientFacingNames(names, host.status().advertise_addr, interfaces()),
+          tcpAddress,
+          () => listClientFacingNames(serverNames, host.status().advertise_addr, interfaces()),
           onOutcome,
         );
       try {

@@ -13,11 +13,11 @@ import type { SwarmdOptions } from './options.js';
  * through `manager.probe`. `faults` collects the daemon's problems, which are reported to the managers.
  */
 export function createMetricsPart(
-  { metricsAt: at, version, clock, log }: SwarmdOptions,
+  { metricsAt: listenAddress, version, clock, log }: SwarmdOptions,
   membership: HostMembership,
   faults: FaultTracker,
 ): LifecyclePart {
-  if (!at) return {};
+  if (!listenAddress) return {};
   let manager: Manager | undefined;
   let running: { exporter: MetricsExporter; server: MetricsServer } | undefined;
   membership.watch({
@@ -34,7 +34,10 @@ export function createMetricsPart(
       exporter.setManagerProbe(manager?.probe);
       /** Gets the error of each attempt to listen, or "" on success. A lasting error raises an alert. */
       const onOutcome = (err: string): void => faults.reportError(createListenerFault('--metrics'), err);
-      running = { exporter, server: new MetricsServer({ at, render: () => exporter.render(), onOutcome, clock, log }) };
+      running = {
+        exporter,
+        server: new MetricsServer({ at: listenAddress, render: () => exporter.render(), onOutcome, clock, log }),
+      };
     },
     stop: async () => {
       running?.exporter.close();

@@ -56,7 +56,7 @@ test('identity files: errors name the damaged file', async (t) => {
   await damaged(/swarm-root-ca\.crt cannot be read: the file is missing/);
 });
 
-test('an expired certificate is loaded, and `expiryOf` says when it expired', async (t) => {
+test('an expired certificate is loaded, and `findExpiredError` says when it expired', async (t) => {
   const dir = await stateDir(t);
   await saveIdentity(dir, await newIdentity());
   const identity = await loadIdentity(dir);

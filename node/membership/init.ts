@@ -85,9 +85,9 @@ async function bootstrapCluster(
     certificate: { role: 'manager', certificate, not_after: formatRfc3339(notAfter) },
   });
   /** The addresses and local subnets of this first host, which the cluster's networks must not overlap. */
-  const founder = { hosts: listHostAddresses(node), routed: await listHostSubnets(dependencies) };
+  const firstHost = { hosts: listHostAddresses(node), routed: await listHostSubnets(dependencies) };
   const initialObjects: StoreChange[] = [
-    ...planNewCluster(cluster, random, { ipv6: request.ipv6 || isIPv6(advertised.host), founder }),
+    ...planNewCluster(cluster, random, { ipv6: request.ipv6 || isIPv6(advertised.host), founder: firstHost }),
     { action: 'create', kind: 'node', object: node },
   ];
   const member = await SwarmMember.start(dependencies, state, identity, { seed: initialObjects, keys });

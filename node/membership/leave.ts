@@ -28,7 +28,7 @@ export async function leaveSwarm(membership: HostMembership, { force }: LeaveReq
   const { member, blocked, dependencies } = membership;
   if (!force) membership.assertNotBlocked();
   if (blocked) {
-    const response = await leaveBlocked(dependencies, blocked);
+    const response = await leaveWithUnreadableState(dependencies, blocked);
     membership.unblock();
     return response;
   }
@@ -84,10 +84,13 @@ async function listDataWarnings(
  * networks, and then its state. It cannot inform the other managers. Returns notices about what remains. Throws the
  * errors of removeAllContainers, and SECRETS_UNAVAILABLE.
  */
-async function leaveBlocked(dependencies: MemberDependencies, blocked: SwarmError): Promise<LeaveResponseInput> {
+async function leaveWithUnreadableState(
+  dependencies: MemberDependencies,
+  blocked: SwarmError,
+): Promise<LeaveResponseInput> {
   const { stateDir, tasksDir, proxyDir, engine } = dependencies;
-  const nodeId = await ignoreDamage(readCertifiedNodeId(stateDir));
-  const { managers = [], advertiseAddr } = (await ignoreDamage(loadNodeState(stateDir))) ?? {};
+  const nodeId = await ignoreDamagedFile(readCertifiedNodeId(stateDir));
+  const { managers = [], advertiseAddr } = (await ignoreDamagedFile(loadNodeState(stateDir))) ?? {};
   const isLocked = blocked.code === 'SWARM_LOCKED';
   const hasOthers = managers.some((addr) => addr !== advertiseAddr);
   const warnings = await listDataWarnings(dependencies, nodeId, managers.length > 0 && !hasOthers);
@@ -112,7 +115,7 @@ async function leaveBlocked(dependencies: MemberDependencies, blocked: SwarmErro
 }
 
 /** Returns undefined if the file is damaged or has an unknown format. */
-async function ignoreDamage<T>(reading: Promise<T>): Promise<T | undefined> {
+async function ignoreDamagedFile<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
   } catch (error) {

@@ -58,7 +58,7 @@ export interface RoleReconcilerOptions {
 export class RoleReconciler {
   readonly #options: RoleReconcilerOptions;
   readonly #backoff: Backoff;
-  readonly #worker: BackgroundWorker;
+  readonly #reconcileLoop: BackgroundWorker;
   readonly #listeners = new Set<() => void>();
   #desiredRole: NodeRole | undefined;
   #isExpelled = false;
@@ -72,15 +72,19 @@ export class RoleReconciler {
   constructor(options: RoleReconcilerOptions) {
     this.#options = options;
     this.#backoff = new Backoff({ ...RETRY, random: options.random });
-    this.#worker = new BackgroundWorker({ clock: options.clock, backoff: this.#backoff, run: () => this.#run() });
+    this.#reconcileLoop = new BackgroundWorker({
+      clock: options.clock,
+      backoff: this.#backoff,
+      run: () => this.#run(),
+    });
   }
 
   start(): void {
-    this.#worker.start();
+    this.#reconcileLoop.start();
   }
   /** Resolves when the current step has ended. A running manager is not closed. */
   async stop(): Promise<void> {
-    await this.#worker.stop();
+    await this.#reconcileLoop.stop();
     this.#notify();
   }
 
@@ -103,7 +107,7 @@ export class RoleReconciler {
   /** Called when the result of `actions.getState` may have changed. A failed step is then retried at once. */
   handleChange(): void {
     this.#backoff.reset();
-    this.#worker.wake();
+    this.#reconcileLoop.wake();
   }
 
   /**
@@ -125,7 +129,7 @@ export class RoleReconciler {
   waitUntil(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const check = (): void => {
-        if (!this.#worker.signal.aborted && !condition()) return;
+        if (!this.#reconcileLoop.signal.aborted && !condition()) return;
         this.#listeners.delete(check);
         resolve();
       };
@@ -159,7 +163,7 @@ export class RoleReconciler {
       this.#options.log.debug({ step }, 'a step of the change of role');
       return true;
     } catch (error) {
-      if (this.#worker.signal.aborted) return false;
+      if (this.#reconcileLoop.signal.aborted) return false;
       this.#error = error instanceof Error ? error : new Error(getErrorMessage(error));
       this.#options.log.warn({ step, reason: getErrorMessage(error) }, FAILURE_MESSAGES[step]);
       return false;
@@ -208,7 +212,7 @@ export class RoleReconciler {
   #notify(): void {
     this.#options.faults?.reportError(
       ROLE_STUCK_FAULT,
-      this.#worker.signal.aborted ? '' : (this.#error?.message ?? ''),
+      this.#reconcileLoop.signal.aborted ? '' : (this.#error?.message ?? ''),
     );
     for (const listener of [...this.#listeners]) listener();
   }

@@ -18,7 +18,7 @@ const RENEW_EVERY: Millis = 7 * DAY;
  * Calls `use` if there is a new certificate for the host names. If `use` throws, the next call offers the certificate
  * again. Throws PAGE_CERTIFICATE.
  */
-export type CertificateRefresher = (names: readonly string[], use: (pair: WebUiKeyPair) => void) => Promise<void>;
+export type CertificateRefresher = (hostNames: readonly string[], use: (pair: WebUiKeyPair) => void) => Promise<void>;
 
 /**
  * Reads the certificate and key from the user's files. Whoever renews the files may replace one before the other. Such
@@ -50,13 +50,15 @@ export function createSwarmCaRefresher(
   dependencies: { clock: Clock; random: Random },
 ): CertificateRefresher {
   let current: { issuer: string | undefined; names: readonly string[]; at: Millis } | undefined;
-  return async (names, use) => {
+  return async (hostNames, use) => {
     const authority = getIssuer();
     const [issuer, now, last] = [authority?.issuer, dependencies.clock.now(), current];
     const isRecent = last !== undefined && isWithinLast(RENEW_EVERY, last.at, now);
-    const isStillSuitable = issuer === last?.issuer && names.every((name) => last?.names.includes(name));
+    const isStillSuitable = issuer === last?.issuer && hostNames.every((name) => last?.names.includes(name));
     if (isRecent && (issuer === undefined || isStillSuitable)) return;
-    use(await (authority && issuer ? authority.issue(names) : createPlaceholderCertificate(names, dependencies)));
-    current = { issuer, names, at: now };
+    use(
+      await (authority && issuer ? authority.issue(hostNames) : createPlaceholderCertificate(hostNames, dependencies)),
+    );
+    current = { issuer, names: hostNames, at: now };
   };
 }

@@ -21,7 +21,7 @@ interface FileKind {
   isComplete: (text: string) => boolean;
 }
 
-const JSON_KIND: FileKind = { mode: 0o600, isComplete: isJson };
+const JSON_KIND: FileKind = { mode: 0o600, isComplete: isJsonWithFormatField };
 const PEM_KIND: FileKind = {
   mode: 0o600,
   isComplete: (text) => /^-----BEGIN [^\0]*-----END CERTIFICATE-----\s*$/.test(text),
@@ -144,7 +144,7 @@ async function readIfReadable(path: string): Promise<string | undefined> {
   }
 }
 
-function isJson(text: string): boolean {
+function isJsonWithFormatField(text: string): boolean {
   try {
     const value: unknown = JSON.parse(text);
     return typeof value === 'object' && value !== null && 'format' in value;

@@ -79,7 +79,7 @@ export class RpcServer {
   readonly #log: Log;
   readonly #isRemoved: (nodeId: string) => boolean;
   readonly #wasDemoted: (certificate: NodeCertificateInfo) => boolean;
-  readonly #isReader: (nodeId: string) => boolean;
+  readonly #mayWorkerRead: (nodeId: string) => boolean;
   readonly #refusalByRole: AuthorizationOptions['refusalByRole'];
   readonly #grpc: Server;
   /** For callers without a valid certificate: the same services and checks, with lower limits. */
@@ -101,7 +101,7 @@ export class RpcServer {
     this.#log = options.log;
     this.#isRemoved = options.isRemoved ?? (() => false);
     this.#wasDemoted = options.wasDemoted ?? (() => false);
-    this.#isReader = options.isReader ?? (() => false);
+    this.#mayWorkerRead = options.isReader ?? (() => false);
     this.#refusalByRole = options.refusalByRole;
     const baseOptions = {
       'grpc.max_send_message_length': limits.message_bytes_max,
@@ -260,7 +260,7 @@ export class RpcServer {
         caller,
         isRemoved: this.#isRemoved,
         ...(wasDemoted && { wasDemoted }),
-        isReader: this.#isReader,
+        isReader: this.#mayWorkerRead,
         refusalByRole: this.#refusalByRole,
         peer,
         connection,

@@ -26,7 +26,7 @@ const FOREIGN = new Set([
   '/is not connected to/',
   "'page not found'",
   'NETWORK_CONFLICT_PATTERN',
-  'NAME_TAKEN',
+  'CONTAINER_NAME_TAKEN',
   'NO_SOCKET_ERROR',
   'VERSION_ERROR',
   // The system, Node.js and LevelDB

@@ -59,7 +59,7 @@ export function checkOperations(files: readonly ProjectFile[]): Finding[] {
     walk(source, (node) => {
       const owner = ownerOfOperation(node);
       // A procedure may read the operation of its own run.
-      if (!owner || /\brun$/.test(owner.getText(source))) return;
+      if (!owner || /\b(run|operationRun|execution)$/.test(owner.getText(source))) return;
       findings.push({
         path,
         line: lineOf(source, node),

@@ -78,7 +78,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'stops a task without a withdrawal',
     file: SESSION_NETWORKS,
-    find: 'session?.isStarted ? this.#holdStopOrder(session, task) : undefined',
+    find: 'session?.isStarted ? this.#delayTaskStop(session, task) : undefined',
     replace: 'undefined',
     seed: 2,
   },

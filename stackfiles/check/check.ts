@@ -218,15 +218,15 @@ function checkSecretAndConfigMounts(
   { path, locate, locateItem, addProblem, isDefined }: ServiceChecker,
 ): void {
   const targets = new Set<string>();
-  const checkKind = (kind: 'secret' | 'config', grants: readonly GrantConfig[]): void => {
-    for (const grant of grants) {
-      const position = locateItem(grant) ?? locate(`${kind}s`);
-      const { source = '' } = grant;
+  const checkKind = (kind: 'secret' | 'config', fileMounts: readonly GrantConfig[]): void => {
+    for (const fileMount of fileMounts) {
+      const position = locateItem(fileMount) ?? locate(`${kind}s`);
+      const { source = '' } = fileMount;
       if (!isDefined(`${kind}s`, source)) {
         const remedy = suggestDefinition(project, `${kind}s`, source);
         addProblem('REFERENCE', position, `${path}.${kind}s: undefined ${kind} "${source}"${remedy}`);
       }
-      const target = getMountPoint(kind, grant);
+      const target = getMountPoint(kind, fileMount);
       if (targets.has(target)) addProblem('VALUE', position, `${path}.${kind}s: two files have the target "${target}"`);
       targets.add(target);
     }

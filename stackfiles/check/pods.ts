@@ -27,27 +27,31 @@ const IGNORED_KEYS = ['domainname', 'dns_search', 'dns_opt'] as const;
 
 export function checkPods(project: Project, reporter: ProblemReporter): void {
   const podServices = new Set<string>();
-  for (const [key, member] of Object.entries(project.services)) {
+  for (const [serviceKey, member] of Object.entries(project.services)) {
     const ownerKey = getNetworkOwnerKey(member);
     if (ownerKey === undefined) continue;
     const reject = (code: ProblemCode, reason: string): void =>
-      reporter.addProblem(code, `services.${key}.network_mode`, `"service:${ownerKey}" cannot be used: ${reason}`);
+      reporter.addProblem(
+        code,
+        `services.${serviceKey}.network_mode`,
+        `"service:${ownerKey}" cannot be used: ${reason}`,
+      );
     const owner = Object.hasOwn(project.services, ownerKey) ? project.services[ownerKey] : undefined;
-    if (!owner) reject('REFERENCE', explainMissingService(project, ownerKey, key));
+    if (!owner) reject('REFERENCE', explainMissingService(project, ownerKey, serviceKey));
     else if (getNetworkOwnerKey(owner) !== undefined)
       reject('VALUE', `it leads to no service with a network of its own`);
     else {
       const reason = findPairingProblem(member, owner, ownerKey);
       if (reason !== undefined) reject('VALUE', reason);
-      checkMemberKeys(project, key, ownerKey, reporter);
-      if (!isJob(member)) podServices.add(key).add(ownerKey);
+      checkMemberKeys(project, serviceKey, ownerKey, reporter);
+      if (!isJob(member)) podServices.add(serviceKey).add(ownerKey);
     }
   }
-  for (const key of podServices) {
+  for (const serviceKey of podServices) {
     for (const option of ['x-canary', 'x-autoscale'] as const) {
-      if (!project.services[key]?.deploy?.[option]) continue;
+      if (!project.services[serviceKey]?.deploy?.[option]) continue;
       const reason = `services that share a network cannot have it, since ${OPTIONS_FORBIDDEN_IN_PODS[option]}`;
-      reporter.addProblem('VALUE', getExtensionKeyPath(project.source.positions, key, option), reason);
+      reporter.addProblem('VALUE', getExtensionKeyPath(project.source.positions, serviceKey, option), reason);
     }
   }
 }
@@ -69,12 +73,12 @@ function findPairingProblem(member: ServiceConfig, owner: ServiceConfig, ownerKe
 function checkMemberKeys(
   { services, volumes, source }: Project,
   key: string,
-  owner: string,
+  ownerKey: string,
   reporter: ProblemReporter,
 ): void {
   const member = services[key] ?? {};
   const path = `services.${key}`;
-  const reason = `${key} shares the network of ${owner}: move it to that service`;
+  const reason = `${key} shares the network of ${ownerKey}: move it to that service`;
   const isSet = (value: object | string = ''): boolean => Object.keys(value).length > 0;
   for (const option of FORBIDDEN_KEYS)
     if (isSet(member[option])) reporter.addProblem('VALUE', `${path}.${option}`, reason);

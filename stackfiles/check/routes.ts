@@ -63,9 +63,12 @@ export function checkRoutes(project: Project, stack: string, context: RouteCheck
     const routes = serviceRoutes.map(({ route }) => route);
     ports.set(key, listRoutePorts({ routes }));
     const isJob = service.deploy?.mode?.endsWith('-job') ?? false;
-    const fault = findServiceRoutesProblem(routes, { isJob, engineNetwork: findHostOrNoneNetwork(service, project) });
-    if (!fault) return serviceRoutes;
-    serviceRoutes.find(({ route }) => route === fault.route)?.refuse('VALUE', fault.why);
+    const routesProblem = findServiceRoutesProblem(routes, {
+      isJob,
+      engineNetwork: findHostOrNoneNetwork(service, project),
+    });
+    if (!routesProblem) return serviceRoutes;
+    serviceRoutes.find(({ route }) => route === routesProblem.route)?.refuse('VALUE', routesProblem.why);
     return [];
   });
   for (const hostRoutes of groupBy(allRoutes, ({ route }) => route.host).values()) checkHost(hostRoutes);

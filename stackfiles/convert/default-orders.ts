@@ -25,8 +25,8 @@ interface StackContents {
 }
 
 /** Chooses between `start-first` and `stop-first` for the services whose files set no update order. */
-export async function withDefaultOrders(
-  wanted: StackSpecs,
+export async function withDefaultUpdateOrders(
+  stackSpecs: StackSpecs,
   cluster: Cluster,
   filesets: readonly LocalFileset[],
 ): Promise<ServiceSpecInput[]> {
@@ -34,9 +34,9 @@ export async function withDefaultOrders(
    * Looks up a non-secret variable that the cluster stores for the stack. Its placeholders are filled in, since the
    * value may be a host name.
    */
-  const findValue = (name: string): string | undefined => wanted.plainValues?.get(name);
-  const services = wanted.services.map((spec) => fillServiceTexts(makeServiceSpec(spec), findValue));
-  const configs = wanted.configs.map((config) =>
+  const findValue = (name: string): string | undefined => stackSpecs.plainValues?.get(name);
+  const services = stackSpecs.services.map((spec) => fillServiceTexts(makeServiceSpec(spec), findValue));
+  const configs = stackSpecs.configs.map((config) =>
     listPayloadVariables(config).length > 0
       ? { ...config, data: Buffer.from(fillPlaceholders(config.data.toString(), findValue)) }
       : config,
@@ -44,7 +44,7 @@ export async function withDefaultOrders(
   /** The services whose network namespace another service joins. They get no default order. */
   const networkOwners = new Set(services.map(({ task_template }) => task_template.network_owner));
   const stack = { services, configs, filesets };
-  const servicesWithOrders: ServiceSpecInput[] = [];
+  const servicesWithUpdateOrders: ServiceSpecInput[] = [];
   for (const [index, spec] of services.entries()) {
     // The search for callers reads files, so it only runs if its result matters.
     const dependsOnCallers =
@@ -52,10 +52,10 @@ export async function withDefaultOrders(
     const orderContext = { cluster, isCalled: dependsOnCallers && (await isCalledInStack(spec, stack)) };
     const orders = networkOwners.has(spec.name)
       ? {}
-      : computeDefaultOrders(spec, wanted.chosenOrders?.[spec.name] ?? [], orderContext);
-    servicesWithOrders.push({ ...wanted.services[index], ...orders });
+      : computeDefaultOrders(spec, stackSpecs.chosenOrders?.[spec.name] ?? [], orderContext);
+    servicesWithUpdateOrders.push({ ...stackSpecs.services[index], ...orders });
   }
-  return servicesWithOrders;
+  return servicesWithUpdateOrders;
 }
 
 async function isCalledInStack(service: ServiceSpec, stack: StackContents): Promise<boolean> {

@@ -6,7 +6,7 @@
  * the method `postgres` here, which makes base backups and archives the WAL. Other volumes get no method in this file.
  * The managers later back them up with the method `stop`, which pauses their tasks.
  */
-import { getSetRetention } from '../../model/stack/backup.js';
+import { getBackupSetRetention } from '../../model/stack/backup.js';
 import { makeBackupRetention } from '../../proto/blank.js';
 import type { StackBackupPolicyInput } from '../../proto/gen/swarm/v1/StackBackupPolicy.js';
 import type { Project } from '../project.js';
@@ -40,7 +40,7 @@ export function convertStackBackup(
 /**
  * Fills the volumes' own backup policies with the stack's defaults, and gives PostgreSQL's data volumes the method
  * `postgres`. The policies have no schedule by default, since these backups are made with the stack's backup sets. By
- * default, they are kept as long as those (`getSetRetention`).
+ * default, they are kept as long as those (`getBackupSetRetention`).
  */
 export function withStackDefaults(project: Project): Project {
   if (!project.backup) return project;
@@ -48,7 +48,7 @@ export function withStackDefaults(project: Project): Project {
   const defaults = {
     to,
     schedule: '',
-    keep: getSetRetention({ keep: keep ? makeBackupRetention(keep) : null }),
+    keep: getBackupSetRetention({ keep: keep ? makeBackupRetention(keep) : null }),
     timeout,
   };
   const databases = findPostgresVolumes(project);

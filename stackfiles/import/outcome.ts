@@ -15,7 +15,7 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
 import { convertProject } from '../convert/convert.js';
 import { fillServiceTexts } from '../convert/variables.js';
-import { withDefaultOrders } from '../convert/default-orders.js';
+import { withDefaultUpdateOrders } from '../convert/default-orders.js';
 import { examineStack, type LoadInput } from '../load.js';
 import { StackFileError, type StackFileProblem } from '../problems.js';
 import type { Project } from '../project.js';
@@ -72,7 +72,7 @@ export async function predictOutcome(
   };
   try {
     const specs = convertProject(project, stack);
-    const servicesWithUpdateOrders = await withDefaultOrders(
+    const servicesWithUpdateOrders = await withDefaultUpdateOrders(
       { ...specs, services: specs.services.map((spec) => dropProjectMounts(makeServiceSpec(spec), project)) },
       cluster,
       [],
@@ -110,14 +110,14 @@ function dropProjectMounts(spec: ServiceSpec, { source: { projectPaths } }: Proj
   return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, mounts } } };
 }
 
-function fillSecretOrConfig(payload: StackObject, findValue: (name: string) => string | undefined): object {
-  const original = payload.data.toString();
+function fillSecretOrConfig(secretOrConfig: StackObject, findValue: (name: string) => string | undefined): object {
+  const original = secretOrConfig.data.toString();
   const functions = { env: (name: string) => name, secret: (name: string) => name, config: (name: string) => name };
-  const text = payload.templating
-    ? tryTemplate(original, () => expandPayload(original, DUMMY_TASK, functions, payload.key))
+  const text = secretOrConfig.templating
+    ? tryTemplate(original, () => expandPayload(original, DUMMY_TASK, functions, secretOrConfig.key))
     : original;
-  const data = listPayloadVariables(payload).length > 0 ? fillPlaceholders(text, findValue) : text;
-  return { ...payload, data, labels: { ...payload.labels, [VARIABLES_LABEL]: '' } };
+  const data = listPayloadVariables(secretOrConfig).length > 0 ? fillPlaceholders(text, findValue) : text;
+  return { ...secretOrConfig, data, labels: { ...secretOrConfig.labels, [VARIABLES_LABEL]: '' } };
 }
 
 /** Returns the unexpanded value if a template needs data that only a real task has. */

@@ -29,7 +29,7 @@ export interface MountContent extends Pick<ProjectMount, 'digest' | 'file' | 'is
 }
 
 /** Returns the content of a read-only mount. */
-export function resolveCopyContent({ path, listing, deployed }: MountContentInput): MountContent {
+export function resolveReadOnlyContent({ path, listing, deployed }: MountContentInput): MountContent {
   if (typeof listing === 'object') return { ...readContent(path, listing), is_data: false };
   const deployedContent = { ...keepDeployedContent(deployed), is_data: false };
   if (listing === 'ignored') return deployedContent;
@@ -40,8 +40,10 @@ export function resolveCopyContent({ path, listing, deployed }: MountContentInpu
  * Warns about missing read-only paths. There is one warning for all, and only for new mounts, since projects have many
  * optional folders, such as for plugins.
  */
-export function listEmptyCopyWarnings(copies: readonly MountContentInput[]): string[] {
-  const paths = copies.flatMap(({ path, listing, deployed }) => (listing === 'missing' && !deployed ? path : []));
+export function listEmptyCopyWarnings(readOnlyMounts: readonly MountContentInput[]): string[] {
+  const paths = readOnlyMounts.flatMap(({ path, listing, deployed }) =>
+    listing === 'missing' && !deployed ? path : [],
+  );
   if (paths.length === 0) return [];
   const outcome =
     paths.length === 1 ? 'does not exist, so tasks get an empty folder' : 'do not exist, so tasks get empty folders';

@@ -19,9 +19,9 @@ import type { Node } from '../../proto/types.js';
 import type { Project } from '../project.js';
 import { resolveVolumeContent, type MountContent, type MountContentInput } from './content.js';
 import {
-  isNewRoot,
+  isNewVolumeRoot,
   listEligibleNodes,
-  planLayout,
+  planMountLayout,
   type DeployedStack,
   type HostPathInfo,
   type MountLayout,
@@ -66,10 +66,10 @@ export async function planConversion(
 ): Promise<FolderConversionPlan> {
   const { project, deployed, hosts, measure } = context;
   const sources = [...currentLayout.onHosts.keys()];
-  const fullyConverted = planLayout(project, deployed, hosts, new Set(sources));
+  const fullyConverted = planMountLayout(project, deployed, hosts, new Set(sources));
   const origins = new Map<string, ConversionSource>();
   const obstacles = new Map<string, string>();
-  for (const root of fullyConverted.roots.filter((item) => isNewRoot(item, deployed))) {
+  for (const root of fullyConverted.roots.filter((item) => isNewVolumeRoot(item, deployed))) {
     const path = findHostPath(root, currentLayout);
     if (path === undefined) continue;
     const folder = await measure(path);
@@ -88,7 +88,7 @@ export async function planConversion(
   const findTopmost = (source: string): string =>
     sources.find((top) => getSubpath(top, source) !== undefined) ?? source;
   const unconverted = new Set([...obstacles.keys()].map(findTopmost));
-  const layout = planLayout(
+  const layout = planMountLayout(
     project,
     deployed,
     hosts,

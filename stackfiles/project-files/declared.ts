@@ -37,7 +37,7 @@ export function findShadowingRoots(
  * the volumes that the nodes have.
  */
 export function checkNoDataShadowed(
-  project: Project,
+  composeProject: Project,
   layout: MountLayout,
   deployed: DeployedStack,
   existing: ReadonlyMap<string, unknown>,
@@ -45,9 +45,9 @@ export function checkNoDataShadowed(
   for (const { root, outer } of findShadowingRoots(layout, deployed)) {
     if (existing.has(root.volume)) continue;
     throw swarmError('PROJECT_FOLDER_IN_VOLUME', {
-      path: toProjectPath(project, root.source),
+      path: toProjectPath(composeProject, root.source),
       volume: root.volume,
-      parent: toProjectPath(project, outer.source),
+      parent: toProjectPath(composeProject, outer.source),
       holder: outer.volume,
     });
   }
@@ -57,13 +57,13 @@ export function checkNoDataShadowed(
  * Warns about data at or within an `x-folder` path that is not stored in that volume: it is in a nested volume, or
  * under a path that stays a bind mount (`layout.onHosts`).
  */
-export function listUncoveredDataWarnings(project: Project, layout: MountLayout): string[] {
-  const mounted = listMountedPaths(project);
+export function listUncoveredDataWarnings(composeProject: Project, layout: MountLayout): string[] {
+  const mounted = listMountedPaths(composeProject);
   const isMounted = ({ source }: VolumeRoot): boolean =>
     mounted.some((mountedPath) => getSubpath(source, mountedPath.source) !== undefined);
   const onHosts = mounted.filter(({ source }) => layout.onHosts.has(source));
   return layout.roots.flatMap((root) => {
-    const path = toProjectPath(project, root.source);
+    const path = toProjectPath(composeProject, root.source);
     if (root.key === undefined) {
       const key = findOuterRoot(layout, root)?.key;
       if (key === undefined || !isMounted(root)) return [];
@@ -71,7 +71,7 @@ export function listUncoveredDataWarnings(project: Project, layout: MountLayout)
     }
     const outer = findInnermost(onHosts, root.source);
     if (!outer) return [];
-    const parent = toProjectPath(project, outer.source);
+    const parent = toProjectPath(composeProject, outer.source);
     return `tasks that mount ${parent} keep using the host's ${path}, to which the keys of volumes.${root.key} do not apply. Name ${parent} in "x-folder" instead`;
   });
 }

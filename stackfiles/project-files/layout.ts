@@ -71,18 +71,18 @@ export const listDeployedMounts = ({ specs }: Pick<DeployedStack, 'specs'>): Pro
  * already deployed as a volume or a copy.
  */
 export function listHostPathCandidates(project: Project, deployed: DeployedStack): Map<string, string[]> {
-  const existingRoots = listExistingRoots(project, deployed);
+  const existingVolumeRoots = listExistingVolumeRoots(project, deployed);
   const uploaded = new Set(listDeployedMounts(deployed).map(({ path }) => resolveProjectPath(project, path)));
   return new Map(
     listMountedPaths(project).map((mounted) => {
       const { source } = mounted;
-      const isDecided = uploaded.has(source) || findInnermost(existingRoots, source) !== undefined;
+      const isDecided = uploaded.has(source) || findInnermost(existingVolumeRoots, source) !== undefined;
       return [source, isDecided ? [] : [...new Set([source, ...listDeployedSources(project, mounted, deployed)])]];
     }),
   );
 }
 
-export const isNewRoot = ({ volume }: VolumeRoot, deployed: DeployedStack): boolean =>
+export const isNewVolumeRoot = ({ volume }: VolumeRoot, deployed: DeployedStack): boolean =>
   !deployed.records.has(volume) && !listDeployedMounts(deployed).some((mount) => mount.volume === volume);
 
 /** Returns the nodes that meet the service's placement constraints. */
@@ -92,16 +92,16 @@ export function listEligibleNodes(project: Project, service: string, nodes: read
 }
 
 /** `converted`: the paths that stop being bind mounts of host paths (`--convert-folders`). */
-export function planLayout(
+export function planMountLayout(
   project: Project,
   deployed: DeployedStack,
   hosts: HostPathInfo,
   converted: ReadonlySet<string> = new Set(),
 ): MountLayout {
   const candidates = listHostPathCandidates(project, deployed);
-  const existingRoots = listExistingRoots(project, deployed);
+  const existingVolumeRoots = listExistingVolumeRoots(project, deployed);
   const declared = [...getDeclaredFolders(project)].map(([source, key]): VolumeRoot => {
-    const existingName = existingRoots.find((root) => root.source === source)?.volume;
+    const existingName = existingVolumeRoots.find((root) => root.source === source)?.volume;
     return {
       source,
       key,
@@ -110,7 +110,7 @@ export function planLayout(
   });
   const roots = [
     ...declared,
-    ...existingRoots.filter(({ source }) => !declared.some((root) => root.source === source)),
+    ...existingVolumeRoots.filter(({ source }) => !declared.some((root) => root.source === source)),
   ];
   const onHosts = new Map<string, string>();
   const leavingHosts: MountLayout['leavingHosts'][number][] = [];
@@ -142,7 +142,7 @@ const deriveVolumeName = (project: Project, { stack }: DeployedStack, source: st
  * later, or its data would be hidden. It becomes a copy again only if nothing has written to it, and no mount of it is
  * writable.
  */
-function listExistingRoots(project: Project, deployed: DeployedStack): VolumeRoot[] {
+function listExistingVolumeRoots(project: Project, deployed: DeployedStack): VolumeRoot[] {
   const mounted = listMountedPaths(project);
   const deployedRoots = listDeployedMounts(deployed).flatMap(({ path, volume }) =>
     volume === '' ? [] : { source: resolveProjectPath(project, path), volume },

@@ -24,7 +24,7 @@ import type { StackSpecs } from '../stack-specs.js';
 import { withKeptFiles } from './checkouts.js';
 import {
   needsVolumeState,
-  resolveCopyContent,
+  resolveReadOnlyContent,
   listEmptyCopyWarnings,
   resolveVolumeContent,
   type MountContent,
@@ -41,8 +41,8 @@ import { withCreatedHomeFolders } from './home-folders.js';
 import {
   listDeployedMounts,
   listHostPathCandidates,
-  isNewRoot,
-  planLayout,
+  isNewVolumeRoot,
+  planMountLayout,
   type DeployedStack,
   type HostPathInfo,
   type MountLayout,
@@ -139,12 +139,13 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
   if (featureLevel < PROJECT_FILES_LEVEL) return { ...unresolved, warnings: listOldClusterWarnings(input) };
 
   const deployed = await fetchDeployedStack(access, stack);
-  const isHere = (source: string): boolean => !input.isRemote && input.reader.exists(toProjectPath(project, source));
+  const existsOnThisNode = (source: string): boolean =>
+    !input.isRemote && input.reader.exists(toProjectPath(project, source));
   const hosts = {
     ...(await fetchHostPaths(access, [...listHostPathCandidates(project, deployed).values()].flat())),
-    isHere,
+    isHere: existsOnThisNode,
   };
-  const currentLayout = planLayout(project, deployed, hosts);
+  const currentLayout = planMountLayout(project, deployed, hosts);
   const measure = (path: string) => access.cluster.measureHostFolder({ path }, access.call);
   /**
    * A conversion (`--convert-folders`) copies host folders into new volumes. Its `origins` are these folders, by volume
@@ -167,7 +168,7 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
    */
   const rootsNeedingData = [...layout.leavingHosts, ...findShadowingRoots(layout, deployed)].map(({ root }) => root);
   const volumeStates = await findVolumes(access, stack, [...rootsToQuery, ...rootsNeedingData]);
-  if (origins.size > 0 || layout.leavingHosts.some(({ root }) => isNewRoot(root, deployed)))
+  if (origins.size > 0 || layout.leavingHosts.some(({ root }) => isNewVolumeRoot(root, deployed)))
     for (const volume of await findAbandonedVolumes(access, deployed)) volumeStates.delete(volume);
   checkNoDataReplaced(project, conversion, hosts, volumeStates);
   checkNoDataShadowed(project, layout, deployed, volumeStates);
@@ -197,7 +198,7 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
     rootContents.set(root, await completeContent(contentInput, true, resolveContent(root, contentInput)));
   const copies = new Map(listCopiedPaths(project, layout).map((source) => [source, createInput(source)]));
   for (const [source, contentInput] of copies)
-    copyContents.set(source, await completeContent(contentInput, false, resolveCopyContent(contentInput)));
+    copyContents.set(source, await completeContent(contentInput, false, resolveReadOnlyContent(contentInput)));
   const rewrite = (target: Project): Project =>
     withRootVolumes(target, layout, (root) => rootContents.get(root)?.file ?? '');
   const toProjectMount = (source: string, { digest, file, is_data }: MountContent): ProjectMount => ({
@@ -209,7 +210,7 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
     services.filter(({ volumes = [] }) => volumes.some(({ source }) => source === getRootKey(root))).length > 1;
   // Whether the volume keeps its tasks on one node from the start (`is_bound`). The nodes' answer counts too, since the
   // managers may not know of data that an earlier cluster has left there.
-  const isBound = (root: VolumeRoot): boolean =>
+  const pinsTasksToNode = (root: VolumeRoot): boolean =>
     isMountedBySeveralServices(root) ||
     origins.has(root.volume) ||
     contentInputByRoot.get(root)?.deployed?.is_bound === true ||
@@ -221,7 +222,7 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
         const { volume } = root;
         return [
           volume,
-          { ...toProjectMount(root.source, content), volume, is_bound: !content.is_data && isBound(root) },
+          { ...toProjectMount(root.source, content), volume, is_bound: !content.is_data && pinsTasksToNode(root) },
         ];
       }),
     ),
@@ -338,11 +339,15 @@ function createContentInputFactory(
 ) {
   return (source: string, root?: VolumeRoot): MountContentInput => {
     const path = toProjectPath(project, source);
-    const without = roots.flatMap((inner) => getSubpath(source, inner.source) || []);
+    const nestedRootPaths = roots.flatMap((inner) => getSubpath(source, inner.source) || []);
     const samePath = listDeployedMounts(deployed).filter((mount) => mount.path === path);
     const mount = samePath.find(({ volume }) => volume === (root?.volume ?? ''));
     try {
-      return { path, listing: reader.list(path, { isWritable: root !== undefined, without }), deployed: mount };
+      return {
+        path,
+        listing: reader.list(path, { isWritable: root !== undefined, without: nestedRootPaths }),
+        deployed: mount,
+      };
     } catch (error) {
       // A volume that holds data gets no upload. So the local path may be a link to another disk, or in a folder that
       // only root can enter.

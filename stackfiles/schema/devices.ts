@@ -57,19 +57,19 @@ const deviceKeys = record({
  */
 export const device: ValueReader<string> = defineReader(
   either(scalar('`SOURCE[:TARGET[:PERMISSIONS]]`'), deviceKeys.form),
-  (node, context) => {
-    const longForm = node.kind === 'map' ? deviceKeys(node, context) : undefined;
-    if (node.kind === 'map' && (!longForm || hasReportedProblem(node, 'source', context))) return undefined;
+  (yamlNode, context) => {
+    const longForm = yamlNode.kind === 'map' ? deviceKeys(yamlNode, context) : undefined;
+    if (yamlNode.kind === 'map' && (!longForm || hasReportedProblem(yamlNode, 'source', context))) return undefined;
     const spec = longForm
       ? [
           longForm.source ?? '',
           longForm.target ?? longForm.source,
           ...(longForm.permissions ? [longForm.permissions] : []),
         ].join(':')
-      : text(node, context);
+      : text(yamlNode, context);
     if (spec === undefined) return undefined;
     const parsed = parseDevice(spec);
-    return 'error' in parsed ? reportInvalid(node, context, parsed.error) : spec;
+    return 'error' in parsed ? reportInvalid(yamlNode, context, parsed.error) : spec;
   },
 );
 
@@ -94,20 +94,20 @@ export interface DeviceRequest {
 }
 
 function createRequestReader(impliedCapabilities: readonly string[]): ValueReader<DeviceRequest> {
-  return defineReader(requestKeys.form, (node, context) => {
-    const value = requestKeys(node, context);
+  return defineReader(requestKeys.form, (yamlNode, context) => {
+    const value = requestKeys(yamlNode, context);
     if (!value) return undefined;
     const { capabilities = [], count: rawCount, device_ids, ...rest } = value;
     const count = rawCount === '-1' ? 'all' : rawCount; // as `docker compose config` writes it
     if (count !== undefined && device_ids) {
-      return reportInvalid(node, context, '"count" and "device_ids" exclude each other');
+      return reportInvalid(yamlNode, context, '"count" and "device_ids" exclude each other');
     }
     if (count !== undefined && count !== 'all' && !/^[1-9]\d{0,8}$/.test(count)) {
-      return reportInvalid(node, context, `count "${count}" is not "all" or a whole number from 1 up`);
+      return reportInvalid(yamlNode, context, `count "${count}" is not "all" or a whole number from 1 up`);
     }
     const allCapabilities = [...new Set([...impliedCapabilities, ...capabilities])];
     if (allCapabilities.length === 0)
-      return reportMissing(node, context, ['capabilities'], '"capabilities" must be given');
+      return reportMissing(yamlNode, context, ['capabilities'], '"capabilities" must be given');
     return {
       ...rest,
       ...(count !== undefined && { count }),
@@ -123,9 +123,9 @@ const gpuRequests = list(createRequestReader(['gpu']));
 /** Reads "all" or a list of requests. Each request asks for GPUs, even if its capabilities do not say so. */
 export const gpus: ValueReader<DeviceRequest[]> = defineReader(
   either(keywords('all'), gpuRequests.form),
-  (node, context) => {
-    if (node.kind === 'list') return gpuRequests(node, context);
-    if (node.kind === 'scalar' && node.value === 'all') return [{ capabilities: ['gpu'], count: 'all' }];
-    return reportWrongType(node, context, '"all" or a list of devices');
+  (yamlNode, context) => {
+    if (yamlNode.kind === 'list') return gpuRequests(yamlNode, context);
+    if (yamlNode.kind === 'scalar' && yamlNode.value === 'all') return [{ capabilities: ['gpu'], count: 'all' }];
+    return reportWrongType(yamlNode, context, '"all" or a list of devices');
   },
 );

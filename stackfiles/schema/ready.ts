@@ -8,10 +8,10 @@ import { duration } from './deploy.js';
 import { either, scalar } from './form.js';
 import { defineReader, field, record, text, wholeNumber, withZero, reportWrongType, type ValueReader } from './read.js';
 
-const path: ValueReader<string> = defineReader(scalar('path'), (node, context) => text(node, context)?.trim());
+const httpPath: ValueReader<string> = defineReader(scalar('path'), (node, context) => text(node, context)?.trim());
 
 const readyKeys = record({
-  path: field(path, 'The node requests this path over HTTP. A status from 200 to 299 means ready.'),
+  path: field(httpPath, 'The node requests this path over HTTP. A status from 200 to 299 means ready.'),
   port: field(
     wholeNumber,
     'The port of the task for `path`. Default: the only one that its `ports` and its routes lead to.',
@@ -28,7 +28,7 @@ const readyKeys = record({
 export type ReadyConfig = NonNullable<ReturnType<typeof readyKeys>>;
 
 export const ready: ValueReader<ReadyConfig> = withZero(
-  defineReader(either(path.form, readyKeys.form), (node, context) => {
+  defineReader(either(httpPath.form, readyKeys.form), (node, context) => {
     if (node.kind === 'map') return readyKeys(node, context);
     if (node.kind === 'scalar' && typeof node.value === 'string') return { path: node.value.trim() };
     return reportWrongType(node, context, 'a path such as /healthz, or a mapping');

@@ -17,7 +17,7 @@ export function parseVolumeSource(value: string): VolumeSource | undefined {
 }
 
 /** With `skipInterpolation`, the text may still contain `${VARIABLE}`, so it is not validated. */
-const source: ValueReader<string> = defineReader(scalar('`SERVICE[:ro]`'), (node, context) => {
+const volumeSourceReader: ValueReader<string> = defineReader(scalar('`SERVICE[:ro]`'), (node, context) => {
   const value = text(node, context);
   if (value === undefined || context.skipInterpolation) return value;
   if (value.startsWith('container:')) {
@@ -30,4 +30,4 @@ const source: ValueReader<string> = defineReader(scalar('`SERVICE[:ro]`'), (node
     : reportInvalid(node, context, `"${value}" is not SERVICE, SERVICE:ro or SERVICE:rw`);
 });
 
-export const volumesFrom: ValueReader<string[]> = distinct(list(source));
+export const volumesFrom: ValueReader<string[]> = distinct(list(volumeSourceReader));

@@ -10,7 +10,7 @@ import { compareNaturally } from '../../lib/human.js';
 import { computeNextScheduledTime } from '../../model/service/schedule.js';
 import { listStackBackupProblems } from '../../model/stack/backup-health.js';
 import { describeStackOperationProgress, describeStackOperationOutcome } from '../../model/stack/operation-text.js';
-import { getSetRetention, findStackBackupPolicy } from '../../model/stack/backup.js';
+import { getBackupSetRetention, findStackBackupPolicy } from '../../model/stack/backup.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import type { Service, StackBackup, StackOperation } from '../../proto/types.js';
 import type { BackupSetCalls, ProtectedStack, BackupSetOperation, BackupSetsStatus } from '../protocol/backup-sets.js';
@@ -81,7 +81,7 @@ function toProtectedStack(record: StackBackup, services: readonly Service[], now
       target: policy.target,
       schedule: policy.schedule,
       nextAt: isScheduled ? formatOptionalTime(computeNextScheduledTime(policy.schedule, now)) : '',
-      keep: formatRetention(getSetRetention(policy)),
+      keep: formatRetention(getBackupSetRetention(policy)),
       testSchedule: policy.test_schedule,
       excluded: [...new Set(services.flatMap(({ spec }) => spec.stack_backup?.excluded ?? []))],
     },

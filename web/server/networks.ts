@@ -97,7 +97,7 @@ async function fetchNetworkDetail(ref: string, { cluster, call, mirror }: WebUiC
   const response = await cluster.getNetwork({ ref }, call);
   const network = makeNetwork(response.network ?? {});
   const { state } = mirror;
-  const users = listAttachedServices(network, state).map((service) => ({
+  const attachedServices = listAttachedServices(network, state).map((service) => ({
     service: service.spec.name,
     address: withoutPrefixLength(
       service.endpoint?.virtual_ips.find(({ network_id }) => network_id === network.id)?.addr ?? '',
@@ -111,7 +111,7 @@ async function fetchNetworkDetail(ref: string, { cluster, call, mirror }: WebUiC
     createdAt: network.created_at,
     gateways: (network.state?.ipam ?? []).map(({ gateway }) => gateway),
     vni: network.state?.vni ?? 0,
-    users: users.sort((a, b) => compareNaturally(a.service, b.service)),
+    users: attachedServices.sort((a, b) => compareNaturally(a.service, b.service)),
     holders: response.members.map(({ kind, id, name: memberName, node_id, addresses }) => {
       const task = kind === 'task' ? state.tasks.get(id) : undefined;
       return {

@@ -17,7 +17,7 @@ export const LOW_MEMORY_SETTINGS = ['-c', 'shared_buffers=128MB', '-c', 'huge_pa
  * Prints the superuser and the database name, as the official image chooses them. The files that contain them may be
  * readable only by the container's initial user.
  */
-const PRINT_NAMES = `
+const PRINT_USER_AND_DATABASE = `
 user=\${POSTGRES_USER:-$(cat "\${POSTGRES_USER_FILE:-/dev/null}")}
 database=\${POSTGRES_DB:-$(cat "\${POSTGRES_DB_FILE:-/dev/null}")}
 printf '%s\\n' "\${user:=postgres}" "\${database:-$user}"`;
@@ -78,10 +78,10 @@ stop >&2`;
  */
 export async function checkDatabase(job: RestoreJob, database: ScriptLocation, query: string): Promise<string> {
   const { containerId } = database;
-  const [user = '', name = ''] = (await runScript(job, { containerId, folder: '/' }, { script: PRINT_NAMES })).split(
-    '\n',
-  );
-  const output = await runScript(job, database, { script: CHECK_SCRIPT, args: [user, name, query] });
+  const [user = '', databaseName = ''] = (
+    await runScript(job, { containerId, folder: '/' }, { script: PRINT_USER_AND_DATABASE })
+  ).split('\n');
+  const output = await runScript(job, database, { script: CHECK_SCRIPT, args: [user, databaseName, query] });
   return parseCheckOutput(output, job.deps.findRedactor(containerId));
 }
 

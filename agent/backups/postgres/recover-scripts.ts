@@ -27,7 +27,7 @@ tar -x -C pg_wal/archived && cat >/dev/null`;
  * take precedence, since they are complete and certainly belong to its history. A `.partial` segment is used unless it
  * is empty or the complete segment exists. Prints the segment size, and then all file names.
  */
-export const JOIN_WAL = `
+export const MERGE_ARCHIVED_WAL = `
 cd pg_wal
 mkdir -p archived
 own=$(ls | ${FILTER_SEGMENTS} | tail -n 1)
@@ -56,7 +56,7 @@ done || :`;
  * everything up to the following commit, and so would repeat a DROP DATABASE, which removes its files before it
  * commits.
  */
-export const FIND_STOP = `
+export const FIND_RECOVERY_TARGET = `
 field() { sed -n "s|.*\\"$1\\": \\"*\\([0-9A-F/]*\\).*|\\1|p" backup_manifest; }
 timeline=$(field Timeline) start=$(field End-LSN)
 pg_waldump --path pg_wal --timeline "$timeline" --start "$start" --rmgr Transaction 2>/dev/null |

@@ -35,7 +35,14 @@ import {
   parseRecordPosition,
   parseRecoveryTarget,
 } from './recover-output.js';
-import { FIND_STOP, JOIN_WAL, PRINT_LAST_RECORD, RECOVER, UNPACK, UNPACK_PART } from './recover-scripts.js';
+import {
+  FIND_RECOVERY_TARGET,
+  MERGE_ARCHIVED_WAL,
+  PRINT_LAST_RECORD,
+  RECOVER,
+  UNPACK,
+  UNPACK_PART,
+} from './recover-scripts.js';
 import { runScript, type ScriptLocation } from './run-script.js';
 
 /**
@@ -45,13 +52,13 @@ export const recoverDatabase: Restorer = (job) =>
   withLoader(job, { isIdle: true }, async (loader) => {
     const base = must(job.backup.base, 'its base backup');
     const { folder, path } = await locateDataFolder(job, loader, base);
-    const { user, hole } = await withStagingSandbox(job, (sandbox) => unpack(job, sandbox, path));
+    const { user, hole: missingSegment } = await withStagingSandbox(job, (sandbox) => unpack(job, sandbox, path));
     const database = { containerId: loader.containerId, folder, user };
     const warning = formatLibcWarning(
       base.libc,
       (await runScript(job, database, { script: PRINT_LIBC_COMMAND })).trim(),
     );
-    const replayed = { ...(await replayWal(job, database, hole)), ...(warning && { warning }) };
+    const replayed = { ...(await replayWal(job, database, missingSegment)), ...(warning && { warning }) };
     const { test } = job.request;
     return test ? { replayed, checked: await checkDatabase(job, database, test.query) } : { replayed };
   });
@@ -96,7 +103,7 @@ async function unpack(job: RestoreJob, sandbox: Sandbox, path: string): Promise<
     const input = archive.stream(['dump', '--no-lock', '--archive', 'tar', `${part}:${PART_PATH}`, '/']);
     await runScript(job, staged, { script: UNPACK_PART, input });
   }
-  const [size, ...files] = (await runScript(job, staged, { script: JOIN_WAL })).split('\n');
+  const [size, ...files] = (await runScript(job, staged, { script: MERGE_ARCHIVED_WAL })).split('\n');
   return { user, hole: findMissingSegment(files, Number(size)) };
 }
 
@@ -104,24 +111,25 @@ async function unpack(job: RestoreJob, sandbox: Sandbox, path: string): Promise<
  * Replays the WAL up to the requested time `at`, or to its end if `at` is "". `isPastMoment` means that the available
  * WAL has a commit after `at`, so replay stops before it would need `missingSegment` (the first gap in the WAL, or "").
  */
-async function replayWal(job: RestoreJob, database: ScriptLocation, hole: string): Promise<WalReplayResult> {
+async function replayWal(job: RestoreJob, database: ScriptLocation, missingSegment: string): Promise<WalReplayResult> {
   const { at = '' } = job.request.replay ?? {};
-  const stop = parseRecoveryTarget(
-    at && (await runScript(job, database, { script: FIND_STOP, args: [formatWaldumpTime(at)] })),
+  const recoveryTarget = parseRecoveryTarget(
+    at && (await runScript(job, database, { script: FIND_RECOVERY_TARGET, args: [formatWaldumpTime(at)] })),
   );
-  const isPastMoment = stop.settings.length > 0;
-  const missing = isPastMoment ? '' : hole;
+  const isPastMoment = recoveryTarget.settings.length > 0;
+  const missing = isPastMoment ? '' : missingSegment;
   const lastRecord = isPastMoment
-    ? stop.position
+    ? recoveryTarget.position
     : parseRecordPosition(await runScript(job, database, { script: PRINT_LAST_RECORD }));
   let loggedCommit = '';
   const onError = (line: string): void => void (loggedCommit = parseLastCommitTime(line) ?? loggedCommit);
-  const args = [...stop.settings, ...(job.request.test ? LOW_MEMORY_SETTINGS : [])];
+  const args = [...recoveryTarget.settings, ...(job.request.test ? LOW_MEMORY_SETTINGS : [])];
   const reached = (await runScript(job, database, { script: RECOVER, args, onError })).trim();
   if (!isWalPosition(reached)) throw createNotLoadedError('PostgreSQL has not recorded where its recovery has ended');
   // If replay got beyond the target's position, use the commit that pg_waldump found. The server's log omits the commit
   // at which replay stops.
-  const lastCommit = (parseWalOffset(reached) > parseWalOffset(stop.position) && stop.lastCommit) || loggedCommit;
+  const lastCommit =
+    (parseWalOffset(reached) > parseWalOffset(recoveryTarget.position) && recoveryTarget.lastCommit) || loggedCommit;
   if (at && parseTime(lastCommit) > parseTime(at))
     throw createNotLoadedError(`pg_waldump has not found ${at} in its WAL`);
   return { lastCommit, missing, end: { reached, lastRecord, isPastMoment } };

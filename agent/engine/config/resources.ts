@@ -5,7 +5,7 @@ import type { ContainerSpec, GenericResource, ResourceRequirements } from '../..
 export function buildResourceLimits(
   spec: ContainerSpec,
   resources: ResourceRequirements | null,
-  cpus: number,
+  hostCpuCount: number,
 ): Pick<
   Docker.HostConfig,
   'NanoCpus' | 'Memory' | 'PidsLimit' | 'Ulimits' | 'ShmSize' | 'StorageOpt' | 'CgroupParent' | 'OomScoreAdj'
@@ -13,7 +13,7 @@ export function buildResourceLimits(
   const limits = resources?.limits; // reservations are only for the scheduler, as in Docker
   return {
     // An engine refuses more processors than its host has, but the service may run on hosts of different sizes.
-    NanoCpus: Math.min(limits?.nano_cpus ?? 0, cpus * 1e9),
+    NanoCpus: Math.min(limits?.nano_cpus ?? 0, hostCpuCount * 1e9),
     Memory: limits?.memory_bytes ?? 0,
     PidsLimit: limits?.pids ?? 0,
     Ulimits: spec.ulimits.map(({ name, soft, hard }) => ({ Name: name, Soft: soft, Hard: hard })),

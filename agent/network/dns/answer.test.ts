@@ -5,14 +5,14 @@ import fc from 'fast-check';
 import { SeededRandom } from '../../../lib/random.js';
 import { resolveQuery } from './answer.js';
 import { buildTruncatedReply, fitsMessage, parseQuery, isReplyTo, withId } from './message.js';
-import { NameTable } from './names.js';
+import { DnsNameTable } from './names.js';
 import { answering, endpoint, network, question, records, service, told, withRoom } from '../../testing/dns.js';
 
 const many = Array.from({ length: 100 }, (_, i) =>
   endpoint(`big.${i}.x`, { in: 'front', addresses: [`10.0.1.${i + 100}`] }),
 );
 const long = `${'long'.repeat(20)}.1.x`;
-const table = new NameTable(
+const table = new DnsNameTable(
   records(
     [
       network('front', { '10.0.1.0/24': '10.0.1.1', 'fd00:1::/64': 'fd00:1::1' }),
@@ -218,7 +218,7 @@ test('message: names that it can contain', () => {
 
 test('answer: a task that does not serve reaches itself by its service’s names, unless it may want the others', () => {
   const ask = (name: string, source: string, has: { peer: boolean; check: boolean }): string => {
-    const starting = new NameTable(
+    const starting = new DnsNameTable(
       records(
         [network('front', { '10.0.1.0/24': '10.0.1.1' })],
         [

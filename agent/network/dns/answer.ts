@@ -1,11 +1,11 @@
 /**
  * Decides how the node's DNS server responds to a container's query: with the cluster's own records (from the
- * `NameTable`), or by forwarding the query. Pure, except for the random order of several addresses.
+ * `DnsNameTable`), or by forwarding the query. Pure, except for the random order of several addresses.
  */
 import { isIPv6 } from 'node:net';
 import type { Random } from '../../../lib/random.js';
 import { type DnsQuery, type Rcode, rcodes, buildReply, type ResourceRecord } from './message.js';
-import { type DnsClient, parseReverseName, type NameTable } from './names.js';
+import { type DnsClient, parseReverseName, type DnsNameTable } from './names.js';
 
 export interface QuerySource {
   /** The address of the container that sent the query. */
@@ -19,7 +19,7 @@ export type DnsDecision = { reply: Buffer } | { forwardFor: DnsClient };
 
 export function resolveQuery(
   query: DnsQuery,
-  { table, asked: querySource, random }: { table: NameTable; asked: QuerySource; random: Random },
+  { table, asked: querySource, random }: { table: DnsNameTable; asked: QuerySource; random: Random },
 ): DnsDecision {
   const reply = (rcode: Rcode, records: readonly ResourceRecord[] = []): DnsDecision => ({
     reply: buildReply(query, rcode, records, { overTcp: querySource.overTcp }),
@@ -49,7 +49,7 @@ export const toAddressRecord = (data: string): ResourceRecord => ({ type: isIPv6
  * answers a task that is not healthy yet with its own addresses, for example so that its health check can call its
  * service by name.
  */
-function findRecords(name: string, client: DnsClient, table: NameTable): ResourceRecord[] | undefined {
+function findRecords(name: string, client: DnsClient, table: DnsNameTable): ResourceRecord[] | undefined {
   const address = parseReverseName(name);
   if (address !== undefined)
     return table.findNamesByAddress(client.networks, address)?.map((data) => ({ type: 'PTR' as const, data }));

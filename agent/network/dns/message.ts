@@ -20,7 +20,7 @@ const LABEL_BYTES = 63;
 const NAME_BYTES = 255;
 const TYPE_AND_CLASS_BYTES = 4;
 /** Pointer to the name in the question, which follows the header. */
-const SAME_NAME = Buffer.from([0xc0, HEADER_BYTES]);
+const QUESTION_NAME_POINTER = Buffer.from([0xc0, HEADER_BYTES]);
 const flag = { response: 0x8000, authoritative: 0x0400, truncated: 0x0200, recursionAvailable: 0x0080 };
 /** Opcode, RD and CD. A reply repeats them. */
 const ECHOED_FLAGS = 0x7910;
@@ -80,7 +80,7 @@ export function buildReply(
   const answers: Buffer[] = [];
   for (const { type, data } of records) {
     const record = encodeRecord({ type, data, name: '.', ttl: TTL });
-    const answer = Buffer.concat([SAME_NAME, record.subarray(1)]); // replaces the root's name, which is one byte
+    const answer = Buffer.concat([QUESTION_NAME_POINTER, record.subarray(1)]); // replaces the root's name, which is one byte
     length += answer.length;
     if (length > bytesMax) break;
     answers.push(answer);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { buildNameTables } from '../../../model/network/facts.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
-import { parseReverseName, NameTable } from './names.js';
+import { parseReverseName, DnsNameTable } from './names.js';
 import { endpoint, network, records, service } from '../../testing/dns.js';
 
 const front = network('front', { '10.0.1.0/24': '10.0.1.1', 'fd00:1::/64': 'fd00:1::1' });
@@ -37,7 +37,7 @@ const some = records(
     service('spare', { in: 'front', virtual_ip: '' }),
   ],
 );
-const table = new NameTable(some, 'self');
+const table = new DnsNameTable(some, 'self');
 const within = (...networks: NodeNetwork[]) => ({ stack: '', networks });
 
 test('names: finds the asker by its address, only on this node; the network of the query is first', () => {
@@ -149,7 +149,7 @@ test('names: ended addresses disappear at once, new ones wait for the kernel, an
   ];
   const arriving = new Set(['10.0.2.13', '10.0.2.15', '10.0.2.17', '10.0.2.19', '10.0.2.2']);
   const isArriving = (networkId: string, address: string): boolean => networkId === back.id && arriving.has(address);
-  const between = new NameTable(now, 'self', { isArriving, before: () => before });
+  const between = new DnsNameTable(now, 'self', { isArriving, before: () => before });
   for (const [name, expected] of cases) assert.deepEqual(between.findAddresses(within(back), name), expected, name);
   arriving.clear();
   assert.deepEqual(between.findAddresses(within(back), 'db'), ['10.0.2.12', '10.0.2.13']);

@@ -14,7 +14,7 @@ import type { NetworkRecords } from '../../../model/network/facts.js';
 import {
   findStack,
   mapServicesToStacks,
-  mayBeTaskName,
+  mayBeTaskDnsName,
   searchOwnStackFirst,
   selectStack,
 } from '../../../model/network/short-names.js';
@@ -37,7 +37,7 @@ export interface DnsClient {
   isRemoved?: boolean;
 }
 
-export class NameTable {
+export class DnsNameTable {
   readonly #records: NetworkRecords;
   readonly #nodeId: string;
   readonly #subnets = new Map<string, BlockList>();
@@ -152,7 +152,7 @@ export class NameTable {
     if (!endpoints.some(({ lasting_names }) => lasting_names.some((stableName) => stableName.toLowerCase() === name)))
       return false;
     return [...this.#getScope(stack).records.services.values()].some(
-      (service) => networks.some(({ id }) => id === service.network_id) && mayBeTaskName(service, name),
+      (service) => networks.some(({ id }) => id === service.network_id) && mayBeTaskDnsName(service, name),
     );
   }
 

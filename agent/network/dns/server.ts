@@ -11,7 +11,7 @@ import { toAddressRecord, type QuerySource, resolveQuery, canReachOutside, filte
 import { DnsForwarder } from './forward.js';
 import { DnsListenerSet } from './listeners.js';
 import { type DnsQuery, rcodes, parseQuery, buildReply } from './message.js';
-import { type DnsClient, NameTable } from './names.js';
+import { type DnsClient, DnsNameTable } from './names.js';
 import type { PendingNameChanges } from './scope.js';
 import { HostResolvConf } from './resolv-conf.js';
 import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
@@ -19,7 +19,7 @@ import { type TaskNameServers, TaskUpstreamCache } from './upstreams.js';
 
 const DNS_PORT = 53;
 
-const NO_SERVERS: TaskNameServers = { specified: () => [], ofContainer: () => Promise.resolve([]) };
+const NO_UPSTREAM_SERVERS: TaskNameServers = { specified: () => [], ofContainer: () => Promise.resolve([]) };
 
 const NO_RECORDS: NetworkRecords = {
   networks: new Map(),
@@ -46,7 +46,7 @@ export class NameServer {
   /** For each query that is being forwarded, a function that abandons it. */
   readonly #pendingForwards = new Set<() => void>();
   #isClosed = false;
-  #table = new NameTable(NO_RECORDS, '');
+  #table = new DnsNameTable(NO_RECORDS, '');
 
   /**
    * - `servers` finds the upstream servers of tasks, for names that are not ours. The host's servers are the default.
@@ -64,7 +64,7 @@ export class NameServer {
     port?: number;
   }) {
     this.#lookUpEngineName = options.besides ?? (() => Promise.resolve([]));
-    const { clock, random, log, servers = NO_SERVERS, resolvConf = '/etc/resolv.conf', port } = options;
+    const { clock, random, log, servers = NO_UPSTREAM_SERVERS, resolvConf = '/etc/resolv.conf', port } = options;
     this.#random = random;
     this.#log = log;
     this.#listeners = new DnsListenerSet({
@@ -91,7 +91,7 @@ export class NameServer {
    * of DNS names is only computed at the first query.
    */
   update(records: NetworkRecords, nodeId: string, changes?: PendingNameChanges): void {
-    this.#table = new NameTable(records, nodeId, changes);
+    this.#table = new DnsNameTable(records, nodeId, changes);
   }
   /** Open queries get no reply, so that their clients repeat them for the next swarmd process. */
   async close(): Promise<void> {

@@ -16,7 +16,7 @@ import { convertSharing } from '../../../stackfiles/testing/shared-network.js';
 import { question, told } from '../../testing/dns.js';
 import { resolveQuery } from './answer.js';
 import { parseQuery } from './message.js';
-import { NameTable } from './names.js';
+import { DnsNameTable } from './names.js';
 
 /** Runs the services on one node. `edit` changes their tasks. */
 async function runServices(specs: ServiceSpec[], edit = (task: Task): Task => task) {
@@ -59,7 +59,7 @@ async function runServices(specs: ServiceSpec[], edit = (task: Task): Task => ta
   const records = computeNodeRecords(new NetworkProjection(store.view), 'n1');
 
   /** Returns the owners of the addresses in the answer. It must be the same at each gateway of the task. */
-  const ask = (task: string, name: string, table = new NameTable(records, 'n1')): string => {
+  const ask = (task: string, name: string, table = new DnsNameTable(records, 'n1')): string => {
     const query = parseQuery(question(name));
     assert.ok(query && !('reply' in query));
     const answers = [...owners.keys()]
@@ -191,7 +191,7 @@ const editRecords = (records: NetworkRecords, edit: <T extends { key: string }>(
 test('stacks: the tasks of a removed stack reach no other stack by its short names', async () => {
   const { ask, records } = await runServices(['shop', 'pr-3'].flatMap((stack) => convertSharing(stack, SHARED)));
   const services = new Map([...records.services].filter(([, { stack }]) => stack !== 'pr-3'));
-  const table = new NameTable({ ...records, services }, 'n1');
+  const table = new DnsNameTable({ ...records, services }, 'n1');
   for (const name of ['api', 'api.proxy', 'tasks.api'])
     assert.doesNotMatch(ask('pr-3_web.1', name, table), /shop|forw/);
   assert.equal(ask('pr-3_web.1', 'shop_api', table), 'shop_api');
@@ -202,7 +202,7 @@ test('stacks: while the kernel lacks a new service, its name does not keep the a
   const { ask, records, owners } = await runServices(
     ['shop', 'pr-3'].flatMap((stack) => convertSharing(stack, SHARED)),
   );
-  const table = new NameTable(records, 'n1', {
+  const table = new DnsNameTable(records, 'n1', {
     isArriving: (_network, address) => must(owners.get(address), address).startsWith('shop_api'),
     before: () => editRecords(records, (record) => (record.key.startsWith('shop_api') ? [] : [record])),
   });
@@ -212,6 +212,6 @@ test('stacks: while the kernel lacks a new service, its name does not keep the a
 test('stacks: the records of an older manager give the names of all stacks, and the same facts to verify', async () => {
   const { ask, records } = await runServices(['shop', 'pr-3'].flatMap((stack) => convertSharing(stack, SHARED)));
   const older = editRecords(records, (record) => [{ ...record, stack: '', slot_hostname: '' }]);
-  assert.equal(ask('shop_web.1', 'api.proxy', new NameTable(older, 'n1')), 'pr-3_api shop_api');
+  assert.equal(ask('shop_web.1', 'api.proxy', new DnsNameTable(older, 'n1')), 'pr-3_api shop_api');
   assert.deepEqual(computeNetworkFacts(older, 'n1'), computeNetworkFacts(records, 'n1'));
 });

@@ -5,7 +5,7 @@ import { HOUR, MINUTE, SimClock, type Clock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { changesOf } from '../../testing/network.js';
-import { PathMonitor } from './monitor.js';
+import { NetworkPathMonitor } from './monitor.js';
 import { isPathNeeded, type PeerPath } from './plan.js';
 import type { PathProbe, PathProbeResult } from './probe.js';
 
@@ -45,7 +45,7 @@ function monitorOf(paths: PeerPath[], peers = paths.length) {
     monotonic: () => clock.monotonic(),
     after: (ms, fn) => clock.after(ms + world.stall, fn),
   };
-  const monitor = new PathMonitor({
+  const monitor = new NetworkPathMonitor({
     plan: () => world.paths,
     countPeers: () => peers,
     send: (probe, onResult) => {

@@ -19,9 +19,9 @@ import { WatchedPath } from './watched-path.js';
 /** Longer than a second, since a kernel sends only one ICMP error per second to each sender. */
 const ROUND_INTERVAL: Millis = 1_250;
 /** Paths that are not suspect are probed in rotation, a few in every fourth round. */
-const ROUNDS_PER_TURN = 4;
+const ROUNDS_PER_ROUTINE_PROBE = 4;
 
-export interface PathMonitorOptions {
+export interface NetworkPathMonitorOptions {
   send: SendProbe;
   /** Returns the paths that this node currently has. */
   plan: () => PeerPath[];
@@ -47,8 +47,8 @@ interface PendingTest {
   end: () => void;
 }
 
-export class PathMonitor {
-  readonly #options: PathMonitorOptions;
+export class NetworkPathMonitor {
+  readonly #options: NetworkPathMonitorOptions;
   #paths: WatchedPath[] = [];
   #isStale = false;
   #round = 0;
@@ -64,7 +64,7 @@ export class PathMonitor {
   #cancelRound: Cancel | undefined;
   #isStopped = false;
 
-  constructor(options: PathMonitorOptions) {
+  constructor(options: NetworkPathMonitorOptions) {
     this.#options = options;
     this.#nextPathIndex = options.random.int(2 ** 16);
   }
@@ -126,7 +126,7 @@ export class PathMonitor {
     this.#reportAvoided();
     this.#reportStatus();
     for (const path of this.#selectSuspects()) path.probe();
-    if (this.#round % ROUNDS_PER_TURN === 1) for (const path of this.#selectRoutinePaths()) path.probe();
+    if (this.#round % ROUNDS_PER_ROUTINE_PROBE === 1) for (const path of this.#selectRoutinePaths()) path.probe();
     if (this.#paths.length > 0 || this.#status || this.#tests.size > 0) this.#schedule();
   }
   #replan(): void {

@@ -20,7 +20,7 @@ import { parseToolOutput } from '../readback.js';
 import type { NetworkApplyResult } from '../record-reconciler.js';
 import type { NetworkRecordIndex } from '../records.js';
 import type { TestedPath } from './monitor.js';
-import { PathMonitor } from './monitor.js';
+import { NetworkPathMonitor } from './monitor.js';
 import { computeAssumedMtu, computeOverheadBytes, isPathNeeded, planPaths, type PeerPath } from './plan.js';
 import type { SendProbe } from './probe.js';
 
@@ -46,7 +46,7 @@ interface PathControllerOptions extends PathProbeOptions {
 
 export class PathController {
   readonly #options: PathControllerOptions;
-  readonly #monitor: PathMonitor | undefined;
+  readonly #monitor: NetworkPathMonitor | undefined;
   #mtu = 0;
 
   constructor(options: PathControllerOptions) {
@@ -54,7 +54,7 @@ export class PathController {
     this.#options = options;
     this.#monitor =
       send &&
-      new PathMonitor({
+      new NetworkPathMonitor({
         ...options,
         send,
         plan: () => planPaths(records, applier.devices, options.selfAddr()),

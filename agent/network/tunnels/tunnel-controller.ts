@@ -53,10 +53,10 @@ export class TunnelController {
   /** The peers that respond at another address than the one they announce. */
   #detours: TunnelDetour[] = [];
   /** The progress of trying each peer's addresses until one responds, by the peer's public key. */
-  #searches: ReadonlyMap<string, EndpointSearch> = new Map();
+  #addressSearches: ReadonlyMap<string, EndpointSearch> = new Map();
   /** By the peer's node id: the pair's stage and both nodes' encryption states, and since when they are unchanged. */
   readonly #pairStates = new Map<string, { situation: string; since: Millis }>();
-  #isDue = true;
+  #needsReconcile = true;
   #cancelPoll: Cancel = () => undefined;
 
   constructor(options: TunnelControllerOptions) {
@@ -90,18 +90,18 @@ export class TunnelController {
   }
   /** Call it when peers, networks or devices may have changed. */
   markDue(): void {
-    this.#isDue = true;
+    this.#needsReconcile = true;
   }
 
   /** Does nothing unless a reconcile is due. Throws COMMAND_FAILED, in which case it stays due. */
   async reconcile(): Promise<void> {
-    if (!this.#isDue) return;
-    this.#isDue = false;
+    if (!this.#needsReconcile) return;
+    this.#needsReconcile = false;
     this.#cancelPoll();
     try {
       await this.#reconcilePeers();
     } catch (error) {
-      this.#isDue = true;
+      this.#needsReconcile = true;
       throw error;
     } finally {
       this.#advancePairs();
@@ -118,19 +118,19 @@ export class TunnelController {
     const network = [...records.networks.values()].find(usesTunnel);
     const device = network && (await wireguard.read());
     if (!device) {
-      this.#searches = new Map();
+      this.#addressSearches = new Map();
       return this.#reportDetours(new Map());
     }
-    const input = { device, searches: this.#searches, isBehindNat: network.behind_nat, now: clock.monotonic() };
+    const input = { device, searches: this.#addressSearches, isBehindNat: network.behind_nat, now: clock.monotonic() };
     const { changes, searches } = planPeers(records.peers.values(), input);
     await wireguard.setPeers(changes);
-    this.#searches = searches;
+    this.#addressSearches = searches;
     this.#reportDetours(device.peers);
   }
   #reportDetours(devicePeers: TunnelState['peers']): void {
     const { records, onStatus } = this.#options;
     const detours = [...records.peers.values()].flatMap(({ node_id, wireguard_key: key }) => {
-      const [search, peer] = [this.#searches.get(key), devicePeers.get(key)];
+      const [search, peer] = [this.#addressSearches.get(key), devicePeers.get(key)];
       const addr = search && peer && findDetourAddress(search, peer);
       return addr === undefined ? [] : { node_id, addr };
     });
@@ -177,19 +177,19 @@ export class TunnelController {
   #computePollDelay(peer: NetworkPeer): Millis {
     if (this.#options.records.getPairStage(peer.node_id) === 'switching')
       return Math.max(0, limits.tunnel_switch_ms - this.#trackStateAge(peer));
-    if (!this.#searches.has(peer.wireguard_key)) return Infinity;
+    if (!this.#addressSearches.has(peer.wireguard_key)) return Infinity;
     if (peer.encryption !== 'ready' || this.#isConnected(peer)) return POLL_INTERVALS.resting;
     return this.#trackStateAge(peer) <= limits.tunnel_handshake_ms
       ? POLL_INTERVALS.expecting
       : POLL_INTERVALS.searching;
   }
   #requestReconcile(): void {
-    this.#isDue = true;
+    this.#needsReconcile = true;
     this.#options.onDue();
   }
 
   #isConnected({ wireguard_key }: NetworkPeer): boolean {
-    return this.#searches.get(wireguard_key)?.isConnected ?? false;
+    return this.#addressSearches.get(wireguard_key)?.isConnected ?? false;
   }
   /** Returns for how long the pair's stage and both nodes' states have been unchanged. */
   #trackStateAge({ node_id: id, encryption }: NetworkPeer): Millis {

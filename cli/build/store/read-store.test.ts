@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib';
 import { EngineClient } from '../../../engine/client.js';
 import { tarOf, type Packed } from '../../../engine/testing/archives.js';
 import { FileSpool } from '../spool.js';
-import { readStore } from './read-store.js';
+import { readFromImageStore } from './read-store.js';
 
 const idOf = (bytes: string): string => `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
 const pathOf = (bytes: string): string => idOf(bytes).replace(':', '/');
@@ -54,7 +54,7 @@ async function read(t: TestContext, info: object, Id: string, disk: Record<strin
     RootFS: { Layers: IDS },
     GraphDriver: { Data: { UpperDir: '/d/top', LowerDir: '/d/base' } },
   };
-  const reading = await readStore(engine, image, { isWanted: (id) => id === idOf(TOP), spool });
+  const reading = await readFromImageStore(engine, image, { isWanted: (id) => id === idOf(TOP), spool });
   assert.equal(containers, 0);
   const layer = reading?.layers.get(idOf(TOP));
   return layer && String(await buffer(layer.read()));

@@ -30,7 +30,7 @@ export interface LayerReadRequest {
  * on-disk layout that the engine may have. Returns undefined if none works, and the image must be exported instead.
  * Throws FILE_UNWRITABLE.
  */
-export async function readStore(
+export async function readFromImageStore(
   engine: EngineClient,
   image: ImageInspectResponse,
   { isWanted, spool }: LayerReadRequest,

@@ -1,7 +1,7 @@
 /**
  * `swarm run`: runs a command in a one-off task with a service's settings, attached to this terminal. The managers
  * create the task, and its container waits in the state 'ready' until this command has attached to it and requests the
- * start. `RunFollower` watches the task, and has it stopped when this command ends.
+ * start. `OneOffTaskFollower` watches the task, and has it stopped when this command ends.
  */
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -14,7 +14,7 @@ import type { App } from '../../app.js';
 import { NodeEngineClient } from '../../containers/engine.js';
 import { attachStreams } from '../../containers/attach-streams.js';
 import { findContainer } from '../../containers/find-containers.js';
-import { RunFollower } from '../../containers/run.js';
+import { OneOffTaskFollower } from '../../containers/run.js';
 import { exitCodes, toProgramExitCode, type ExitCode } from '../../exit-codes.js';
 import { collectValues } from '../../flags/define.js';
 import type { Terminal } from '../../terminal.js';
@@ -35,7 +35,7 @@ interface Options {
  * The engine's detach keys cannot be turned off, so these replace them. The default keys begin with Ctrl-P, which
  * interactive consoles need for their history.
  */
-const ESCAPE_KEYS = 'ctrl-],ctrl-]';
+const DETACH_KEYS = 'ctrl-],ctrl-]';
 
 const HELP = `
 The task has the service's image, entrypoint, variables, secrets, configs and networks, but gets
@@ -79,11 +79,11 @@ export const addCommand: AddCommand = (command, app) => {
         const { entrypoint, user = '', workdir: dir = '', volumes } = options;
         const { tty = terminal.isInputTty && terminal.size() !== undefined } = options;
         if (tty && !terminal.isInputTty) throw swarmError('USAGE', { why: 'the input device is not a TTY' });
-        const task = await createRunTask(app, {
+        const task = await createOneOffTask(app, {
           ...{ ref, args, user, dir, tty, env: buildEnvironment(app, options), volumes: `volumes_${volumes}` },
           entrypoint: entrypoint === undefined ? [] : [entrypoint],
         });
-        const run = new RunFollower(app, task);
+        const run = new OneOffTaskFollower(app, task);
         const removeListener = app.io.onStop(() => run.interrupt());
         try {
           return await attachAndRun(app, run, terminal);
@@ -107,7 +107,7 @@ function parseCommandLine(words: string[], flags: readonly Option[]): string[] {
   throw swarmError('USAGE', { why: `put ${name} before the service. To give it to the entrypoint, put -- before it` });
 }
 
-async function createRunTask(app: App, request: PrepareRunRequestInput): Promise<Task> {
+async function createOneOffTask(app: App, request: PrepareRunRequestInput): Promise<Task> {
   // The call is safe to repeat: if the response is lost, nobody starts the task that it has prepared. In the response,
   // `read_only` lists the mounts that were made read-only because the `writers` may write to them.
   const { task, read_only, writers, is_earlier_version } = await app.cluster
@@ -127,33 +127,33 @@ async function createRunTask(app: App, request: PrepareRunRequestInput): Promise
 
 const hasFinished = (task: Task): boolean => isTerminal(task.status.state) || !isDesiredToRun(task);
 
-async function attachAndRun(app: App, run: RunFollower, terminal: Terminal): Promise<ExitCode> {
-  const prepared = await run.waitUntil((task) => task.status.state === 'ready' || hasFinished(task));
-  if (run.isInterrupted) return exitCodes.interrupted;
+async function attachAndRun(app: App, follower: OneOffTaskFollower, terminal: Terminal): Promise<ExitCode> {
+  const prepared = await follower.waitUntil((task) => task.status.state === 'ready' || hasFinished(task));
+  if (follower.isInterrupted) return exitCodes.interrupted;
   if (hasFinished(prepared)) throw createRunError('did not start', prepared);
 
   const engine = new NodeEngineClient(app);
   const container = await findContainer(app, engine, prepared.id);
-  const query = { stream: 1, stdin: 1, stdout: 1, stderr: 1, detachKeys: ESCAPE_KEYS };
+  const query = { stream: 1, stdin: 1, stdout: 1, stderr: 1, detachKeys: DETACH_KEYS };
   const stream = await engine.upgrade(container, 'attach', { query });
-  run.start();
+  follower.start();
   const streaming = attachStreams(terminal, stream, {
     tty: prepared.spec.container_spec.tty,
     takesInput: true,
-    detachKeys: ESCAPE_KEYS,
+    detachKeys: DETACH_KEYS,
     // A container has no terminal to resize until it has started.
     onResize: async ({ rows: h, columns: w }) => {
-      await run.waitUntil((task) => task.status.state === 'running' || hasFinished(task));
+      await follower.waitUntil((task) => task.status.state === 'running' || hasFinished(task));
       await engine.post(container, 'resize', { query: { h, w } });
     },
     clock: app.io.clock,
   });
   // The stream would never end by itself if the container never starts, or if its node is lost.
-  void run.waitUntil(isAborted).then(
+  void follower.waitUntil(isAborted).then(
     () => stream.destroy(),
     () => stream.destroy(),
   );
-  if ((await streaming) === 'detached') run.interrupt();
+  if ((await streaming) === 'detached') follower.interrupt();
 
   const createConnectionLostError = (cause?: unknown): Error =>
     swarmError(
@@ -161,7 +161,7 @@ async function attachAndRun(app: App, run: RunFollower, terminal: Terminal): Pro
       { task: formatTaskName(prepared), node: container.node, what: 'it is being stopped' },
       { cause },
     );
-  if (!run.isInterrupted && !hasFinished(run.task)) {
+  if (!follower.isInterrupted && !hasFinished(follower.task)) {
     // A broken connection also ends the stream, so check that the container has really exited.
     const { State } = await engine.get<{ State: { Running: boolean } }>(container, 'json').catch((error: unknown) => {
       throw createConnectionLostError(error);
@@ -169,8 +169,8 @@ async function attachAndRun(app: App, run: RunFollower, terminal: Terminal): Pro
     if (State.Running) throw createConnectionLostError();
   }
   /** `status.unheard` below means that the task's node is down, so that the status is only the last known one. */
-  const finalTask = await run.waitUntil((task) => isTerminal(task.status.state) || isAborted(task));
-  if (run.isInterrupted) return exitCodes.interrupted;
+  const finalTask = await follower.waitUntil((task) => isTerminal(task.status.state) || isAborted(task));
+  if (follower.isInterrupted) return exitCodes.interrupted;
   if (finalTask.status.reason_code === 'start_failed') throw createRunError('did not start', finalTask);
   const code = finalTask.status.container_status?.exit_code ?? 0;
   if (finalTask.status.state !== 'complete' && (code === 0 || !isDesiredToRun(finalTask) || finalTask.status.unheard))

@@ -24,14 +24,14 @@ const WIDTH_DEFAULT = 80;
  * The number of data points to request for JSON output: one for each minute of a day, plus a margin because the start
  * time is rounded.
  */
-const JSON_POINTS = 1_500;
+const JSON_POINT_COUNT = 1_500;
 
 export async function showUsageHistory(app: App, refs: readonly string[], options: StatsHistoryOptions): Promise<void> {
   const { io } = app;
   const format = parseChoice('--format', options.format || 'table', ['table', 'json']);
   const request = { ref: parseHistoryTarget(refs, options), ...parseTimeRange(app, options) };
   if (format === 'json')
-    return io.out(toRawOutput(renderUsageJson(await app.cluster.getUsage({ ...request, points: JSON_POINTS }))));
+    return io.out(toRawOutput(renderUsageJson(await app.cluster.getUsage({ ...request, points: JSON_POINT_COUNT }))));
 
   const size = io.terminalSize && (await io.terminal()).size();
   const screen = {

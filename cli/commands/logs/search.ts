@@ -78,8 +78,8 @@ const GAP_CAUSES: Readonly<Record<Exclude<LogGap['cause'], 'purged'>, string>> =
   lost: 'the node had to delete its store of lines, which was damaged or on a full disk',
 };
 
-function describeGap({ service_name, since, until, cause }: LogGap, node: string, zone: TimeZone): string {
-  const formatTime = (time: string): string => formatLocalTime(parseTime(time), zone);
+function describeGap({ service_name, since, until, cause }: LogGap, node: string, timeZone: TimeZone): string {
+  const formatTime = (time: string): string => formatLocalTime(parseTime(time), timeZone);
   if (cause === 'purged') return `the lines of ${service_name} before ${formatTime(until)} were purged`;
   const description = `lines of ${service_name || 'any service'} on ${node} from ${formatTime(since)} to ${formatTime(until)} are missing`;
   return Object.hasOwn(GAP_CAUSES, cause) ? `${description}: ${GAP_CAUSES[cause]}` : description; // a later version may know more causes

@@ -124,17 +124,17 @@ async function addHosts(
     addressFlags: addressChoice,
     hasOwnEngine: options.engine !== undefined,
   });
-  const binPaths = new Map<ManagedHost, string>();
-  const jobs = joiningHostPlans.map((plan) => ({
+  const executablePaths = new Map<ManagedHost, string>();
+  const installPlans = joiningHostPlans.map((plan) => ({
     ...plan,
-    install: async () => void binPaths.set(plan.host, await installPackage(plan.host, archive)),
+    install: async () => void executablePaths.set(plan.host, await installPackage(plan.host, archive)),
   }));
-  await prepareHosts(app, [...jobs, ...existingNodePlans], options.yes === true);
+  await prepareHosts(app, [...installPlans, ...existingNodePlans], options.yes === true);
   await offerProxyPorts(app, newHosts, options.yes === true);
 
   // Join sequentially, because raft changes its membership one node at a time.
   for (const host of newHosts) {
-    const bin = must(binPaths.get(host), 'a host that is prepared');
+    const bin = must(executablePaths.get(host), 'a host that is prepared');
     const joinSettings = { role, token: getJoinToken(cluster, role), manager: managerAddr, flags: joinFlags, bin };
     const node = await addNode(app, host, joinSettings);
     members.push(node);

@@ -124,7 +124,7 @@ function parseTimeout(text: string): Millis {
 async function runInterruptibly(
   { io }: App,
   steps: readonly RollingStep[],
-  reboots: Omit<RebootContext, 'signal'>,
+  rebootContext: Omit<RebootContext, 'signal'>,
 ): Promise<ExitCode> {
   const stop = new AbortController();
   const removeListener = io.onStop(() => {
@@ -132,7 +132,7 @@ async function runInterruptibly(
     stop.abort();
   });
   try {
-    await runReboots({ ...reboots, signal: stop.signal }, steps);
+    await runReboots({ ...rebootContext, signal: stop.signal }, steps);
   } catch (error) {
     if (!stop.signal.aborted || !hasCode(error, 'REBOOT_STOPPED')) throw error;
     io.err(`${capitalize(getErrorMessage(error))}\n`);

@@ -14,12 +14,14 @@ export function addPayloadRm(kind: PayloadClient): AddCommand {
   return (command, app) => {
     command.argument(`<${kind.noun}...>`, 'names, ids or beginnings of ids').action(
       app.action(async (refs) => {
-        const { payloads } = await fetchRevisionNeeds(createClusterContext(app));
+        const { payloads: payloadsInRevisions } = await fetchRevisionNeeds(createClusterContext(app));
         return runForEach(app, refs, async (ref) => {
-          const id = payloads.length > 0 ? (await kind.get(app, ref)).id : undefined;
+          const id = payloadsInRevisions.length > 0 ? (await kind.get(app, ref)).id : undefined;
           await kind.remove(app, ref);
           app.io.out(`${ref}\n`);
-          const affectedRevisions = payloads.find((payload) => payload.id === id)?.revisions.map(describeRevisions);
+          const affectedRevisions = payloadsInRevisions
+            .find((payload) => payload.id === id)
+            ?.revisions.map(describeRevisions);
           if (affectedRevisions)
             app.io.err(
               `Warning: without ${kind.noun} ${ref}, no rollback can restore ${affectedRevisions.join('; ')}\n`,

@@ -9,7 +9,7 @@ import { makeServiceSpec } from '../../../proto/objects.js';
 import { createWithDefaultName, pickDefaultName } from '../../../model/service/default-name.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { encodeConsent, type DataConsent } from '../../../client/consent.js';
+import { encodeOlderDataConsent, type OlderDataConsent } from '../../../client/consent.js';
 import type { Io } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { applyAutoUpdateFailureAction } from '../../flags/auto-update.js';
@@ -30,8 +30,8 @@ import { applyDefaultOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { submitService } from './submit.js';
 
-/** The command's flags. `DataConsent` is the flag --accept-older-data. */
-interface Options extends WaitFlags, ModeFlags, ImageFlags, DataConsent {
+/** The command's flags. `OlderDataConsent` is the flag --accept-older-data. */
+interface Options extends WaitFlags, ModeFlags, ImageFlags, OlderDataConsent {
   name?: string;
   envFile?: string[];
 }
@@ -87,10 +87,10 @@ Examples:
        * `olderDataConsent` says whether the user accepts that the service gets older data than it has last written
        * (--accept-older-data).
        */
-      const send = (_: ServiceSpec, consent: DataConsent): Promise<Service> =>
+      const send = (_: ServiceSpec, olderDataConsent: OlderDataConsent): Promise<Service> =>
         isNamed
-          ? app.cluster.createService({ spec, ...encodeConsent(consent) })
-          : createWithDefaultName(context, spec, encodeConsent(consent));
+          ? app.cluster.createService({ spec, ...encodeOlderDataConsent(olderDataConsent) })
+          : createWithDefaultName(context, spec, encodeOlderDataConsent(olderDataConsent));
       return submitService(app, { draft, send }, options);
     }),
   );

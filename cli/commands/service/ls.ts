@@ -59,9 +59,12 @@ export async function listServiceRows(app: App, request: ReturnType<typeof build
  * tasks actually run, if no task runs the specified image.
  */
 async function addRunningImages(app: App, rows: ServiceRow[]): Promise<ServiceRow[]> {
-  const blocked = rows.filter(({ service }) => isUpdateDeferred(service) || isUpdatePaused(service));
-  if (blocked.length === 0) return rows;
-  const tasks = await listTasks(app, buildListRequest({}, { service: blocked.map(({ service }) => service.id) }));
+  const stalledUpdateRows = rows.filter(({ service }) => isUpdateDeferred(service) || isUpdatePaused(service));
+  if (stalledUpdateRows.length === 0) return rows;
+  const tasks = await listTasks(
+    app,
+    buildListRequest({}, { service: stalledUpdateRows.map(({ service }) => service.id) }),
+  );
   const running = tasks.filter((task) => isDesiredToRun(task) && task.status.state === 'running');
   return rows.map((row) => {
     const { id, spec } = row.service;

@@ -2,15 +2,15 @@
  * `swarm service rollback`: returns a service to an earlier revision (a stored version of its specification).
  *
  * Before the rollback, it warns about downtime and about changes to the service's data directories. If the service
- * would get older data than it has last written, the user must agree to that (`DataConsent`, `runWithConsent`).
- * Afterwards, the command warns about rules that the service's HTTP routes have lost, and reports the HTTP requests
- * that the rollback has disrupted.
+ * would get older data than it has last written, the user must agree to that (`OlderDataConsent`,
+ * `runWithOlderDataPrompt`). Afterwards, the command warns about rules that the service's HTTP routes have lost, and
+ * reports the HTTP requests that the rollback has disrupted.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { listDataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
 import { listDroppedRuleWarnings } from '../../../model/warnings/route-rules.js';
-import type { DataConsent } from '../../../client/consent.js';
+import type { OlderDataConsent } from '../../../client/consent.js';
 import { fetchRollbackHistory, planServiceRollback, rollBackService } from '../../../client/service-rollback.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
@@ -20,10 +20,10 @@ import { joinLines } from '../../render/escape.js';
 import { addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
 import { runAndReportDisruptions } from '../disruptions.js';
 import { announceDowntimes } from '../downtime.js';
-import { createOlderDataOption, runWithConsent } from '../older-data.js';
+import { createOlderDataOption, runWithOlderDataPrompt } from '../older-data.js';
 import { listNetworks, type AddCommand } from '../shared.js';
 
-interface Options extends WaitFlags, DataConsent {
+interface Options extends WaitFlags, OlderDataConsent {
   to?: string;
 }
 
@@ -64,7 +64,9 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   const change = { spec: rollback.target, before: spec };
   announceDowntimes(app, await forecastServiceChange(context, { ...change, isRollback: true }));
   app.warn(await listDataDirectoryWarnings({ services: [change] }, context));
-  const updatedService = await runWithConsent(app, options, (consent) => rollBackService(context, rollback, consent));
+  const updatedService = await runWithOlderDataPrompt(app, options, (olderDataConsent) =>
+    rollBackService(context, rollback, olderDataConsent),
+  );
   app.io.out(`${ref}\n`);
   if (!options.quiet)
     app.io.err(joinLines(describeRollback({ from: spec, to: updatedService.spec, history, networks })));

@@ -17,7 +17,7 @@ export const addCommand: AddCommand = (command, app) => {
   command.addOption(new Option('-d, --detach', 'Exit immediately instead of waiting for the service to converge'));
   command.action(
     app.action<WaitFlags>(async (operands, options) => {
-      const requests = parseSpecifiers(operands);
+      const requests = parseScaleOperands(operands);
       const services: { id: string; name: string }[] = [];
       const scaleAndPrint = async ({ ref, replicas }: ScaleRequest): Promise<void> => {
         services.push(await scaleService(app, ref, replicas));
@@ -39,17 +39,17 @@ interface ScaleRequest {
 }
 
 /** Parses SERVICE=REPLICAS operands. Throws USAGE for an invalid operand, before anything is scaled. */
-function parseSpecifiers(operands: readonly string[]): ScaleRequest[] {
+function parseScaleOperands(operands: readonly string[]): ScaleRequest[] {
   return operands.map((text) => {
     const [ref, replicas] = splitPair(text);
     if (ref !== '' && replicas !== '') return { ref, replicas };
-    const why = `invalid scale specifier '${text}': use "swarm service scale ${suggestSpecifiers(operands)}"`;
+    const why = `invalid scale specifier '${text}': use "swarm service scale ${suggestScaleOperands(operands)}"`;
     throw swarmError('USAGE', { why });
   });
 }
 
 /** Returns the operands in the correct form, for the error message: "web 3" becomes "web=3". */
-function suggestSpecifiers(operands: readonly string[]): string {
+function suggestScaleOperands(operands: readonly string[]): string {
   const joined = operands.join(' ').replace(/(^| )([^ =]+)(?: ?= ?| )(\d+)(?= |$)/g, '$1$2=$3');
   return joined
     .split(' ')

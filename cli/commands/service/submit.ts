@@ -8,14 +8,14 @@ import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { collectWarnings } from '../../../model/warnings/rules.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import type { DataConsent } from '../../../client/consent.js';
+import type { OlderDataConsent } from '../../../client/consent.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import type { ServiceDraft } from '../../flags/draft.js';
 import { waitForConvergence, type WaitFlags } from '../await-services.js';
 import { announceDowntimes } from '../downtime.js';
-import { runWithConsent } from '../older-data.js';
+import { runWithOlderDataPrompt } from '../older-data.js';
 import { printRouteStatus } from '../route/print-status.js';
 import { prepareImage, resolveReferences, type ImageFlags } from './prepare.js';
 import { resolveNetworks } from './resolve-networks.js';
@@ -28,7 +28,7 @@ interface Submission {
    * Sends the specification, and returns the stored service. The managers refuse a change that would start the service
    * on older data than it has last written, unless `consent` says that the user accepts that.
    */
-  send: (spec: ServiceSpec, consent: DataConsent) => Promise<Service>;
+  send: (spec: ServiceSpec, consent: OlderDataConsent) => Promise<Service>;
   /** The name to print instead of the service's id. */
   ref?: string;
 }
@@ -40,7 +40,7 @@ interface Submission {
 export async function submitService(
   app: App,
   { draft, current, send, ref }: Submission,
-  flags: WaitFlags & ImageFlags & DataConsent,
+  flags: WaitFlags & ImageFlags & OlderDataConsent,
 ): Promise<ExitCode> {
   const { spec } = draft;
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
@@ -57,7 +57,7 @@ export async function submitService(
   // program, which a rejected service does not.
   const portWarnings = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
   warn(warnings.filter(({ topic }) => topic !== 'ports').map(({ text }) => text));
-  const stored = await runWithConsent(app, flags, (consent) => send(spec, consent));
+  const stored = await runWithOlderDataPrompt(app, flags, (consent) => send(spec, consent));
   warn([...portWarnings, ...draft.warnings, ...imageWarnings]);
   const [id, name] = [stored.id, stored.spec.name];
   app.io.out(`${ref ?? id}\n`);

@@ -10,7 +10,7 @@ import { isRollingBack } from '../../../model/service/update-state.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { updateServiceWithRetry } from '../../../client/change-service.js';
-import type { DataConsent } from '../../../client/consent.js';
+import type { OlderDataConsent } from '../../../client/consent.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import type { ExitCode } from '../../exit-codes.js';
@@ -70,10 +70,10 @@ const updateFlags: readonly FlagDefinition<ServiceDraft>[] = [
 ];
 
 /**
- * The command's flags. `DataConsent` is the flag --accept-older-data: the user accepts that the service gets older data
- * than it has last written.
+ * The command's flags. `OlderDataConsent` is the flag --accept-older-data: the user accepts that the service gets older
+ * data than it has last written.
  */
-interface Options extends DataConsent, WaitFlags, ImageFlags {
+interface Options extends OlderDataConsent, WaitFlags, ImageFlags {
   rollback?: boolean;
   ignoreQuorum?: boolean;
 }
@@ -131,8 +131,8 @@ async function updateService(app: App, command: Command, ref: string, options: O
   pruneVolumePolicies(draft.spec);
   applyAutoUpdateFailureAction(draft, command, service.spec);
   await applyDefaultOrder(app, draft, command, service.spec);
-  const send = (spec: ServiceSpec, consent: DataConsent): Promise<Service> =>
-    updateServiceWithRetry(createClusterContext(app), service, spec, consent);
+  const send = (spec: ServiceSpec, olderDataConsent: OlderDataConsent): Promise<Service> =>
+    updateServiceWithRetry(createClusterContext(app), service, spec, olderDataConsent);
   const resolveImage = options.resolveImage && isFlagGiven(command, imageFlag);
   return runAndReportDisruptions(app, [service], options, () =>
     submitService(app, { draft, current: service, send, ref }, { ...options, resolveImage }),

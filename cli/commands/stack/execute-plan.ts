@@ -16,7 +16,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { createProgressPrinter } from '../../progress/deploy.js';
 import { addTimeoutOption, addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
 import { runAndReportDisruptions } from '../disruptions.js';
-import { runWithConsent } from '../older-data.js';
+import { runWithOlderDataPrompt } from '../older-data.js';
 import { waitForRevision, warnAboutFault } from './await-revision.js';
 import { printFailedTaskLogs } from './last-lines.js';
 
@@ -62,8 +62,8 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
    * If the managers refuse because a service would get older data than it has last written, a user at a terminal is
    * asked for consent, and the deploy is repeated.
    */
-  const deployResult = await runWithConsent(app, flags, (consent) =>
-    deploy(createClusterContext(app), planned, { ...flags, ...consent }, report),
+  const deployResult = await runWithOlderDataPrompt(app, flags, (olderDataConsent) =>
+    deploy(createClusterContext(app), planned, { ...flags, ...olderDataConsent }, report),
   );
   const { revision, interrupted, specs } = deployResult;
   const hasWork = revision !== null || planned.plan.operations.some(({ action }) => action !== 'unchanged');

@@ -9,7 +9,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import {
   describeStackOperationProgress,
   describeStackOperationOutcome,
-  formatSuspectSetAdvice,
+  formatSuspectStackBackupAdvice,
 } from '../../../model/stack/operation-text.js';
 import type { StackOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -53,7 +53,9 @@ export async function followStackOperation(app: App, stack: string, id: string, 
   if (result.state !== 'succeeded') return app.fail(createOperationError(result, summary));
   if (result.kind === 'backup') app.result.add({ set: id });
   if (result.suspect)
-    return app.fail(swarmError('BACKUP_STORED_SUSPECT', { why: `${summary}\n${formatSuspectSetAdvice(stack)}.` }));
+    return app.fail(
+      swarmError('BACKUP_STORED_SUSPECT', { why: `${summary}\n${formatSuspectStackBackupAdvice(stack)}.` }),
+    );
   if (!flags.quiet) io.out(`${summary}\n`);
   return exitCodes.done;
 }

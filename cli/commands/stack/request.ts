@@ -2,7 +2,7 @@ import { withBuiltImages, type NamedBuild } from '../../../stackfiles/builds.js'
 import { checkPlan } from '../../../client/stack/deploy.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { planDeploy, type RegistryAuthLookup, type DeployRequest } from '../../../client/stack/make-plan.js';
-import { previewSettings } from '../../../client/stack/variables.js';
+import { previewVariableChanges } from '../../../client/stack/variables.js';
 import type { LoadInput } from '../../../stackfiles/load.js';
 import { resolveProjectFiles } from '../../../stackfiles/project-files/resolve.js';
 import type { App, Io } from '../../app.js';
@@ -28,14 +28,14 @@ export async function buildDeployRequest(
   const isRemote = !app.endpoint.isLocal;
   const context = createClusterContext(app);
   /** The variables of --set-env, which the cluster stores together with this deploy. */
-  let settings = parseSetEnv(options.setEnv ?? [], io.env);
+  let variableChanges = parseSetEnv(options.setEnv ?? [], io.env);
   /**
    * Returns the variables that the cluster stores for the stack, as they will be once `variableChanges` are applied. It
    * also decides for each change whether the value is stored as a secret.
    */
   const previewStoredVariables = async (name: string, input: LoadInput) => {
-    settings = await resolveSetEnvVisibility(app, name, input, settings);
-    return previewSettings(context, name, settings);
+    variableChanges = await resolveSetEnvVisibility(app, name, input, variableChanges);
+    return previewVariableChanges(context, name, variableChanges);
   };
   const { stack, project, builds, localValues, workingDir, sources, warnings } = await loadWithTarget(
     app,
@@ -45,24 +45,31 @@ export async function buildDeployRequest(
         ...options,
         isRemote,
         storedOf: previewStoredVariables,
-        settings: Object.fromEntries(settings.map(({ name, value }) => [name, value])),
+        settings: Object.fromEntries(variableChanges.map(({ name, value }) => [name, value])),
       }),
   );
-  checkSettingsUsed(settings, project);
+  checkSettingsUsed(variableChanges, project);
   const { convertFolders, editable } = options;
-  const reader = createProjectReader(io, workingDir);
+  const projectFileReader = createProjectReader(io, workingDir);
   /**
    * The local files and folders that the Compose project's services mount. `convert` turns the Compose project into the
    * desired specifications of the stack's objects.
    */
-  const files = await resolveProjectFiles(context, { stack, project, isRemote, reader, convertFolders, editable });
+  const mountedFiles = await resolveProjectFiles(context, {
+    stack,
+    project,
+    isRemote,
+    reader: projectFileReader,
+    convertFolders,
+    editable,
+  });
   const credentials = createCredentialsLookup(io, options);
   const createRequest = (images: readonly NamedBuild[]): DeployRequest & { workingDir: string } => ({
     stack,
     workingDir,
-    wanted: files.convert(withBuiltImages(project, images, stack)),
-    files,
-    settings,
+    wanted: mountedFiles.convert(withBuiltImages(project, images, stack)),
+    files: mountedFiles,
+    settings: variableChanges,
     localValues,
     sources,
     warnings,

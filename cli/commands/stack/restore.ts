@@ -1,7 +1,7 @@
 /**
  * `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one point in time),
  * which is read from a target (the place that stores backups). If the managers refuse because services would run on
- * older data, `runWithConsent` asks the user to allow that, and repeats the request.
+ * older data, `runWithOlderDataPrompt` asks the user to allow that, and repeats the request.
  */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';
@@ -9,7 +9,7 @@ import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
-import { encodeConsent, type DataConsent } from '../../../client/consent.js';
+import { encodeOlderDataConsent, type OlderDataConsent } from '../../../client/consent.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseTimeFlag, TIMES_HELP } from '../../flags/period.js';
@@ -17,12 +17,12 @@ import { createAliasOption } from '../../flags/scripting.js';
 import { renderRestorePlan } from '../../render/stack-backups.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import { announceDowntimes } from '../downtime.js';
-import { createOlderDataOption, runWithConsent } from '../older-data.js';
+import { createOlderDataOption, runWithOlderDataPrompt } from '../older-data.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
 import { followStackOperation } from './follow-operation.js';
 
-interface Options extends FollowFlags, DataConsent {
+interface Options extends FollowFlags, OlderDataConsent {
   set?: string;
   at?: string;
   cluster?: string;
@@ -65,15 +65,15 @@ Examples:
     .action(
       app.action<Options>(([stack = ''], options) => {
         const request = buildRestoreRequest(app, stack, options);
-        return runWithConsent(app, options, (consent) =>
-          restore(app, { ...request, ...encodeConsent(consent) }, options),
+        return runWithOlderDataPrompt(app, options, (consent) =>
+          restore(app, { ...request, ...encodeOlderDataConsent(consent) }, options),
         );
       }),
     );
 };
 
 function buildRestoreRequest({ io }: App, stack: string, options: Options): RestoreStackRequest {
-  const { set = '', cluster = '', target = '', at, as, test = false, replace = false } = options;
+  const { set: backupSetId = '', cluster = '', target = '', at, as, test = false, replace = false } = options;
   // Rejects empty values: an unset shell variable in a script must not select the default, such as the latest backup
   // set.
   for (const flag of ['set', 'cluster', 'at', 'as'] as const)
@@ -81,7 +81,7 @@ function buildRestoreRequest({ io }: App, stack: string, options: Options): Rest
   return {
     ...{ target, test, replace },
     stack: validateStackName(stack),
-    set: set.trim(),
+    set: backupSetId.trim(),
     cluster_id: cluster.trim(),
     at: at === undefined ? '' : formatRfc3339(parseTimeFlag(io, '--at', at, io.clock.now())),
     copy_name: as === undefined ? '' : validateStackName(as),
@@ -99,15 +99,15 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
    * that data is replaced. In these cases `operation_id` is "".
    */
   const plan = await app.cluster.restoreStack(request, callOptions);
-  const set = must(plan.set, 'the set of a plan');
-  if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, set, io.clock.now()));
+  const backupSet = must(plan.set, 'the set of a plan');
+  if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, backupSet, io.clock.now()));
   app.warn(plan.warnings);
   if (!request.test) announceDowntimes(app, plan.downtimes);
   const { stack, steps: operations, replaces } = plan;
   app.result.add({
     stack,
-    set: set.id,
-    time: set.time,
+    set: backupSet.id,
+    time: backupSet.time,
     operations,
     replaces,
     ...(request.dry_run && { status: 'planned' }),
@@ -119,9 +119,9 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
   // Pin the set that the user confirmed, since a newer set may have been created in the meantime.
   const confirmedRequest = {
     ...request,
-    set: set.id,
-    cluster_id: set.cluster_id,
-    target: set.target,
+    set: backupSet.id,
+    cluster_id: backupSet.cluster_id,
+    target: backupSet.target,
     at: '',
     replace: true,
   };

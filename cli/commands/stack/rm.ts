@@ -98,12 +98,12 @@ async function removeStack(app: App, stack: string, removedServices: Service[]):
   if (objects.services.length + objects.resources.length === 0) return reportNothingFound(app, stack);
   const code = await removeObjects(app, stack, objects, removedServices);
   if (code !== exitCodes.done) return code;
-  const removal = (await fetchStackHistory(createClusterContext(app), stack, { withServices: false })).revisions.at(
-    -1,
-  )?.removal;
-  if (removal)
+  const removalRecord = (
+    await fetchStackHistory(createClusterContext(app), stack, { withServices: false })
+  ).revisions.at(-1)?.removal;
+  if (removalRecord)
     app.io.err(
-      `Volumes and stored variables stay. To undo this within ${formatCount(removal.hours_left, 'hour')}: swarm stack rollback ${shellQuote(stack)}\n`,
+      `Volumes and stored variables stay. To undo this within ${formatCount(removalRecord.hours_left, 'hour')}: swarm stack rollback ${shellQuote(stack)}\n`,
     );
   return code;
 }

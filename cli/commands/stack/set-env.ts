@@ -40,14 +40,14 @@ export async function resolveSetEnvVisibility(
   app: App,
   stack: string,
   input: LoadInput,
-  set: VariableSetting[],
+  settings: VariableSetting[],
 ): Promise<VariableSetting[]> {
-  if (set.length === 0) return set;
+  if (settings.length === 0) return settings;
   // An older manager would deploy the specifications, but silently drop the values.
   ensureFeatureLevel(await app.cluster.getCluster({}), SET_ENV_FEATURE);
   // Do not read the contents of secrets here: they may come from a pipe, which the deploy still has to read.
   const stackInput = { ...input, name: stack, toDeploy: false };
-  return (await unsealWhereRequired(app, stackInput, { stack, set, remove: [], imported_file: '' })).set;
+  return (await unsealWhereRequired(app, stackInput, { stack, set: settings, remove: [], imported_file: '' })).set;
 }
 
 /**

@@ -150,9 +150,9 @@ async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
   return others.map((node) => {
     const host = node.description?.data_path_addr || node.status.addr;
     /** Whether the node has set up WireGuard, through which the nodes encrypt their overlay traffic. */
-    const isInTunnel = getEncryptionState(node) === 'ready';
+    const usesWireguard = getEncryptionState(node) === 'ready';
     // A node behind NAT initiates its WireGuard tunnels itself, so it needs no open port.
-    const hasOpenPort = isInTunnel ? !isBehindNat(node) : nodesByEncryption?.encrypted.has(node.id);
+    const hasOpenPort = usesWireguard ? !isBehindNat(node) : nodesByEncryption?.encrypted.has(node.id);
     return {
       name: getNodeName(node),
       networks: () => getNetworkState(node.id),

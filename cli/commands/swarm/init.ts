@@ -66,7 +66,7 @@ export const addCommand: AddCommand = (command, app) => {
   command.action(
     app.action<Options>(async (_, options) => {
       const force = options.forceNewCluster === true;
-      if (force) rejectFlagsWithForce(command);
+      if (force) rejectFlagsIgnoredByForce(command);
       const { spec } = makeCluster({});
       applyFlags(command, flags, spec);
       warnAboutMaxSnapshots(app, spec);
@@ -136,7 +136,7 @@ async function isForeignServer(addr: string, nodeId: string): Promise<boolean> {
  * Throws FLAG_OUT_OF_PLACE for flags that have no effect with --force-new-cluster, which keeps the swarm's settings and
  * this node unchanged.
  */
-function rejectFlagsWithForce(command: Command): void {
+function rejectFlagsIgnoredByForce(command: Command): void {
   const useUpdate = 'use "swarm update" afterwards';
   const alternatives: Record<string, string> = {
     availability: 'use "swarm node update" afterwards',

@@ -225,11 +225,11 @@ export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinitio
     '--keep-logs <duration|off>',
     'How long nodes keep the log lines of their tasks. "off" also removes those that they have (default 14d)',
     (spec, value, flag) => {
-      if (/^(off|false)$/i.test(value)) return setRetention(spec, { off: true });
+      if (/^(off|false)$/i.test(value)) return setLogRetention(spec, { off: true });
       const age = parseTimeSpan(value);
       if (!age)
         throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'a duration such as 12h or 14d, or off' });
-      setRetention(spec, { off: false, max_age: millisToNanos(age) });
+      setLogRetention(spec, { off: false, max_age: millisToNanos(age) });
     },
   ),
   textFlag(
@@ -239,7 +239,7 @@ export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinitio
       const max_bytes = parseBytes(flag, value);
       if (max_bytes === 0)
         throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'a size. To keep none: --keep-logs off' });
-      setRetention(spec, { max_bytes });
+      setLogRetention(spec, { max_bytes });
     },
   ),
   textFlag(
@@ -277,7 +277,7 @@ export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinitio
   ),
 ];
 
-function setRetention(spec: ClusterSpec, change: Partial<LogRetention>): void {
+function setLogRetention(spec: ClusterSpec, change: Partial<LogRetention>): void {
   spec.log_retention = { max_age: 0, max_bytes: 0, off: false, ...spec.log_retention, ...change };
   validateLogRetention(spec.log_retention);
 }

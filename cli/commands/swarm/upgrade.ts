@@ -67,13 +67,13 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
   } = await (file === undefined ? readOwnPackage(io) : readPackage(io, file));
   if (!targetRelease)
     throw createRefusedError([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
-  const initialView = await fetchInitialView(app, options);
-  const downgradeObstacle = findDowngradeProblem(targetRelease, initialView);
-  if (downgradeObstacle !== undefined) throw createRefusedError([downgradeObstacle]);
+  const initialSwarmView = await fetchInitialView(app, options);
+  const downgradeProblem = findDowngradeProblem(targetRelease, initialSwarmView);
+  if (downgradeProblem !== undefined) throw createRefusedError([downgradeProblem]);
 
   return HostPool.use(app, async (pool) => {
     const skipped = await resolveNodeIds(app, options.skip);
-    const nodes = initialView.nodes.filter(({ id }) => !skipped.includes(id));
+    const nodes = initialSwarmView.nodes.filter(({ id }) => !skipped.includes(id));
     /**
      * Whether all nodes already run the target version. Otherwise each host is checked for whether it must be sent a
      * Node.js runtime.

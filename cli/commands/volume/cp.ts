@@ -57,8 +57,8 @@ Save a volume, and restore it while the service is stopped:
         const warnings = await copy.run();
         const [from, to] = endpoints;
         /** If the destination is only "NODE:", the volume keeps its name, which the message then appends. */
-        const name = 'node' in to && to.name === '' && 'node' in from ? from.name : '';
-        if (!quiet) app.io.err(`Copied ${copy.size} to ${destination}${name}\n`);
+        const impliedVolumeName = 'node' in to && to.name === '' && 'node' in from ? from.name : '';
+        if (!quiet) app.io.err(`Copied ${copy.size} to ${destination}${impliedVolumeName}\n`);
         for (const warning of warnings) app.io.err(`Warning: ${warning}\n`);
         return exitCodes.done;
       } catch (error) {

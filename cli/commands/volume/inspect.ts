@@ -22,8 +22,8 @@ export const addVolumeInspect: AddCommand = (command, app) => {
           refs,
           async (ref) => void volumes.push(await app.cluster.getVolume({ ref })),
         );
-        const names = await fetchNodeNames(app, pretty);
-        if (pretty) for (const volume of volumes) app.io.out(renderVolumePretty(volume, names, app.io.clock.now()));
+        const nodeNames = await fetchNodeNames(app, pretty);
+        if (pretty) for (const volume of volumes) app.io.out(renderVolumePretty(volume, nodeNames, app.io.clock.now()));
         else app.io.out(toFormatOutput(renderInspect(volumes, format), format));
         if (pretty) app.io.err(joinLines((await fetchVolumeDoubts(app, volumes)).map(formatDoubt)));
         return code;

@@ -67,10 +67,10 @@ async function printVolumes(app: App, { node: refs = [], all, format = '' }: Opt
   app.io.out(toRawOutput(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));
   if (!isTable || clusterState.records.length === 0) return code;
   const shownVolumes = [...new Set(rows.flatMap(({ copy }) => copy?.volume ?? []))];
-  const doubts = (
+  const dataWarnings = (
     await fetchVolumeDoubts(app, selectedNodeIds.size > 0 ? shownVolumes : clusterState.records, clusterState.records)
   ).map(formatDoubt);
-  app.io.err(joinLines([...doubts, ...listBackupProblemLines(shownVolumes, app.io.clock.now())]));
+  app.io.err(joinLines([...dataWarnings, ...listBackupProblemLines(shownVolumes, app.io.clock.now())]));
   await warnAboutUnsetOnLoss(app);
   return code;
 }

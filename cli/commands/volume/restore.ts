@@ -125,7 +125,7 @@ async function resolveRestorePoint(app: App, options: Options): Promise<{ at: st
       level: POINT_IN_TIME_LEVEL,
     });
   if (at === undefined) return { at: '', before_revision };
-  if (!options.quiet) io.err(`Going back to ${formatWithZone(app, at)}.\n`);
+  if (!options.quiet) io.err(`Going back to ${formatWithUtcOffset(app, at)}.\n`);
   return { at: formatRfc3339(at), before_revision };
 }
 
@@ -133,10 +133,14 @@ function parsePastTime(app: App, value: string): Millis {
   const now = app.io.clock.now();
   const at = parseTimeFlag(app.io, '--at', value, now);
   if (at <= now) return at;
-  throw swarmError('INVALID_FIELD', { field: '--at', value, expected: `${formatWithZone(app, at)} is in the future` });
+  throw swarmError('INVALID_FIELD', {
+    field: '--at',
+    value,
+    expected: `${formatWithUtcOffset(app, at)} is in the future`,
+  });
 }
 
-function formatWithZone({ io }: App, at: Millis): string {
-  const zone = getTimeZone(io);
-  return `${formatLocalTime(at, zone)} UTC${formatUtcOffset(zone(at))}`;
+function formatWithUtcOffset({ io }: App, at: Millis): string {
+  const timeZone = getTimeZone(io);
+  return `${formatLocalTime(at, timeZone)} UTC${formatUtcOffset(timeZone(at))}`;
 }

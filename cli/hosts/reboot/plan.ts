@@ -12,7 +12,7 @@ import type { Node } from '../../../proto/types.js';
 import { renderTable } from '../../render/table.js';
 import {
   validateInspection,
-  listPauseWarnings,
+  listQuorumLossWarnings,
   planSteps,
   formatStepRole,
   type RollingStep,
@@ -59,7 +59,7 @@ export function planReboots(input: RebootPlanInput): RebootPlan {
   return {
     steps,
     obstacles,
-    warnings: [...listPauseWarnings(steps, view), ...steps.flatMap((step) => listStepWarnings(step, input))],
+    warnings: [...listQuorumLossWarnings(steps, view), ...steps.flatMap((step) => listStepWarnings(step, input))],
   };
 }
 

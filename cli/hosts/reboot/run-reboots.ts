@@ -192,10 +192,10 @@ class NodeReboot implements RollingStepRunner {
     return signal.aborted ? INTERRUPTED : problem && `after ${formatSpan(timeout)}, ${problem}`;
   }
 
-  #stoppedError(why: string, state: string, remainingSteps: readonly RollingStep[]): SwarmError {
+  #stoppedError(why: string, consequences: string, remainingSteps: readonly RollingStep[]): SwarmError {
     const names = remainingSteps.map(({ node }) => shellQuote(getNodeName(node))).join(' ');
     const next = remainingSteps.length > 0 ? `\nTo continue, run: swarm node reboot ${names}` : '';
-    return swarmError('REBOOT_STOPPED', { node: getNodeName(this.#step.node), why, left: state + next });
+    return swarmError('REBOOT_STOPPED', { node: getNodeName(this.#step.node), why, left: consequences + next });
   }
 
   #findNode({ nodes }: SwarmView): Node | undefined {

@@ -35,10 +35,10 @@ export async function fetchInitialView(app: App, { dryRun }: { dryRun?: boolean 
 export const resolveNodeIds = (app: App, refs: readonly string[] = []): Promise<string[]> =>
   Promise.all(refs.map(async (ref) => (await findNode(app, ref)).id));
 
-export interface InspectedHosts<Survey> {
+export interface InspectedHosts<HostFacts> {
   /** Both maps are keyed by node id. */
   hosts: Map<string, ManagedHost>;
-  inspections: Map<string, HostInspection<Survey>>;
+  inspections: Map<string, HostInspection<HostFacts>>;
   /** Queries the connected manager, and falls back to the other managers through their hosts. */
   fetchView: () => Promise<SwarmView>;
 }
@@ -47,19 +47,19 @@ export interface InspectedHosts<Survey> {
  * Calls `collectFacts` on each node's host, and returns its result as `survey`, with the status of the host's daemon.
  * Inspects one host at a time, because ssh may prompt the user.
  */
-export async function inspectHosts<Survey>(
+export async function inspectHosts<HostFacts>(
   app: App,
   pool: HostPool,
   nodes: readonly Node[],
-  survey: (host: ManagedHost) => Promise<Survey>,
-): Promise<InspectedHosts<Survey>> {
-  const [hosts, inspections] = [new Map<string, ManagedHost>(), new Map<string, HostInspection<Survey>>()];
+  collectFacts: (host: ManagedHost) => Promise<HostFacts>,
+): Promise<InspectedHosts<HostFacts>> {
+  const [hosts, inspections] = [new Map<string, ManagedHost>(), new Map<string, HostInspection<HostFacts>>()];
   app.io.err('Checking the hosts.\n');
   for (const node of nodes) {
     try {
       const host = pool.openNode(node);
       hosts.set(node.id, host);
-      inspections.set(node.id, { survey: await survey(host), status: await host.status() });
+      inspections.set(node.id, { survey: await collectFacts(host), status: await host.status() });
     } catch (error) {
       inspections.set(node.id, { failure: getExpectedErrorMessage(error) });
     }

@@ -89,7 +89,7 @@ export function sortSteps<T extends RollingStep>(steps: readonly T[], { nodes }:
 }
 
 /** Returns a warning if a manager restarts in a swarm that has too few managers to keep its quorum. */
-export function listPauseWarnings(steps: readonly RollingStep[], view: SwarmView): string[] {
+export function listQuorumLossWarnings(steps: readonly RollingStep[], view: SwarmView): string[] {
   const { length } = listManagers(view);
   if (length > 2 || !steps.some(({ node }) => node.spec.role === 'manager')) return [];
   const managerCount = length === 1 ? 'one manager' : 'two managers';

@@ -15,7 +15,7 @@ import {
   type NodejsArchive,
 } from './archives.js';
 import { download } from './download.js';
-import { isOriginOff } from './origin.js';
+import { isNodejsMirrorOff } from './origin.js';
 
 /**
  * The checksums of the newest release in the major version that we ship. From 25 on, Node.js needs libatomic, which
@@ -41,7 +41,7 @@ export class NodejsMirror {
 
   /** Throws NODEJS_UNUSABLE if the URL is invalid, or is "off", which disables downloads. */
   constructor(url: string, io: MirrorIo) {
-    if (isOriginOff(url)) throw nodejsUnusableError('a mirror', '$SWARM_NODEJS_MIRROR is "off"');
+    if (isNodejsMirrorOff(url)) throw nodejsUnusableError('a mirror', '$SWARM_NODEJS_MIRROR is "off"');
     if (!/^https?:\/\//i.test(url))
       throw nodejsUnusableError('the mirror', 'its URL must begin with https:// or http://');
     // A URL with a login is rejected, since plans and errors show the URL.

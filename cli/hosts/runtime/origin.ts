@@ -1,7 +1,7 @@
 /** The value of $SWARM_NODEJS_MIRROR that disables downloads of Node.js. */
 
-export const ORIGIN_OFF = 'off';
-export const isOriginOff = (origin: string): boolean => origin.toLowerCase() === ORIGIN_OFF;
+export const NODEJS_MIRROR_OFF = 'off';
+export const isNodejsMirrorOff = (origin: string): boolean => origin.toLowerCase() === NODEJS_MIRROR_OFF;
 
 /**
  * Returns the base URL from which Node.js is downloaded for hosts, unless $SWARM_NODEJS names another source. Only the

@@ -24,7 +24,7 @@ import {
   type NodejsPlatform,
 } from './archives.js';
 import { NodejsMirror, LATEST_CHECKSUMS_PATH, parseChecksums, type MirrorIo } from './mirror.js';
-import { isOriginOff, ORIGIN_OFF } from './origin.js';
+import { isNodejsMirrorOff, NODEJS_MIRROR_OFF } from './origin.js';
 import { PINNED } from './pinned.js';
 
 export interface NodejsBinary {
@@ -73,7 +73,11 @@ export class NodejsProvider {
 
   constructor(
     io: NodejsProviderIo,
-    sources: NodejsSources = { pinned: PINNED, origin: io.nodejsOrigin ?? ORIGIN_OFF, local: detectPortableNodejs() },
+    sources: NodejsSources = {
+      pinned: PINNED,
+      origin: io.nodejsOrigin ?? NODEJS_MIRROR_OFF,
+      local: detectPortableNodejs(),
+    },
   ) {
     this.#io = io;
     this.#sources = sources;
@@ -155,7 +159,7 @@ export class NodejsProvider {
   /** Warns of a failed download, once for all hosts. */
   #warnAboutFallback(error: unknown, fallback: string): void {
     if (!(error instanceof SwarmError)) throw error;
-    if (isOriginOff(this.#sources.origin) || this.#warned.has(fallback)) return;
+    if (isNodejsMirrorOff(this.#sources.origin) || this.#warned.has(fallback)) return;
     this.#warned.add(fallback);
     this.#io.err(`Warning: ${fallback}: ${error.message}\n`);
   }

@@ -11,7 +11,7 @@ import type { InstallationSurvey } from '../installer/requests.js';
 import { isOlderVersion, type Release } from '../release.js';
 import {
   validateInspection,
-  listPauseWarnings,
+  listQuorumLossWarnings,
   planSteps,
   type RollingStep,
   type RollingPlan,
@@ -79,21 +79,22 @@ function planNodeStep(
 ): UpgradeStep | string | undefined {
   const inspected = validateInspection(node, inspection);
   if (typeof inspected === 'string') return inspected;
-  const { survey, status } = inspected;
+  const { survey: installation, status } = inspected;
   const problem = status
     ? (findProblemReportedByNode(status) ?? findProblemSeenByManagers(node))
     : 'its swarmd does not answer';
   const runningBuild = status?.version ?? '';
   // The release before an unfinished upgrade of this node, if any. The host's record of such an upgrade is ignored if
   // the node is healthy and does not run the target: somebody may since have installed a third version by hand.
-  const begunFrom = problem !== undefined || runningBuild === target.build ? survey.upgradingFrom : undefined;
-  if (!begunFrom && runningBuild === target.build) return undefined;
-  if (!begunFrom && problem !== undefined) return `${problem}.`;
-  if (survey.obstacle !== undefined) return `${survey.obstacle}. Upgrade it by hand.`;
-  const spaceProblem = runningBuild === target.build ? undefined : findDiskSpaceProblem(survey, packageBytes);
+  const unfinishedUpgradeFrom =
+    problem !== undefined || runningBuild === target.build ? installation.upgradingFrom : undefined;
+  if (!unfinishedUpgradeFrom && runningBuild === target.build) return undefined;
+  if (!unfinishedUpgradeFrom && problem !== undefined) return `${problem}.`;
+  if (installation.obstacle !== undefined) return `${installation.obstacle}. Upgrade it by hand.`;
+  const spaceProblem = runningBuild === target.build ? undefined : findDiskSpaceProblem(installation, packageBytes);
   if (spaceProblem !== undefined) return spaceProblem;
 
-  const from = begunFrom ?? { build: runningBuild, level: node.description?.feature_level ?? 0 };
+  const from = unfinishedUpgradeFrom ?? { build: runningBuild, level: node.description?.feature_level ?? 0 };
   const hasOldBuild = (id: string): boolean => {
     const otherInspection = inspections.get(id);
     return (
@@ -102,7 +103,7 @@ function planNodeStep(
   };
   // A worker must never supply the programs of another host.
   const rollbackSourceId = [node, ...listManagers(view)].map(({ id }) => id).find(hasOldBuild);
-  return { node, from, isBegun: begunFrom !== undefined, rollbackSourceId, runtime: survey.runtime };
+  return { node, from, isBegun: unfinishedUpgradeFrom !== undefined, rollbackSourceId, runtime: installation.runtime };
 }
 
 function findDiskSpaceProblem({ room, runtime }: HostInstallationFacts, packageBytes: number): string | undefined {
@@ -117,7 +118,7 @@ function findDiskSpaceProblem({ room, runtime }: HostInstallationFacts, packageB
 }
 
 function listUpgradeWarnings(steps: readonly UpgradeStep[], { view, target }: UpgradePlanInput): string[] {
-  const warnings = listPauseWarnings(steps, view).map((warning) => `${warning} Containers keep running.`);
+  const warnings = listQuorumLossWarnings(steps, view).map((warning) => `${warning} Containers keep running.`);
   const managers = listManagers(view);
   const staysOnOldLevel = ({ id, description }: Node): boolean =>
     (description?.feature_level ?? 0) < target.level && !steps.some(({ node }) => node.id === id);

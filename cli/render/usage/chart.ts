@@ -60,9 +60,11 @@ function formatTitle(
   usage: GetUsageResponse,
   line: UsageLine,
   { title: name, format }: MeasureStyle,
-  zone: TimeZone,
+  getUtcOffset: TimeZone,
 ): string {
-  const when = formatLocalMinute(getPointTime(usage, line.peaks.indexOf(line.peak)), zone).slice('2026-'.length);
+  const when = formatLocalMinute(getPointTime(usage, line.peaks.indexOf(line.peak)), getUtcOffset).slice(
+    '2026-'.length,
+  );
   const limit = line.limits.findLast((value) => !Number.isNaN(value));
   const figures = [`mean ${format(line.mean)}`, `peak ${format(line.peak)}${line.peak > 0 ? ` at ${when}` : ''}`];
   return `${name}: ${[...figures, ...(limit === undefined ? [] : [`limit ${format(limit)}`])].join(', ')}`;
@@ -88,14 +90,14 @@ const TICK_INTERVALS = [
 const TICK_WIDTH = 8;
 
 /** A tick is drawn at the point that contains a round time. A tick at midnight shows the date. */
-function renderTimeAxis(usage: GetUsageResponse, columnsPerPoint: number, zone: TimeZone): string[] {
+function renderTimeAxis(usage: GetUsageResponse, columnsPerPoint: number, getUtcOffset: TimeZone): string[] {
   const minMinutes = (usage.step_seconds / 60) * (TICK_WIDTH / columnsPerPoint);
   const tickInterval =
     60_000 * (TICK_INTERVALS.find((minutes) => minutes >= minMinutes) ?? Math.ceil(minMinutes / 1440) * 1440);
   let [axisLine, labelLine] = ['', ''];
   for (let point = 0; point < usage.points; point++) {
     const at = getPointTime(usage, point);
-    const local = at + zone(at);
+    const local = at + getUtcOffset(at);
     const tickTime = Math.ceil(local / tickInterval) * tickInterval;
     const text = formatLocalMinute(tickTime, () => 0);
     const label = text.endsWith('00:00') ? text.slice(5, 10) : text.slice(11);

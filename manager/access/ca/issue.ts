@@ -176,8 +176,11 @@ async function readIssuer({ certificatePem, keyPem }: RootCaKeyPair) {
  * Returns a certificate with the name and key of the next root CA, signed by `root`. With it, nodes that know only
  * `root` trust the certificates that the next root has signed.
  */
-export async function crossSign(next: string, root: RootCaKeyPair, random: Random): Promise<string> {
-  const [nextCertificate, rootCertificate] = [new X509Certificate(next), new X509Certificate(root.certificatePem)];
+export async function crossSign(nextRootPem: string, root: RootCaKeyPair, random: Random): Promise<string> {
+  const [nextCertificate, rootCertificate] = [
+    new X509Certificate(nextRootPem),
+    new X509Certificate(root.certificatePem),
+  ];
   const signer = await importSigningKey(root.keyPem);
   const minDate = (a: Date, b: Date): Date => (a < b ? a : b);
   const certificate = await X509CertificateGenerator.create({

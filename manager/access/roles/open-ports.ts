@@ -16,13 +16,13 @@ export const isSystemPort = (port: number): boolean => port < 1024 && port !== 8
  * Whether a user with the role `deploy` may publish the port. The swarm's own ports are forbidden in every publish mode
  * and at every address, since a task could take such a port while the program that uses it is not running.
  */
-export function isOpenPort(view: StoreView, port: number): boolean {
+export function mayDeployRolePublishPort(view: StoreView, port: number): boolean {
   if (isSystemPort(port)) return false;
-  const dataPathPort = getDataPathPort(view);
+  const vxlanPort = getDataPathPort(view);
   const swarmPorts = [
     LOCAL_WEB_UI_PORT,
-    dataPathPort,
-    getWireguardPort(dataPathPort),
+    vxlanPort,
+    getWireguardPort(vxlanPort),
     ...[...view.nodes.values()].flatMap(listLegacyManagerPorts),
   ];
   return !swarmPorts.includes(port) && !listReservedPorts(view).has(`tcp/${port}`);

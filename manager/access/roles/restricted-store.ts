@@ -120,7 +120,7 @@ type RequestCheck<Name extends keyof ClusterApi> = ClusterApi[Name] extends (
 const checkedOnWrite = (): void => undefined;
 
 /** Throws unless the one-off task with this id belongs to one of the holder's services. */
-function checkRunOwnership({ id }: { id: string }, authorizer: StackAuthorizer, view: StoreView): void {
+function checkOneOffTaskOwnership({ id }: { id: string }, authorizer: StackAuthorizer, view: StoreView): void {
   const task = view.tasks.get(id);
   if (task) authorizer.checkOwnership('service', { name: task.service_name, labels: task.service_labels });
 }
@@ -147,8 +147,8 @@ export const REQUEST_CHECKS: {
     refs.forEach((ref) => authorizer.checkOwnership('service', resolveService(view, ref).spec)),
   prepareRun: ({ ref }, authorizer, view) =>
     authorizer.checkOwnership('service', resolveRunOrigin(view, ref).service.spec),
-  followRun: checkRunOwnership,
-  endRun: checkRunOwnership,
+  followRun: checkOneOffTaskOwnership,
+  endRun: checkOneOffTaskOwnership,
   deployStack: ({ stack, services, convert_folders }, authorizer, view) => {
     authorizer.checkStack(stack);
     if (convert_folders.length > 0) authorizer.throwAdminRequired('--convert-folders');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { mayUseZone } from '../../../model/dns/names.js';
+import { mayUseDnsZone } from '../../../model/dns/names.js';
 import { ROUTE_LABEL } from '../../../model/labels.js';
 import { parseRoutes } from '../../../model/route/syntax.js';
 import { collectWarnings } from '../../../model/warnings/rules.js';
@@ -144,7 +144,7 @@ test("role deploy: only an administrator's own route lets its hosts into a zone"
   const update = (request: object) =>
     asAdmin('updateService', { ref: 'shop_site', version: stored().version.index, ...request });
   const allowed = () =>
-    ['mail.lan', 'own.lan'].filter((host) => mayUseZone(host, makeDnsZone({}), store.view.services));
+    ['mail.lan', 'own.lan'].filter((host) => mayUseDnsZone(host, makeDnsZone({}), store.view.services));
   await ask(CI, 'createService', { spec: site('shop', 'mail.lan:80') });
   const powerful = site('shop', 'mail.lan:80');
   powerful.task_template.container_spec.capability_add = ['CAP_NET_ADMIN'];
@@ -167,7 +167,7 @@ test("role deploy: an administrator's deploy approves its hosts, also if nothing
   await store.update(() => [
     { action: 'update', kind: 'service', object: { ...stored, unapproved_hosts: ['www.bank.lan'] } },
   ]);
-  const isAllowed = () => mayUseZone('www.bank.lan', makeDnsZone({}), store.view.services);
+  const isAllowed = () => mayUseDnsZone('www.bank.lan', makeDnsZone({}), store.view.services);
   assert.equal(isAllowed(), false);
   await asAdmin('deployStack', { stack: 'bank', id: 'r1', services: [{ spec: stored.spec }] });
   assert.equal(isAllowed(), true);

@@ -37,7 +37,7 @@ import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { NetworkSpec, Route, Service, ServiceSpec, Task, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isServedByHolder } from './confinement.js';
-import { isOpenPort, isSystemPort } from './open-ports.js';
+import { mayDeployRolePublishPort, isSystemPort } from './open-ports.js';
 
 export interface LabeledName {
   name: string;
@@ -88,19 +88,23 @@ export class StackAuthorizer {
   }
 
   checkStack(stack: string): void {
-    if (!this.has(stack)) throw this.#createForeignError(`the stack ${stack}`);
+    if (!this.has(stack)) throw this.#createNotOwnedError(`the stack ${stack}`);
   }
 
   checkOwnership(kind: string, object: LabeledName): void {
-    if (!this.owns(object)) throw this.#createForeignError(`the ${kind} ${object.name}`);
+    if (!this.owns(object)) throw this.#createNotOwnedError(`the ${kind} ${object.name}`);
   }
 
   checkVolume(name: string): void {
-    if (!this.#mayUse({ kind: 'volume', name })) throw this.#createForeignError(`the volume ${name}`);
-    const isInherited = (service: Service): boolean =>
+    if (!this.#mayUse({ kind: 'volume', name })) throw this.#createNotOwnedError(`the volume ${name}`);
+    const isAlreadyAllowed = (service: Service): boolean =>
       this.owns(service.spec) && listInheritedVolumes(service).includes(name);
-    const creator = this.#findForeignCreator(name);
-    if (creator === undefined || this.#isShared('volume', name) || [...this.#view.services.values()].some(isInherited))
+    const creator = this.#findOtherCreatorStack(name);
+    if (
+      creator === undefined ||
+      this.#isShared('volume', name) ||
+      [...this.#view.services.values()].some(isAlreadyAllowed)
+    )
       return;
     throw swarmError('UNCONFINED', {
       what: 'these project files',
@@ -119,7 +123,7 @@ export class StackAuthorizer {
     const services = [...this.#view.services.byRouteHost(host)].filter((service) =>
       getServedRoutes(service).some((route) => route.host === host),
     );
-    if (services.length === 0) throw this.#createForeignError(`the host ${host}`);
+    if (services.length === 0) throw this.#createNotOwnedError(`the host ${host}`);
     for (const { spec } of services) this.checkOwnership('service', spec);
   }
 
@@ -145,9 +149,9 @@ export class StackAuthorizer {
 
   checkNetwork(spec: NetworkSpec): void {
     this.checkNew('network', spec);
-    const [fault] = listNetworkViolations(spec);
-    if (fault === undefined) return;
-    throw swarmError('UNCONFINED', { what: `the network ${spec.name}`, why: `it ${fault}`, remedy: ADMIN_REMEDY });
+    const [violation] = listNetworkViolations(spec);
+    if (violation === undefined) return;
+    throw swarmError('UNCONFINED', { what: `the network ${spec.name}`, why: `it ${violation}`, remedy: ADMIN_REMEDY });
   }
 
   /** Checks a service specification that the holder writes. */
@@ -192,7 +196,7 @@ export class StackAuthorizer {
       (candidate) => !existingClaims.has(toClaimKey(candidate)) && !this.#isShared('host', candidate.host),
     )) {
       const { host } = route;
-      const foreignHost = this.#findForeignHost(host);
+      const foreignHost = this.#findOtherStacksHost(host);
       if (foreignHost !== undefined)
         throw swarmError('UNCONFINED', {
           what,
@@ -221,7 +225,7 @@ export class StackAuthorizer {
   }
 
   /** Returns a host of another stack that overlaps with `host`, which may be a wildcard. */
-  #findForeignHost(host: string): string | undefined {
+  #findOtherStacksHost(host: string): string | undefined {
     const { services } = this.#view;
     const candidates = isWildcard(host)
       ? [...services.values()]
@@ -266,12 +270,12 @@ export class StackAuthorizer {
     if (stack === undefined) {
       const imageStack = parseBuiltImageStack(image);
       if (imageStack !== undefined && isEscapedName(imageStack) && this.#holder.stacks.some(isStackPattern))
-        throw this.#createForeignError(
+        throw this.#createNotOwnedError(
           `the image ${image}. With a pattern, --build needs a name in lower case, such as pr-12`,
         );
       const what = `the image ${image}. It may send images only with "stack deploy --build"`;
       // The names of the managers' own images have a dot where other images have their stack name.
-      throw this.#createForeignError(
+      throw this.#createNotOwnedError(
         imageStack === undefined || imageStack.includes('.') ? what : `the stack ${imageStack}`,
       );
     }
@@ -281,11 +285,11 @@ export class StackAuthorizer {
   #checkConfined(spec: ServiceSpec, what: string, subject: string): void {
     const findings = listConfinementFindings(spec);
     this.#checkFindings(findings, what, subject);
-    const inherited = listInheritedVolumes(this.#view.services.byName(spec.name));
+    const alreadyAllowedVolumes = listInheritedVolumes(this.#view.services.byName(spec.name));
     for (const use of findings) {
-      if (typeof use === 'string' || use.source === undefined || inherited.includes(use.source)) continue;
+      if (typeof use === 'string' || use.source === undefined || alreadyAllowedVolumes.includes(use.source)) continue;
       for (const name of this.#listStoredVolumeNames(use, spec)) {
-        const creator = this.#findForeignCreator(name);
+        const creator = this.#findOtherCreatorStack(name);
         if (creator === undefined) continue;
         if (!this.#isShared('volume', name))
           throw swarmError('UNCONFINED', { what, ...explainForeignVolume(subject, { name, creator }) });
@@ -315,7 +319,7 @@ export class StackAuthorizer {
    * Returns the stack that created the volume, unless the holder has that stack. Such a volume does not make the stack
    * that uses it read-only: nodes reject the task, and the holder must be able to fix the stack file.
    */
-  #findForeignCreator(volume: string): string | undefined {
+  #findOtherCreatorStack(volume: string): string | undefined {
     // Also match the copies of volumes: one that a restore or a move has set aside has its own name.
     return [...this.#view.volumes.values()]
       .filter(({ name, copies }) => name === volume || copies.some((copy) => copy.name === volume))
@@ -370,7 +374,7 @@ export class StackAuthorizer {
    */
   #mayUse(use: ResourceUse): boolean {
     const { kind, name } = use;
-    if (kind === 'port' && isOpenPort(this.#view, Number(name))) return true;
+    if (kind === 'port' && mayDeployRolePublishPort(this.#view, Number(name))) return true;
     if (kind === 'target') return this.#isShared(kind, name) || usesBackupTarget(this.#view, this, name);
     if (use.isPrefix) return this.has(this.#inferStackFromName(name)) && !this.#isPrefixOfOtherStack(name);
     if (kind === 'volume' && this.#hasCreated(name)) return true;
@@ -437,7 +441,7 @@ export class StackAuthorizer {
     ]));
   }
 
-  #createForeignError(what: string): SwarmError {
+  #createNotOwnedError(what: string): SwarmError {
     const { name, stacks } = this.#holder;
     const stackList = `the stack${stacks.length === 1 ? '' : 's'} ${stacks.join(', ')}`;
     return swarmError('STACK_REFUSED', { name, stacks: stackList, what });

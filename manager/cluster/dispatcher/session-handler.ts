@@ -182,9 +182,9 @@ export class SessionHandler {
     const { store, self } = this.#options;
     const node = must(store.view.nodes.get(nodeId), 'a node with a session');
     const isOnLeaderHost = (): boolean => isLoopback(addr) || addr === parseAddr(self.addr).host;
-    const fault = findImplausibleClaim(message, { node, isOnLeaderHost, view: store.view });
-    if (fault) this.#refuse(nodeId, toInvalidFieldError(fault));
-    return !fault;
+    const violation = findImplausibleClaim(message, { node, isOnLeaderHost, view: store.view });
+    if (violation) this.#refuse(nodeId, toInvalidFieldError(violation));
+    return !violation;
   }
   #refuse(nodeId: string, error: SwarmError): void {
     this.end(nodeId, error);
@@ -217,14 +217,17 @@ interface MessageSender {
  * (sessions/agent-check.ts). Returns the first field that cannot be true, or undefined.
  */
 function findImplausibleClaim(message: AgentMessage, sender: MessageSender): FieldViolation | undefined {
-  const { data_path_addr: dataPath = '', wireguard_key: key = '' } = message.description ?? {};
-  if (dataPath !== '' && !(isValidHostAddress(dataPath) && (!isLoopback(dataPath) || sender.isOnLeaderHost())))
-    return { field: 'data_path_addr', value: dataPath, expected: 'an address at which other nodes reach this one' };
-  if (key !== '' && key !== sender.node.description?.wireguard_key && isKeyOfOtherNode(key, dataPath, sender))
+  const { data_path_addr: dataPathAddr = '', wireguard_key: key = '' } = message.description ?? {};
+  if (
+    dataPathAddr !== '' &&
+    !(isValidHostAddress(dataPathAddr) && (!isLoopback(dataPathAddr) || sender.isOnLeaderHost()))
+  )
+    return { field: 'data_path_addr', value: dataPathAddr, expected: 'an address at which other nodes reach this one' };
+  if (key !== '' && key !== sender.node.description?.wireguard_key && isKeyOfOtherNode(key, dataPathAddr, sender))
     return { field: 'wireguard_key', value: key, expected: 'a key of its own' };
   for (const container of message.attached?.containers ?? []) {
-    const fault = validateAttachedContainer(container, sender.node, sender.view);
-    if (fault) return { ...fault, field: `attached.containers.${fault.field}` };
+    const violation = validateAttachedContainer(container, sender.node, sender.view);
+    if (violation) return { ...violation, field: `attached.containers.${violation.field}` };
   }
   return undefined;
 }

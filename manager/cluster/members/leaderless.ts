@@ -20,7 +20,7 @@ interface Options {
   log: Log;
 }
 
-export function logLeaderOutages({ group, barrier, log }: Options): Cancel {
+export function logLeaderOutages({ group: raftGroup, barrier, log }: Options): Cancel {
   let leader: string | undefined;
   let isChecking = false;
   let isOutageLogged = false;
@@ -35,7 +35,7 @@ export function logLeaderOutages({ group, barrier, log }: Options): Cancel {
       log.error({}, getErrorMessage(error));
     }
   };
-  return group.onLeader((newLeader) => {
+  return raftGroup.onLeader((newLeader) => {
     leader = newLeader;
     if (newLeader !== undefined) {
       if (isOutageLogged) log.info({ leader: newLeader }, 'the swarm has a leader again');

@@ -23,12 +23,12 @@ import { checkMajorityWithout } from './quorum.js';
  */
 export class NodeApi {
   readonly #store: Store;
-  readonly #group: GroupMember;
+  readonly #raftMember: GroupMember;
   readonly #clock: Clock;
 
   constructor({ store, group, clock }: { store: Store; group: GroupMember; clock: Clock }) {
     this.#store = store;
-    this.#group = group;
+    this.#raftMember = group;
     this.#clock = clock;
   }
 
@@ -66,7 +66,7 @@ export class NodeApi {
       if (spec.role === stored.spec.role) return fitTransaction([update, ...moveRetries]);
       if (spec.role === 'worker') {
         const remedy = 'Bring a manager back or promote a node first, or use --force.';
-        checkMajorityWithout(view, this.#group, stored, { what: 'demote', force, remedy });
+        checkMajorityWithout(view, this.#raftMember, stored, { what: 'demote', force, remedy });
       } else if (getEffectiveRole(stored) === 'worker') {
         // Checks that the node's version is new enough for a manager. A node that has not reported its version yet is
         // checked when it asks to join the managers.
@@ -91,14 +91,14 @@ export class NodeApi {
     await this.#store.update((view) => {
       const node = resolveNode(view, id);
       // A node whose host died while it joined as a manager is not a member, and never will be.
-      const isMember = node.manager_status !== null || getAllMembers(this.#group.status().membership).has(node.id);
+      const isMember = node.manager_status !== null || getAllMembers(this.#raftMember.status().membership).has(node.id);
       const isManager = node.spec.role === 'manager' && isMember;
       if (isManager && !request.force) throw swarmError('NODE_IS_MANAGER', { id });
       if (!request.force && node.status.state === 'ready') throw swarmError('NODE_NOT_DOWN', { id });
       const removal = { action: 'remove', kind: 'node', object: node } as const;
       if (!isManager) return [removal];
       const remedy = 'Bring a manager back or promote a node first.';
-      checkMajorityWithout(view, this.#group, node, { what: 'remove', force: false, remedy });
+      checkMajorityWithout(view, this.#raftMember, node, { what: 'remove', force: false, remedy });
       return [removal, ...touchCluster(view)];
     });
   }
@@ -106,7 +106,10 @@ export class NodeApi {
   /** Adds whether the node leads. This is not stored, because a stored value would be outdated. */
   #withLeaderFlag(node: Node): Node {
     if (!node.manager_status) return node;
-    return { ...node, manager_status: { ...node.manager_status, leader: node.id === this.#group.status().leader } };
+    return {
+      ...node,
+      manager_status: { ...node.manager_status, leader: node.id === this.#raftMember.status().leader },
+    };
   }
 }
 

@@ -33,7 +33,7 @@ interface Options {
   onFatal: (error: unknown) => void;
 }
 
-export interface OpenedGroup {
+export interface OpenedRaftGroup {
   raft: RaftNode<ApplyResult>;
   raftTransport: GrpcRaftTransport;
   storage: LogStorage;
@@ -44,7 +44,7 @@ export interface OpenedGroup {
  * log, by joining an existing group. Only the last case waits for other managers. Throws the errors of `RaftNode.open`
  * and `RaftJoinClient.joinWithRetry`.
  */
-export async function openGroup(options: Options): Promise<OpenedGroup> {
+export async function openRaftGroup(options: Options): Promise<OpenedRaftGroup> {
   const { store, dialer, joinClient, clock, random, onFatal } = options;
   const id = dialer.identity.current.nodeId;
   const log = options.log.child({ component: 'raft' });

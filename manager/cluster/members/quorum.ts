@@ -39,8 +39,12 @@ export function computeMajority(voters: number): number {
  * not a majority by themselves, such as one of two: they could not even commit this voter's removal. During a
  * membership change (joint consensus), the old voters (`outgoing`) need a majority too.
  */
-export function isRemovedVoterNeeded(id: string, group: RaftMembership, isRemoved: (id: string) => boolean): boolean {
-  return [group.members, group.outgoing ?? []].some(
+export function isRemovedVoterNeeded(
+  id: string,
+  raftGroup: RaftMembership,
+  isRemoved: (id: string) => boolean,
+): boolean {
+  return [raftGroup.members, raftGroup.outgoing ?? []].some(
     (voters) =>
       voters.includes(id) && voters.filter((voter) => !isRemoved(voter)).length < computeMajority(voters.length),
   );
@@ -53,19 +57,19 @@ export function isRemovedVoterNeeded(id: string, group: RaftMembership, isRemove
  */
 export function checkMajorityWithout(
   view: StoreView,
-  group: GroupMember,
+  raftGroup: GroupMember,
   node: Node,
   { what, force, remedy }: { what: 'demote' | 'remove'; force: boolean; remedy: string },
 ): void {
-  const voters = listStayingVoters(view, group);
+  const voters = listStayingVoters(view, raftGroup);
   if (voters.length > 0 && voters.every(({ id }) => id === node.id)) throw swarmError('MANAGER_LAST', { what });
   const loss = force ? undefined : computeQuorumLoss(voters, node.id);
   if (loss) throw swarmError('QUORUM_AT_RISK', { ...loss, id: node.id, remedy });
 }
 
 /** Returns the voters, except those that are already being removed. */
-function listStayingVoters(view: StoreView, group: GroupMember): Voter[] {
-  const { membership, leader } = group.status();
+function listStayingVoters(view: StoreView, raftGroup: GroupMember): Voter[] {
+  const { membership, leader } = raftGroup.status();
   return membership.members.flatMap((id) => {
     const node = view.nodes.get(id);
     if (node?.spec.role !== 'manager') return [];

@@ -59,14 +59,14 @@ export class HeartbeatMonitor {
    * Starts a new grace period for the peer, which begins to count only after `extraTime`. If the peer is silent, the
    * new period starts when it is heard again.
    */
-  watch(id: string, grace: Millis, extra: Millis = 0): void {
+  watch(id: string, grace: Millis, extraTime: Millis = 0): void {
     const known = this.#peers.get(id);
     if (known?.state === 'silent') {
       known.grace = grace;
-      known.deferredExtra += extra;
+      known.deferredExtra += extraTime;
       return;
     }
-    const lastHeartbeatAt = Math.max(this.#now, known?.lastHeartbeatAt ?? -Infinity) + extra;
+    const lastHeartbeatAt = Math.max(this.#now, known?.lastHeartbeatAt ?? -Infinity) + extraTime;
     this.forget(id);
     const peer: Peer = { grace, lastHeartbeatAt, deferredExtra: 0, state: 'heard', cancel: () => {} };
     this.#peers.set(id, peer);

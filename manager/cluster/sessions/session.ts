@@ -57,7 +57,7 @@ export class SessionOutbox {
   #sendQueue: Buffer[] = [];
   #sequence = 0;
   /** Whether the stream's buffer has room. */
-  #isDrained = true;
+  #isWritable = true;
   #isClosed = false;
 
   constructor(options: Options) {
@@ -116,11 +116,11 @@ export class SessionOutbox {
   send(message: ManagerMessageInput | Buffer): void {
     if (this.#isClosed) return;
     const bytes = Buffer.isBuffer(message) ? message : managerMessageCodec.encode(message);
-    if (this.#isDrained) this.#isDrained = this.#stream.send(bytes);
+    if (this.#isWritable) this.#isWritable = this.#stream.send(bytes);
     else if (this.#sendQueue.push(bytes) > limits.session_queue_max) this.#endWithOverflow();
   }
   handleDrain(): void {
-    this.#isDrained = true;
+    this.#isWritable = true;
     for (const bytes of this.#sendQueue.splice(0)) this.send(bytes);
     this.flush();
   }
@@ -128,9 +128,9 @@ export class SessionOutbox {
   flush(): void {
     if (this.#isClosed || !this.isStarted) return;
     const changes = this.#updates.size + this.#removes.size;
-    if (this.networks.hasFallenBehind || (!this.#isDrained && changes > limits.session_queue_max))
+    if (this.networks.hasFallenBehind || (!this.#isWritable && changes > limits.session_queue_max))
       return this.#endWithOverflow();
-    if (!this.#isDrained || !(changes > 0 || this.#areDependenciesStale || this.networkAcks.hasUnsentChanges)) return;
+    if (!this.#isWritable || !(changes > 0 || this.#areDependenciesStale || this.networkAcks.hasUnsentChanges)) return;
     const [updates, removes] = [[...this.#updates.values()], [...this.#removes]];
     this.#updates.clear();
     this.#removes.clear();

@@ -16,40 +16,42 @@ import { createBackupTimeLimit, withBackupStatus } from './repository.js';
 import { VolumeBackup } from './volume-backup.js';
 
 export const createBackupProcedure = (callNode: CallNode): VolumeProcedure => ({
-  run: (run) =>
-    withResticPool({ callNode, clock: run.clock }, run.operation.id, (pooled) => backUp(run, pooled.callNode)),
+  run: (operationRun) =>
+    withResticPool({ callNode, clock: operationRun.clock }, operationRun.operation.id, (pooled) =>
+      backUp(operationRun, pooled.callNode),
+    ),
   onFailure: (volume, failure) => withBackupStatus(volume, { failure }),
 });
 
-async function backUp(run: VolumeOperationRun, callNode: CallNode): Promise<ProcedureResult> {
-  const { view, volume, clock } = run;
-  const backup = new VolumeBackup(run, planBackup(view, volume), callNode);
+async function backUp(operationRun: VolumeOperationRun, callNode: CallNode): Promise<ProcedureResult> {
+  const { view, volume, clock } = operationRun;
+  const backup = new VolumeBackup(operationRun, planBackup(view, volume), callNode);
   const { policy } = backup.plan;
   const confirmed = await runWithTimeout(
     clock,
-    createBackupTimeLimit('backup', getBackupTimeout(policy), run.signal),
+    createBackupTimeLimit('backup', getBackupTimeout(policy), operationRun.signal),
     async (signal) => {
       await backup.runFirstPass(signal);
       if (getBackupMethod(policy).stopsTasks) {
         // Only scheduled backups wait for the other members of a quorum group (the members of a clustered store such as
         // etcd, which must stop one at a time). A user who requests a backup is shown its downtime, and may need to
         // back up the last member of a broken clustered store.
-        const quorumGate = run.operation.automatic ? new QuorumGate(run) : undefined;
+        const quorumGate = operationRun.operation.automatic ? new QuorumGate(operationRun) : undefined;
         await quorumGate?.wait();
         checkStoppable(view, volume);
-        run.report({ step: 'stopping the tasks' });
-        await run.hold(getMaxPause(policy), run.volumes, quorumGate);
+        operationRun.report({ step: 'stopping the tasks' });
+        await operationRun.hold(getMaxPause(policy), operationRun.volumes, quorumGate);
         await backup.runSecondPass(signal);
       }
-      run.report({ step: 'removing old backups' });
+      operationRun.report({ step: 'removing old backups' });
       // Ends the hold, by a write to the cluster store. The write fails if another copy of the volume has become the
       // authoritative one, or if another manager has become the leader. The snapshot is then not confirmed.
-      await run.release();
+      await operationRun.release();
       return backup.confirm(signal);
     },
   );
   // The backup counts from here on, whatever the result of the repository check is.
-  await run.update((stored) => backup.withResult(stored, confirmed));
+  await operationRun.update((stored) => backup.withResult(stored, confirmed));
   const checkResult = await backup.checkRepositoryIfDue();
   const { snapshot, suspect = false } = confirmed;
   const summary = `stored the backup ${shortenSnapshotId(snapshot)} in ${policy.target}`;

@@ -25,7 +25,7 @@ export function checkReplayCompleteness(
   foundWal: FoundWal,
   replayed: WalReplayResult,
 ): ReplayCompleteness {
-  const { at } = foundWal.replay;
+  const { at: requestedTime } = foundWal.replay;
   const shortfall = explainShortfall(foundWal, replayed);
   // A base backup has everything that was committed before it began. Commits after `leftAt` (when the database began
   // another WAL history) do not count, since a former primary may still archive commits after a failover.
@@ -36,12 +36,12 @@ export function checkReplayCompleteness(
   if (shortfall !== '') return { moment: replayedUntil, shortfall };
   const knownUntil = pickLaterTime(replayedUntil, foundWal.until);
   if (
-    at === '' ||
+    requestedTime === '' ||
     replayed.end?.isPastMoment ||
-    parseTime(at) <= parseTime(pickLaterTime(knownUntil, backup.base?.ended ?? ''))
+    parseTime(requestedTime) <= parseTime(pickLaterTime(knownUntil, backup.base?.ended ?? ''))
   )
-    return { moment: at || knownUntil, shortfall };
-  return { moment: knownUntil, shortfall: `the archive ends before ${truncateToSecond(at)}` };
+    return { moment: requestedTime || knownUntil, shortfall };
+  return { moment: knownUntil, shortfall: `the archive ends before ${truncateToSecond(requestedTime)}` };
 }
 
 /**

@@ -21,7 +21,7 @@ import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/opera
 import type { Watches } from '../../store/watches.js';
 import {
   chooseLossAction,
-  isLeftBehind,
+  mustFollowRestoredCompanion,
   mayStillServe,
   computeNextAttemptTime,
   explainRestoreCancellation,
@@ -83,7 +83,7 @@ export class LossRestorer extends KeyedLoop {
     if (action === undefined || action === 'failover') return withBackupStatus(volume, { restore_failure: '' });
     const now = clock.now();
     /** There is no waiting if another volume of the same tasks has already been restored elsewhere. */
-    const remainingGrace = isLeftBehind(view, volume) ? 0 : this.#computeRemainingGrace(volume.node_id);
+    const remainingGrace = mustFollowRestoredCompanion(view, volume) ? 0 : this.#computeRemainingGrace(volume.node_id);
     if (!volumeAllows(view, volume, action)) return volume;
     const wait = Math.max(remainingGrace, computeNextAttemptTime(volume, action, now) - now);
     this.enqueueAfter(volume.id, wait > 0 ? wait : RECHECK_INTERVAL);

@@ -39,7 +39,7 @@ export function chooseLossAction(
   if (!in_use || !has_data || has_driver || services.length === 0) return undefined;
   if (
     resolveOnLossPolicy(volume, view.cluster()) !== 'restore' ||
-    !(isNodeGone(view, node_id) || isLeftBehind(view, volume))
+    !(isNodeGone(view, node_id) || mustFollowRestoredCompanion(view, volume))
   )
     return undefined;
   const bestFallback = listFallbacks(volume, view).find(
@@ -67,7 +67,8 @@ export function mayStillServe(view: StoreView, nodeId: string): boolean {
 /** Returns why an automatic restore in progress must not replace the data, or undefined if it may. */
 export function explainRestoreCancellation(view: StoreView, volume: Volume): string | undefined {
   const action = chooseLossAction(view, volume);
-  if (action === 'automatic restore') return isLeftBehind(view, volume) ? undefined : explainRejoinedCopy(view, volume);
+  if (action === 'automatic restore')
+    return mustFollowRestoredCompanion(view, volume) ? undefined : explainRejoinedCopy(view, volume);
   if (action) return 'its standby has newer data than the backup';
   return isNodeGone(view, volume.node_id)
     ? 'it is no longer wanted'
@@ -78,7 +79,7 @@ export function explainRestoreCancellation(view: StoreView, volume: Volume): str
  * Whether the volume's automatic restore is unfinished, while that of a companion has succeeded. The volume must then
  * follow its companion, even if its node is back.
  */
-export function isLeftBehind(view: StoreView, volume: Volume): boolean {
+export function mustFollowRestoredCompanion(view: StoreView, volume: Volume): boolean {
   const relocation = volume.operation ?? findLastRelocation(volume);
   if (
     !relocation ||

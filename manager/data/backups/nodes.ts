@@ -152,9 +152,9 @@ export function chooseRestoreTargetNode(view: StoreView, volume: Volume): Node {
       .find((why) => why !== undefined);
   const candidates = [...view.nodes.values()].filter(({ id }) => requiredNodeId === undefined || id === requiredNodeId);
   const tasks = group.flatMap((each) => listVolumeClaims(view, each).map(({ task }) => task));
-  const isPasswordReserved = group.some((each) => needsReservedPassword(view, each));
+  const isPasswordForManagersOnly = group.some((each) => needsManagersOnlyPassword(view, each));
   const rank = ({ id }: Node): number[] => [
-    Number(isPasswordReserved && !isOrBecomesManager(view.nodes.get(id))),
+    Number(isPasswordForManagersOnly && !isOrBecomesManager(view.nodes.get(id))),
     tasks.filter((task) => !fitsOnNode(view, task, id)).length,
     group.filter((each) => findCopyOnNode(each, id)).length,
     [...view.tasks.byNode(id)].filter(isDesiredToRun).length,
@@ -170,7 +170,7 @@ export function chooseRestoreTargetNode(view: StoreView, volume: Volume): Node {
  * Whether the volume's backup target has a password that only managers may get, because it also protects their own
  * backups.
  */
-function needsReservedPassword(view: StoreView, { policy, backup_status: status }: Volume): boolean {
+function needsManagersOnlyPassword(view: StoreView, { policy, backup_status: status }: Volume): boolean {
   const target = view.backupTargets.byName(status.restored?.target ?? policy.backup?.target ?? '');
   return target !== undefined && findReservingTarget(view, target) !== undefined;
 }

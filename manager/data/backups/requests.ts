@@ -3,7 +3,7 @@ import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { parseSetsRepositoryId } from '../../../model/stack/backup.js';
+import { parseBackupSetRepositoryId } from '../../../model/stack/backup.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
 import { toArchiveRepository } from '../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
@@ -98,7 +98,7 @@ export class BackupApi {
       clock,
       callNode,
     } = this.#options;
-    const volume = resolveOrCreateRecord(view, request.ref);
+    const volume = resolveOrCreateVolume(view, request.ref);
     const { id: node_id } = chooseRestoreNode(view, volume, request);
     const choice = await this.#completeChoice(volume, parseBackupChoice(view, volume, request), node_id, signal);
     const restore = { kind: request.test ? 'test' : 'restore', automatic: false, node_id, backup: choice } as const;
@@ -111,14 +111,14 @@ export class BackupApi {
       time: backup.time,
       until: log ? choice.at || log.until : '',
       node: formatNodeName(view, node_id),
-      replaces: needsConsent(view, volume, { ...request, replace: false }),
+      replaces: needsReplaceConfirmation(view, volume, { ...request, replace: false }),
     };
   }
 
   async restore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<Volume> {
     const { store, clock, random, callNode } = this.#options;
     const { ref, test, replace, alone } = request;
-    const initialVolume = resolveOrCreateRecord(store.view, ref);
+    const initialVolume = resolveOrCreateVolume(store.view, ref);
     // Reject the request before asking whether to replace data, and before the slow query of the target.
     const node = chooseRestoreNode(store.view, initialVolume, request);
     const backup = await this.#completeChoice(
@@ -130,19 +130,19 @@ export class BackupApi {
     const kind = test ? 'test' : 'restore';
     // If the search for the backup may fail, do it now. Otherwise the restore would fail in the same way, but only
     // after the user has confirmed it.
-    const mayFail =
+    const searchMayFail =
       backup.at !== ''
-        ? needsConsent(store.view, initialVolume, request)
+        ? needsReplaceConfirmation(store.view, initialVolume, request)
         : initialVolume.backup_status.suspect && backup.snapshot === '';
     const restore = { kind, automatic: false, node_id: node.id, backup } as const;
-    if (mayFail)
+    if (searchMayFail)
       await withResticPool({ view: store.view, callNode, clock, signal }, `search ${ref}`, (pooled) =>
         searchBackup(pooled, initialVolume, restore),
       );
     return this.#writeVolume((view) => {
-      const volume = resolveOrCreateRecord(view, ref);
+      const volume = resolveOrCreateVolume(view, ref);
       const { id: node_id } = chooseRestoreNode(view, volume, request);
-      if (needsConsent(view, volume, request))
+      if (needsReplaceConfirmation(view, volume, request))
         throw swarmError('RESTORE_REPLACES', { name: volume.name, node: formatNodeName(view, volume.node_id) });
       return withOperation({ view, now: clock.now() }, volume, kind, {
         id: generateId(random),
@@ -279,7 +279,7 @@ export class BackupApi {
 
   async #listRepositories(target: BackupTargetSpec, nodeId: string, signal: AbortSignal): Promise<RepositoryName[]> {
     const { repositories } = await this.#options.callNode(nodeId, 'target-list', { target }, { signal });
-    return repositories.filter(({ volumeId }) => parseSetsRepositoryId(volumeId) === undefined);
+    return repositories.filter(({ volumeId }) => parseBackupSetRepositoryId(volumeId) === undefined);
   }
 
   async #writeVolume(decide: (view: StoreView) => Volume): Promise<Volume> {
@@ -303,7 +303,7 @@ function findVolume(view: StoreView, ref: string): Volume | undefined {
 }
 
 /** Returns the stored record, or a new one: a new cluster may restore a volume before any service mounts it. */
-const resolveOrCreateRecord = (view: StoreView, ref: string): Volume =>
+const resolveOrCreateVolume = (view: StoreView, ref: string): Volume =>
   withIdleServices(
     view,
     findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref }),
@@ -313,7 +313,7 @@ const resolveOrCreateRecord = (view: StoreView, ref: string): Volume =>
  * Whether the restore would replace data that still exists, and the user has not agreed to that yet (`replace`).
  * `missing` is 'gone' if the node has lost the volume.
  */
-const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
+const needsReplaceConfirmation = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
   !test && !replace && volume.has_data && volume.missing !== 'gone' && !isNodeGone(view, volume.node_id);
 
 /**
@@ -338,7 +338,7 @@ function listFormerCopyRepositories(
  * to be a stored volume of its own. That copy's last backup is under the former volume's id, so that id is the default
  * until this volume has a later backup.
  */
-function withDefaultOrigin(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
+function withDefaultSourceVolume(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const former = findFormerRecord(view, volume);
   const mayMeanOwnBackup = requested.snapshot + requested.at !== '' && volume.backup_status.last_good_at !== '';
   return former && requested.volume_id + requested.cluster_id === '' && !mayMeanOwnBackup
@@ -352,7 +352,7 @@ function withDefaultOrigin(view: StoreView, volume: Volume, requested: BackupCho
  * user has abandoned. While the data is still there (`missing` is 'present', and its node is not down), the default
  * remains the latest backup.
  */
-function withLastChoice(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
+function withLastRestoredBackup(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const { restored, suspect } = volume.backup_status;
   const { target, cluster_id, volume_id, snapshot, at, allow_partial } = requested;
   const isLost = volume.missing !== 'present' || isNodeGone(view, volume.node_id);
@@ -369,7 +369,7 @@ function parseBackupChoice(
   volume: Volume,
   { backup, before_revision }: RestoreVolumeRequest,
 ): BackupChoice {
-  const requested = withDefaultOrigin(view, volume, backup ?? makeBackupChoice());
+  const requested = withDefaultSourceVolume(view, volume, backup ?? makeBackupChoice());
   if ([requested.snapshot, requested.at, before_revision].filter(Boolean).length > 1)
     throw swarmError('USAGE', { why: 'give only one of a snapshot, a time and a revision' });
   if (before_revision > 0)
@@ -377,7 +377,7 @@ function parseBackupChoice(
       ...requested,
       at: resolveTimeBeforeRevision(view, findBackupOrigin(view, volume, requested) ?? volume, before_revision),
     };
-  if (requested.at === '') return withLastChoice(view, volume, requested);
+  if (requested.at === '') return withLastRestoredBackup(view, volume, requested);
   const at = parseTime(requested.at);
   if (Number.isNaN(at))
     throw swarmError('INVALID_FIELD', {

@@ -82,7 +82,7 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
     ...listRestoreCaveats(staged, operation.backup?.at ?? ''),
     ...describeOldData(view, volume, nodeId, setAside),
     ...interruptedNote,
-    ...describeMissingCompanions(view, volume, nodeId),
+    ...describeVolumesOnOtherNodes(view, volume, nodeId),
   ];
   return {
     message: [summary, ...notes].join('. '),
@@ -237,7 +237,7 @@ function describeOldData(view: StoreView, volume: Volume, nodeId: string, setAsi
 }
 
 /** Describes the other volumes that the same tasks mount, and that are not on the node yet. */
-function describeMissingCompanions(view: StoreView, volume: Volume, nodeId: string): string[] {
+function describeVolumesOnOtherNodes(view: StoreView, volume: Volume, nodeId: string): string[] {
   return listCompanionVolumes(view, volume)
     .filter((other) => other.has_data && getFutureNodeId(other) !== nodeId)
     .map((other) => {

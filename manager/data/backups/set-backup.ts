@@ -14,7 +14,7 @@ import { runWithTimeout } from '../../../lib/timeout.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import { toArchiveRepository } from '../../../model/volume/archive.js';
 import type { BaseBackup } from '../../../model/volume/calls/backup.js';
-import { getStoreName } from '../../../model/volume/membership.js';
+import { getDataStoreName } from '../../../model/volume/membership.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import { spanCovers, computeRestorableSpan } from '../../../model/volume/spans.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
@@ -78,20 +78,22 @@ interface StoredPart {
  * stopped member has stored its files instead, which suit no other member.
  */
 function chooseSourcePart(view: StoreView, part: StoredPart, parts: readonly StoredPart[]): StoredPart {
-  const findClusteredStore = ({ policy }: StoredPart): string | undefined => {
+  const findDatabaseCluster = ({ policy }: StoredPart): string | undefined => {
     const service = policy.same_dump ? view.services.byName(policy.service) : undefined;
-    return service && getStoreName(service.spec);
+    return service && getDataStoreName(service.spec);
   };
-  const store = findClusteredStore(part);
-  if (store === undefined) return part;
-  return parts.find((other) => other.policy.method === 'dump' && findClusteredStore(other) === store) ?? part;
+  const databaseCluster = findDatabaseCluster(part);
+  if (databaseCluster === undefined) return part;
+  return (
+    parts.find((other) => other.policy.method === 'dump' && findDatabaseCluster(other) === databaseCluster) ?? part
+  );
 }
 
 /**
  * Returns the change that stores a volume's result. The second argument is the part from which a restore fills the
  * volume.
  */
-const recordPart =
+const createPartRecorder =
   ({ found, result }: StoredPart, { result: { backup, bytes } }: StoredPart): VolumeChange =>
   (stored) => ({
     ...withBackupStatus(stored, found),
@@ -132,7 +134,7 @@ class SetBackup {
       withVolumeContext(backup.run.volume, this.#confirmPart(backup, moment)),
     );
     const changes = parts.map(
-      (part) => [part.volumeId, recordPart(part, chooseSourcePart(run.view, part, parts))] as const,
+      (part) => [part.volumeId, createPartRecorder(part, chooseSourcePart(run.view, part, parts))] as const,
     );
     return {
       message: `stored its part of the backup set ${run.operation.id}`,
@@ -164,22 +166,23 @@ class SetBackup {
    */
   async #runStoppedPasses(backups: readonly VolumeBackup[], policy: StackBackupPolicy): Promise<string> {
     const [run, signal] = [this.#run, this.#signal];
-    const stopping = backups.filter(({ plan }) => getBackupMethod(plan.policy).stopsTasks);
+    const backupsNeedingStop = backups.filter(({ plan }) => getBackupMethod(plan.policy).stopsTasks);
     const databases = backups.filter(({ plan }) => getMethodDriver(plan.policy).archiver);
-    const held = stopping.map((backup) => backup.run.volume);
+    const volumesToStop = backupsNeedingStop.map((backup) => backup.run.volume);
     const passes = await Promise.all(
-      stopping.map((backup) =>
+      backupsNeedingStop.map((backup) =>
         prepareBackup(run.clock, (barrier) =>
           withVolumeContext(backup.run.volume, backup.runSecondPass(signal, barrier)),
         ),
       ),
     );
-    for (const volume of held) checkStoppable(run.view, volume);
-    if (held.length > 0) run.beginParts('storing what has changed, while the writers are stopped', held);
+    for (const volume of volumesToStop) checkStoppable(run.view, volume);
+    if (volumesToStop.length > 0)
+      run.beginParts('storing what has changed, while the writers are stopped', volumesToStop);
     const maxPause = Math.max(
-      ...[policy, ...stopping.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause),
+      ...[policy, ...backupsNeedingStop.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause),
     );
-    await run.hold(getMaxPause({ max_pause: maxPause }), held);
+    await run.hold(getMaxPause({ max_pause: maxPause }), volumesToStop);
     const moment = formatRfc3339(run.clock.now());
     await Promise.all([
       ...passes.map((pass) => pass.start()),

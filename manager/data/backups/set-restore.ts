@@ -34,7 +34,7 @@ import { withVolumeContext } from './set-backup.js';
 import { discardStagingVolume, stageBackupInPool, type StageOptions } from './stage.js';
 
 export const createSetRestoreProcedure = (options: StageOptions): VolumeProcedure => ({
-  run: (run) => restore(run, options),
+  run: (run) => restoreBackupSet(run, options),
   onFailure: withRestoreFailure,
   cleanUp: async (run, signal) => {
     await Promise.all(run.volumes.map((volume) => discardStagingVolume(run.forVolume(volume), options, signal)));
@@ -42,7 +42,7 @@ export const createSetRestoreProcedure = (options: StageOptions): VolumeProcedur
   keepsHold: true,
 });
 
-async function restore(run: VolumeOperationRun, options: StageOptions): Promise<ProcedureResult> {
+async function restoreBackupSet(run: VolumeOperationRun, options: StageOptions): Promise<ProcedureResult> {
   const { view, operation, clock, signal } = run;
   run.beginParts('restoring the volumes', run.volumes);
   const stagedParts = await withResticPool({ ...options, clock }, operation.id, (pooled) =>
@@ -74,11 +74,11 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
     changes.set(part.volume.id, withRestoredData(part, staged, adopted));
     oldLocations.push(...listOldDataLocations(view, part.volume, part.operation.node_id, adopted.setAside));
   }
-  const setId = view.stackBackups.get(operation.stack)?.operation?.set.id ?? '';
+  const backupSetId = view.stackBackups.get(operation.stack)?.operation?.set.id ?? '';
   const oldDataNote =
     oldLocations.length > 0 ? `. The old data stays in ${oldLocations.join(', ')} until you remove it` : '';
   return {
-    message: `restored from the backup set ${setId}${oldDataNote}`,
+    message: `restored from the backup set ${backupSetId}${oldDataNote}`,
     change: (volume, view) => must(changes.get(volume.id), 'the result of a volume')(volume, view),
   };
 }

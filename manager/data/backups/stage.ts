@@ -55,27 +55,29 @@ const RESTORE_BY_KIND: Record<StoredBackup['kind'], { step: string; loaderOf?: L
   set: FILES_RESTORE,
 };
 
-export const stageBackup = (run: SingleVolumeRun, options: StageOptions): Promise<StagedBackup> =>
-  withResticPool({ ...options, clock: run.clock }, run.operation.id, (pooled) => stageBackupInPool(run, pooled));
+export const stageBackup = (operationRun: SingleVolumeRun, options: StageOptions): Promise<StagedBackup> =>
+  withResticPool({ ...options, clock: operationRun.clock }, operationRun.operation.id, (pooled) =>
+    stageBackupInPool(operationRun, pooled),
+  );
 
 /** Like `stageBackup`, for a caller that shares one pool of restic containers among several volumes. */
 export function stageBackupInPool(
-  run: SingleVolumeRun,
+  operationRun: SingleVolumeRun,
   { callNode, random, pullOrCopy }: StageOptions,
 ): Promise<StagedBackup> {
-  const { volume, operation, view, clock } = run;
+  const { volume, operation, view, clock } = operationRun;
   const restore = { ...operation, backup: operation.backup ?? makeBackupChoice() };
   return runWithTimeout(
-    run.clock,
-    createBackupTimeLimit('restore', limits.restore_timeout_ms, run.signal),
+    operationRun.clock,
+    createBackupTimeLimit('restore', limits.restore_timeout_ms, operationRun.signal),
     async (signal) => {
-      run.report({ phase: 'searching', step: 'looking for the backup' });
+      operationRun.report({ phase: 'searching', step: 'looking for the backup' });
       const found = await searchBackup({ view, callNode, clock, signal }, volume, restore);
       const { repository, backup, log } = found;
       const { step, loaderOf } = RESTORE_BY_KIND[backup.kind];
       const loader = loaderOf?.({ view, now: clock.now(), newId: () => generateId(random) }, volume, restore);
       const staging = formatStagingVolumeName(volume.name, operation);
-      run.report({ step });
+      operationRun.report({ step });
       if (loader) await pullOrCopy?.(loader.task, restore.node_id, signal);
       const request = {
         repository,
@@ -88,7 +90,7 @@ export function stageBackupInPool(
       };
       const { replayed, checked } = await callNode(restore.node_id, 'backup-restore', request, {
         signal,
-        onProgress: createProgressListener(run),
+        onProgress: createProgressListener(operationRun),
       });
       const completeness = requireCompleteness(volume, restore, found, replayed);
       return {

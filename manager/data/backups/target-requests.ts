@@ -136,10 +136,10 @@ export class BackupTargetApi {
   async #forgetRepositories(id: string): Promise<void> {
     const { view } = this.#store;
     const { name } = resolveBackupTarget(view, id).spec;
-    const users = [...view.volumes.values()].filter(({ policy }) => policy.backup?.target === name);
-    for (const user of users) {
+    const targetVolumes = [...view.volumes.values()].filter(({ policy }) => policy.backup?.target === name);
+    for (const targetVolume of targetVolumes) {
       await this.#store.update(({ volumes }) => {
-        const volume = volumes.get(user.id);
+        const volume = volumes.get(targetVolume.id);
         return volume ? [buildVolumeUpdate(withBackupStatus(volume, { repository: '' }))] : [];
       });
     }

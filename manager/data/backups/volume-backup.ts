@@ -11,7 +11,7 @@ import { ANONYMOUS_VOLUMES_LEVEL, MARKS_LEVEL } from '../../../model/features/ta
 import type { BackupSource, RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import { describeStrayData, formatStrayDataAdvice, listStrayData } from '../../../model/volume/shadows.js';
-import { isEmptyBackup, isSuspectBackup, isSuspectInSet } from '../../../model/volume/suspect.js';
+import { isEmptyBackup, isSuspectBackup, isSuspectInStackBackup } from '../../../model/volume/suspect.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupStatus, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -93,7 +93,7 @@ export class VolumeBackup {
     this.warnings.push(...warnings);
     const size = { kind: pass.source.kind, bytes };
     const hasShrunk = keptSets
-      ? isSuspectInSet(size, this.#earlierGoodBackups, policy)
+      ? isSuspectInStackBackup(size, this.#earlierGoodBackups, policy)
       : isSuspectBackup(size, this.#earlierGoodBackups, volume.backup_status.empty_accepted);
     const suspect = hasShrunk && !operation.accept;
     const node = view.nodes.get(volume.node_id);

@@ -71,7 +71,7 @@ export class FilesetReplicator {
   get handlers(): FilesetsHandlers {
     return {
       Read: unaryHandler(async (request, { caller }) => {
-        await this.#checkReader(request, caller);
+        await this.#authorizeRead(request, caller);
         return this.disk.read(request.fileset ?? NO_FILESET, request.offset).catch((error: unknown) => {
           this.scheduleReconcile(limits.fileset_retry_ms); // the local copy may have been removed as damaged
           throw error;
@@ -157,7 +157,7 @@ export class FilesetReplicator {
   }
 
   /** Throws unless the caller is a manager, or a node that needs the fileset. */
-  async #checkReader({ fileset }: ReadFilesetRequest, caller: Caller): Promise<void> {
+  async #authorizeRead({ fileset }: ReadFilesetRequest, caller: Caller): Promise<void> {
     const { store, barrier } = this.#options;
     if (caller.kind === 'node' && caller.role === 'manager') return;
     const isAllowed = (): boolean =>

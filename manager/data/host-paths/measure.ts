@@ -30,41 +30,42 @@ export async function measureHostFolder(
   const [dataNode] = dataNodes;
   const emptyResult = { node_id: '', is_file: false, bytes: 0, free_bytes: 0, obstacle: '' };
   if (!dataNode) return emptyResult;
-  const obstacle = explainConversionObstacle(listNames(dataNodes), dataNode.finding);
+  const obstacle = explainConversionObstacle(listNodeNames(dataNodes), dataNode.finding);
   if (obstacle !== undefined) return { ...emptyResult, obstacle };
   const { id } = dataNode.node;
   const { isFile, bytes, freeBytes } = await options.callNode(id, 'folder-measure', { path }, { signal });
   return { ...emptyResult, node_id: id, is_file: isFile, bytes, free_bytes: freeBytes };
 }
 
-interface NodeFinding {
+interface NodePathState {
   node: Node;
   finding: HostPathState;
 }
 
-const listNames = (answers: readonly NodeFinding[]): string[] => answers.map(({ node }) => getNodeName(node));
+const listNodeNames = (pathStates: readonly NodePathState[]): string[] =>
+  pathStates.map(({ node }) => getNodeName(node));
 
 /**
  * Returns the nodes that have the path's data. Retries while a node that may have the data has not answered. Other
  * nodes are asked only once.
  */
-async function findNodesWithData(options: MeasureOptions, path: string, signal: AbortSignal): Promise<NodeFinding[]> {
+async function findNodesWithData(options: MeasureOptions, path: string, signal: AbortSignal): Promise<NodePathState[]> {
   const { clock, store } = options;
-  const answers = new Map<string, NodeFinding>();
+  const pathStates = new Map<string, NodePathState>();
   const query = async (nodes: readonly Node[], timeout: Millis): Promise<void> => {
     const queries = nodes.map((node) => ({ node, paths: [path], timeout }));
     const findings = await queryHostPaths(options, queries, signal);
     for (const node of nodes)
-      answers.set(node.id, { node, finding: findings.get(node.id)?.get(path) ?? UNKNOWN_PATH_STATE });
+      pathStates.set(node.id, { node, finding: findings.get(node.id)?.get(path) ?? UNKNOWN_PATH_STATE });
   };
   const deadline = clock.monotonic() + limits.conversion_answer_ms;
   await query([...store.view.nodes.values()], limits.host_path_answer_ms);
   for (;;) {
-    const dataNodes = selectNodesWithData([...answers.values()], path);
+    const dataNodes = selectNodesWithData([...pathStates.values()], path);
     const unanswered = dataNodes.filter(({ finding }) => finding.content === 'unknown');
     if (unanswered.length === 0) return dataNodes;
     if (clock.monotonic() >= deadline) {
-      const why = `swarmd on ${formatShortList(listNames(unanswered))} has not said within ${formatMillis(limits.conversion_answer_ms)} what is there. It is down or overloaded, or cannot see the files of its host`;
+      const why = `swarmd on ${formatShortList(listNodeNames(unanswered))} has not said within ${formatMillis(limits.conversion_answer_ms)} what is there. It is down or overloaded, or cannot see the files of its host`;
       throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
     }
     await sleep(clock, limits.host_path_poll_first_ms, signal);
@@ -80,15 +81,15 @@ async function findNodesWithData(options: MeasureOptions, path: string, signal: 
  * node meets decides: a service has its data there, a task has written there, the path has content, the node has not
  * answered (`unknown`), the path exists.
  */
-function selectNodesWithData(answers: readonly NodeFinding[], path: string): NodeFinding[] {
-  const criteria: ((answer: NodeFinding) => boolean)[] = [
+function selectNodesWithData(pathStates: readonly NodePathState[], path: string): NodePathState[] {
+  const criteria: ((answer: NodePathState) => boolean)[] = [
     ({ node }) => Boolean(findHostPathEntry(node, path)?.services.length),
     ({ node, finding }) => findHostPathEntry(node, path)?.written === true && !isMissingOrEmpty(finding),
     ({ finding }) => hasContent(finding),
     ({ finding }) => finding.content === 'unknown',
     ({ finding }) => pathExists(finding),
   ];
-  return criteria.map((matches) => answers.filter(matches)).find(({ length }) => length > 0) ?? [];
+  return criteria.map((matches) => pathStates.filter(matches)).find(({ length }) => length > 0) ?? [];
 }
 
 /** Returns why the folder cannot be copied into a volume, or undefined if it can. */

@@ -13,7 +13,7 @@ import { Hosts, mounting } from '../../testing/host-path-cluster.js';
 import { JOB, specOf } from '../../testing/volume-cluster.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import { findHostPaths } from './find.js';
-import { withFreshPaths } from './preview.js';
+import { withFreshHostPaths } from './preview.js';
 
 const POLL = limits.host_path_poll_max_ms;
 const everywhere = (path: string): string[] => ['h1', 'h2', 'h3'].map((node) => `${node}:${path}`);
@@ -100,7 +100,7 @@ for (const mount of ['/d', '/d:create']) {
 test('host paths: a constraint moves a writer only to a copy, which is its home from then on', async () => {
   const { hosts, c } = await withData();
   const spec = specOf('db', mounting(['/d'], on('h3')));
-  const fresh = await withFreshPaths(hosts.options, c.view, [spec], signal);
+  const fresh = await withFreshHostPaths(hosts.options, c.view, [spec], signal);
   const [planned] = runToCompletion(simulateChanges(fresh, { specs: [spec], remove_services: [] }, 0)).services;
   await c.deploy('db', mounting(['/d'], on('h3')));
   assert.equal(c.shown('db'), 'running on h2, pending: awaits_path');

@@ -16,10 +16,10 @@ import { applyAnswer } from './records.js';
 const SLOTS_MAX = 100;
 
 function listBindPaths(spec: ServiceSpec, view: StoreView): string[] {
-  const first = buildFirstSlotTask(spec, view.services.byName(spec.name)?.id ?? '');
+  const firstSlotTask = buildFirstSlotTask(spec, view.services.byName(spec.name)?.id ?? '');
   const isTemplate = spec.task_template.container_spec.mounts.some(({ source }) => source.includes('{{'));
   const length = isTemplate ? Math.min(spec.mode.replicated?.replicas ?? 1, SLOTS_MAX) : 1;
-  return Array.from({ length }, (_, index) => listHostBinds({ ...first, slot: index + 1 })).flatMap((binds) =>
+  return Array.from({ length }, (_, index) => listHostBinds({ ...firstSlotTask, slot: index + 1 })).flatMap((binds) =>
     binds.map(({ path }) => path),
   );
 }
@@ -28,7 +28,7 @@ function listBindPaths(spec: ServiceSpec, view: StoreView): string[] {
  * Asks the nodes about the bind-mounted paths of these services, and returns a view of the store that has their
  * answers. Stores nothing.
  */
-export async function withFreshPaths(
+export async function withFreshHostPaths(
   options: HostPathQueryOptions,
   view: StoreView,
   specs: readonly ServiceSpec[],

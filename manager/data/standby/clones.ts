@@ -62,11 +62,11 @@ export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now 
  * volume is preempted. The clones are kept as diverged (split) copies, since they may have the only copy of confirmed
  * commits.
  */
-export const withDivergence = (volume: Volume, moment: StoreMoment): Volume =>
+export const withDivergence = (volume: Volume, viewAndTime: StoreMoment): Volume =>
   withNextGeneration(
-    withPreemption(moment, volume, 'replacement of the data'),
+    withPreemption(viewAndTime, volume, 'replacement of the data'),
     markSplit('lost'),
-    formatRfc3339(moment.now),
+    formatRfc3339(viewAndTime.now),
   );
 
 /** Returns a former standby whose volume can be deleted now. */

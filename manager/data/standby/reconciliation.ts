@@ -45,7 +45,7 @@ import {
   toStandbyPair,
   getPromotedMark,
   getStandbyStatus,
-  withNewData,
+  withPairResetForNewData,
   abandonFailingPromotion,
   withPair,
   withPromotion,
@@ -97,7 +97,9 @@ export class StandbyReconciliation {
       if (this.#signal.aborted) return 0;
       if (!(error instanceof SwarmError)) throw error;
       const note = { trouble: 'error', waits_for: error.message || 'a command in its container has failed' } as const;
-      await this.#commit((volume, context) => abandonFailingPromotion(withNote(volume, note, context.now), context));
+      await this.#updateVolume((volume, context) =>
+        abandonFailingPromotion(withNote(volume, note, context.now), context),
+      );
       return limits.standby_look_ms;
     }
   }
@@ -105,37 +107,37 @@ export class StandbyReconciliation {
   async #step(): Promise<NextRun> {
     const [volume, view] = [this.#volume, this.#view];
     const [status, pair, task] = [getStandbyStatus(volume), toStandbyPair(volume), findPrimaryTask(view, volume)];
-    if (!volume.in_use && !isPromoting(volume)) return this.#retire();
+    if (!volume.in_use && !isPromoting(volume)) return this.#retireStandby();
     // The volume's data was replaced, as by a restore. Recording that leads to a new epoch in the mark. A task that is
     // about to start still expects the current mark, so this waits until a task runs.
     if (status.generation !== volume.generation)
       return listTasksOnTrueCopy(view, volume).some((each) => isRunningAsDesired(each, view)) &&
         volume.survey === 'done'
-        ? this.#commit(withNewData)
+        ? this.#updateVolume(withPairResetForNewData)
         : 'on change';
     if (task && shouldHaveStandby(volume) && status.service !== task.service_name)
-      return this.#commit((stored) => withStandby(stored, { service: task.service_name }));
+      return this.#updateVolume((stored) => withStandby(stored, { service: task.service_name }));
 
     if (isForcingFailover(volume) && !volume.hold && !isTrueCopyLost(volume, view))
-      return this.#commit((stored, { now }) =>
+      return this.#updateVolume((stored, { now }) =>
         withOperationEnded(stored, { state: 'cancelled', message: 'its primary is back' }, now),
       );
     const shouldExamine = task && !['stopping', 'promoting', 'in_doubt', 'reclaiming'].includes(status.phase);
     const examination = await this.#examine(Boolean(shouldExamine));
-    if (examination?.hasDiverged) return this.#commit(withDivergence);
+    if (examination?.hasDiverged) return this.#updateVolume(withDivergence);
     const observation = await this.#observer.observe(volume, examination, this.#signal);
     const input = gatherPairInput(volume, observation, this.#createContext());
     const step = decideStandbyStep(pair, input);
     if ('record' in step)
-      return this.#commit((stored, context) =>
+      return this.#updateVolume((stored, context) =>
         withPair(withObservation(view, stored, observation), step.record, context),
       );
     if (needsSwitchover(view, volume, input))
-      return this.#commit((stored, context) => withPromotion(stored, 'switchover', context));
+      return this.#updateVolume((stored, context) => withPromotion(stored, 'switchover', context));
     if ('wait' in step)
       return (await this.#maintainStandby(examination)) ?? (await this.#recordWait(step.wait, observation));
     const { answer, setAside } = await this.#performCall(step.call);
-    return this.#commit((stored, context) => withPair(stored, applyCallResult(pair, answer), context, setAside));
+    return this.#updateVolume((stored, context) => withPair(stored, applyCallResult(pair, answer), context, setAside));
   }
 
   async #examine(shouldExamine: boolean): Promise<server.PrimaryExamination | undefined> {
@@ -161,17 +163,17 @@ export class StandbyReconciliation {
    * Removes the standby of a volume that is no longer used, since the database's service and networks are being
    * removed. A later primary stops waiting for the standby as it would for any lost one.
    */
-  async #retire(): Promise<NextRun> {
+  async #retireStandby(): Promise<NextRun> {
     const [volume, pair] = [this.#volume, toStandbyPair(this.#volume)];
     if (pair.standby)
-      return this.#commit((stored, context) =>
+      return this.#updateVolume((stored, context) =>
         withPair(stored, { ...pair, standby: undefined, phase: { is: 'async' } }, context),
       );
     if (isTrueCopyLost(volume, this.#view) || volume.survey !== 'done') return 'on change';
     // The primary is not known to have all its data, so keep the clones: a user may remove a stack because its database
     // is broken.
     if (!this.#observer.isProven && listClonesWithData(volume).length > 0)
-      return this.#commit((stored, { now }) =>
+      return this.#updateVolume((stored, { now }) =>
         withoutStandby(stored, markStale(formatRfc3339(now)), formatRfc3339(now)),
       );
     return (await this.#removeClone()) ?? 'on change';
@@ -194,7 +196,7 @@ export class StandbyReconciliation {
     if (shouldHaveStandby(volume)) return undefined;
     await server.dismissStandby(this.#createExec(limits.archive_command_ms));
     this.#observer.history = '';
-    return this.#commit((stored) =>
+    return this.#updateVolume((stored) =>
       withStandby(stored, { service: '', waits_for: '', history: '', logical_slots: [] }),
     );
   }
@@ -224,7 +226,7 @@ export class StandbyReconciliation {
     if (removed !== undefined) return removed;
     const note = describeStandbyWait(view, volume, wait, observation);
     const history = this.#observer.chooseHistoryToStore(getStandbyStatus(volume), observation);
-    await this.#commit((stored, { now }) => {
+    await this.#updateVolume((stored, { now }) => {
       const observed = withObservation(view, stored, observation);
       const withHistory =
         history === getStandbyStatus(stored).history ? observed : withSyncTime(withStandby(observed, { history }), now);
@@ -244,15 +246,15 @@ export class StandbyReconciliation {
     if (this.#view.nodes.get(nodeId)) {
       if (!(await this.#hasTrueCopy())) return undefined;
       if (isUnproven(this.#volume, id))
-        return this.#commit((stored, context) => withCloneKept(stored, id, nodeId, context));
-      await this.#call(
+        return this.#updateVolume((stored, context) => withCloneKept(stored, id, nodeId, context));
+      await this.#callNode(
         nodeId,
         'volume-remove',
         { name: formatCloneVolumeName(id, nodeId) },
         limits.standby_interval_ms,
       );
     }
-    return this.#commit((stored) => withoutClone(stored, id));
+    return this.#updateVolume((stored) => withoutClone(stored, id));
   }
 
   /**
@@ -261,7 +263,7 @@ export class StandbyReconciliation {
    */
   async #hasTrueCopy(): Promise<boolean> {
     const { id, name, node_id, mark, generation } = this.#volume;
-    const { found } = await this.#call(
+    const { found } = await this.#callNode(
       node_id,
       'volume-survey',
       { names: [name], unread: [name] },
@@ -290,7 +292,7 @@ export class StandbyReconciliation {
         return this.#promote(call);
       case 'reclaim': {
         const request = { name, mark: withEpoch(mark, call.epoch), replaces: withEpoch(mark, call.found) };
-        const result = await this.#call(call.node, 'volume-mark', request, limits.archive_command_ms);
+        const result = await this.#callNode(call.node, 'volume-mark', request, limits.archive_command_ms);
         return { answer: (result.mark ?? request.mark) === request.mark ? 'done' : 'refused' };
       }
     }
@@ -303,7 +305,12 @@ export class StandbyReconciliation {
   async #checkStandbyFolderReachable(): Promise<void> {
     const { id, node_id: nodeId } = getStandbyStatus(this.#volume);
     const names = [formatCloneVolumeName(id, nodeId)];
-    const { found } = await this.#call(nodeId, 'volume-survey', { names, unread: names }, limits.standby_interval_ms);
+    const { found } = await this.#callNode(
+      nodeId,
+      'volume-survey',
+      { names, unread: names },
+      limits.standby_interval_ms,
+    );
     if (found[0]?.[1].mark === undefined)
       throw createStandbyError(
         `swarmd on ${formatNodeName(this.#view, nodeId)} cannot reach the folder of the standby's volume`,
@@ -335,7 +342,7 @@ export class StandbyReconciliation {
         command: server.buildPromotionCommand(id, clone),
       },
     };
-    const result = await this.#call(node, 'standby-promote', request, limits.standby_call_ms);
+    const result = await this.#callNode(node, 'standby-promote', request, limits.standby_call_ms);
     return 'refused' in result ? { answer: 'refused' } : { answer: 'done', setAside: String(result.setAside) };
   }
 
@@ -347,10 +354,10 @@ export class StandbyReconciliation {
     if (denial) throw createStandbyError(`a standby needs commands in a container, but ${denial}`);
     if (!task) throw createStandbyError('its primary does not run');
     return (command, input) =>
-      this.#call(task.node_id, 'archive-command', { containerId: getTaskContainerId(task), command, input }, ms);
+      this.#callNode(task.node_id, 'archive-command', { containerId: getTaskContainerId(task), command, input }, ms);
   }
 
-  #call<Name extends NodeCallName>(
+  #callNode<Name extends NodeCallName>(
     nodeId: string,
     name: Name,
     request: NodeCallRequest<Name>,
@@ -367,7 +374,7 @@ export class StandbyReconciliation {
    * Applies `change` to the volume's record in the cluster store. Writes nothing if the record has changed since the
    * reconciliation began. The next reconciliation then decides again.
    */
-  async #commit(change: (stored: Volume, context: StandbyContext) => Volume): Promise<NextRun> {
+  async #updateVolume(change: (stored: Volume, context: StandbyContext) => Volume): Promise<NextRun> {
     await this.#options.store.update((view) => {
       const stored = view.volumes.get(this.#volume.id);
       if (!stored || !isSameMessage(pickDecisionFields(stored), pickDecisionFields(this.#volume))) return [];

@@ -63,7 +63,7 @@ function toPhase({ phase: is, clone, token, barrier, found_epoch: found }: Stand
  * Writes the pair into the standby status. A standby that is no longer the current one moves to `left`, which lists the
  * clones that are still to be deleted.
  */
-function withPairFields(volume: Volume, { epoch, standby, phase }: StandbyPair): Volume {
+function withPairInStatus(volume: Volume, { epoch, standby, phase }: StandbyPair): Volume {
   const { id, node_id, left: formerStandbys, failed_nodes } = getStandbyStatus(volume);
   const { [standby?.id ?? '']: _, ...left } = id === '' ? formerStandbys : { ...formerStandbys, [id]: node_id };
   return withStandby(volume, {
@@ -87,13 +87,13 @@ function withPairFields(volume: Volume, { epoch, standby, phase }: StandbyPair):
  * Resets the pair after a restore, a move or a user's choice of a copy. The new true copy gets a higher epoch than any
  * that the pair has had.
  */
-export function withNewData(stored: Volume, { now }: StandbyContext): Volume {
+export function withPairResetForNewData(stored: Volume, { now }: StandbyContext): Volume {
   // Removes a standby that a leader before 0.16.0 has left in the status.
   const volume =
     getStandbyStatus(stored).id === '' ? stored : withoutStandby(stored, markSplit('lost'), formatRfc3339(now));
   const foundEpoch = parseMarkEpoch(volume.mark);
   const epoch = Math.max(foundEpoch, getStandbyStatus(volume).epoch) + 2;
-  return withPairFields(volume, {
+  return withPairInStatus(volume, {
     epoch,
     primary: volume.node_id,
     standby: undefined,
@@ -129,20 +129,20 @@ export function withPromotion(volume: Volume, promotion: 'switchover' | 'failove
  */
 export function withPair(stored: Volume, pair: StandbyPair, context: StandbyContext, setAside = ''): Volume {
   if (pair.primary !== stored.node_id)
-    return withPairFields(withPromotedStandby(stored, pair, context, setAside), pair);
+    return withPairInStatus(withPromotedStandby(stored, pair, context, setAside), pair);
   const { phase: previousPhase } = getStandbyStatus(stored);
   if (previousPhase === 'in_doubt' && pair.phase.is === 'reclaiming')
-    return withPairFields(withDoubtResolved(context.view, stored), pair);
+    return withPairInStatus(withDoubtResolved(context.view, stored), pair);
   const isReclaimed = previousPhase === 'reclaiming' && pair.phase.is === 'async';
   const isPromotionRefused = previousPhase === 'promoting' && pair.phase.is === 'leaving';
   const updatedVolume = isPromotionRefused
     ? withStandby(stored, { last_clone: null })
     : withSyncTime(stored, context.now);
-  const volume = withPairFields(
+  const volume = withPairInStatus(
     isReclaimed ? { ...updatedVolume, mark: withEpoch(stored.mark, pair.epoch) } : updatedVolume,
     pair,
   );
-  if (decideServerAction(pair, pair.primary) === 'stop') return withPromotionHold(volume, context);
+  if (decideServerAction(pair, pair.primary) === 'stop') return withPrimaryStoppedForPromotion(volume, context);
   if (!isPromoting(volume) || (isForcingFailover(volume) && !isPromotionRefused)) return volume;
   const message = isPromotionRefused
     ? 'its standby no longer has the copy that the managers knew'
@@ -177,7 +177,7 @@ export const withProgressStep = ({ operation, ...volume }: Volume, step: string)
   operation: operation && makeVolumeOperation({ ...operation, progress: { step } }),
 });
 
-function withPromotionHold(stored: Volume, context: StandbyContext): Volume {
+function withPrimaryStoppedForPromotion(stored: Volume, context: StandbyContext): Volume {
   const volume = isPromoting(stored) ? stored : withPromotion(stored, 'failover', context);
   const step = getStandbyStatus(stored).phase === 'stopping' ? 'stopping the primary' : 'promoting the standby';
   return {

@@ -23,7 +23,7 @@ import { buildStandbyProgram } from './postgres/server.js';
 import { getStandbyStatus } from './record.js';
 
 /** Holds a digest of all settings that the service was created with. If they change, the service is recreated. */
-const PLAN_LABEL = `${STANDBY_LABEL}.plan`;
+const SPEC_DIGEST_LABEL = `${STANDBY_LABEL}.plan`;
 const PASSWORD_FILE = 'password';
 
 /** Returns the id of the volume whose standby this service or secret belongs to, if any. */
@@ -88,7 +88,7 @@ export function buildStandbyServiceChanges(
   // too.
   if (
     service &&
-    (service.spec.labels[PLAN_LABEL] === spec.labels[PLAN_LABEL] ||
+    (service.spec.labels[SPEC_DIGEST_LABEL] === spec.labels[SPEC_DIGEST_LABEL] ||
       isSameMessage(service.spec.task_template, spec.task_template))
   )
     return [];
@@ -138,7 +138,7 @@ function buildStandbySpec({ volume, primary, port }: StandbyServiceInput, secret
   });
   const digest = createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 12);
   const stack = readStackLabel(primary.service_labels);
-  return { ...spec, labels: { [STANDBY_LABEL]: volume.id, [STANDBY_STACK_LABEL]: stack, [PLAN_LABEL]: digest } };
+  return { ...spec, labels: { [STANDBY_LABEL]: volume.id, [STANDBY_STACK_LABEL]: stack, [SPEC_DIGEST_LABEL]: digest } };
 }
 
 /**

@@ -49,16 +49,16 @@ export class StandbyLoop extends KeyedLoop<StandbyReconcileOptions> {
     const observer =
       lastObserver?.generation === volume.generation ? lastObserver : new StandbyObserver(this.options, volume);
     this.#reconciliations.set(id, { controller, observer });
-    const next = await this.jobs.run(
+    const nextRunDelay = await this.jobs.run(
       (signal) => new StandbyReconciliation(this.options, volume, observer, signal).run(),
       controller,
     );
-    if (next !== 'on change') this.enqueueAfter(id, next);
+    if (nextRunDelay !== 'on change') this.enqueueAfter(id, nextRunDelay);
   }
   protected enqueueAll(): void {
     const { volumes, services, secrets } = this.options.store.view;
     for (const volume of volumes.values()) if (needsReconciliation(volume)) this.enqueue(volume.id);
-    this.enqueueEach([...services.values(), ...secrets.values()], (object) => this.#enqueueOwner(object));
+    this.enqueueEach([...services.values(), ...secrets.values()], (object) => this.#enqueueVolumeOf(object));
   }
   protected readonly watches: Watches = {
     volume: (event) => {
@@ -68,7 +68,7 @@ export class StandbyLoop extends KeyedLoop<StandbyReconcileOptions> {
         event.action === 'update' && isSameMessage(withoutStatusFields(event.old), withoutStatusFields(event.object));
       if (!isStatusOnly) this.enqueue(event.object.id);
     },
-    service: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object),
+    service: ({ action, object }) => action === 'remove' && this.#enqueueVolumeOf(object),
     node: (event) => {
       const { object: node } = event;
       const old = event.action === 'update' ? event.old : undefined;
@@ -90,7 +90,7 @@ export class StandbyLoop extends KeyedLoop<StandbyReconcileOptions> {
     },
   };
 
-  #enqueueOwner(object: Service | Secret): void {
+  #enqueueVolumeOf(object: Service | Secret): void {
     const id = findStandbyVolumeId(object);
     if (id !== undefined) this.enqueue(id);
   }

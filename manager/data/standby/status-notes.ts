@@ -92,12 +92,12 @@ export function withObservation(
  * progress text of that operation. `hold` is set once the operation has stopped the primary. Until then, the operation
  * fails after a timeout, with the note as its reason.
  */
-export function withNote(stored: Volume, note: StandbyNote, now: Millis): Volume {
-  const [previous, { trouble }] = [getStandbyStatus(stored), note];
+export function withNote(storedVolume: Volume, note: StandbyNote, now: Millis): Volume {
+  const [previous, { trouble }] = [getStandbyStatus(storedVolume), note];
   const waits_for = truncateToBytes(note.waits_for, limits.status_text_bytes_max);
   const trouble_since =
     trouble === 'none' ? '' : trouble === previous.trouble ? previous.trouble_since : formatRfc3339(now);
-  const volume = withStandby(stored, { trouble, trouble_since, waits_for });
+  const volume = withStandby(storedVolume, { trouble, trouble_since, waits_for });
   const { operation, hold } = volume;
   if (!operation || !isPromoting(volume)) return volume;
   if (hold) return trouble === 'error' ? withProgressStep(volume, `trying the promotion again: ${waits_for}`) : volume;

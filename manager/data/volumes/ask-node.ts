@@ -36,12 +36,12 @@ export async function surveyNode(
   ...call: Parameters<SurveyNodeFunction>
 ): Promise<VolumeSurveyAnswer> {
   const [nodeId, query, signal] = call;
-  const began = clock.now();
-  const { found, now = began } = await callNode(nodeId, 'volume-survey', query, { signal });
+  const askedAt = clock.now();
+  const { found, now = askedAt } = await callNode(nodeId, 'volume-survey', query, { signal });
   /** Shifts each `modified` time by the difference between the two clocks. A time of 0 means unknown, and stays 0. */
   const corrected = found.map(([name, finding]): [string, VolumeFinding] => [
     name,
-    { ...finding, modified: finding.modified && finding.modified + began - now },
+    { ...finding, modified: finding.modified && finding.modified + askedAt - now },
   ]);
   return { nodeId, found: new Map(corrected) };
 }

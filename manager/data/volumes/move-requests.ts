@@ -47,8 +47,8 @@ export async function moveVolume(
     result = resolveVolume(view, ref);
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
     if (isMovingTo(result, nodeId)) return force ? listOperationVolumes(view, result).map(buildForcedMove) : [];
-    const moment = { view, now: clock.now() };
-    const decision = decideRequestedMove(moment, result, nodeId);
+    const viewAndTime = { view, now: clock.now() };
+    const decision = decideRequestedMove(viewAndTime, result, nodeId);
     if (decision.kind === 'switchover') {
       const input = {
         id: generateId(random),
@@ -56,7 +56,7 @@ export async function moveVolume(
         promotion: 'switchover',
         node_id: decision.nodeId,
       } as const;
-      result = withOperation(moment, result, 'move', input);
+      result = withOperation(viewAndTime, result, 'move', input);
       return [buildVolumeUpdate(result)];
     }
     const { volumes, nodeId: node_id } = decision;
@@ -68,9 +68,9 @@ export async function moveVolume(
       ...(force && { ignores_quorum: true }),
       volumes: volumes.map(({ id }) => id),
     };
-    const moving = volumes.map((volume) => withOperation(moment, volume, 'move', input));
-    result = moving[0] ?? result;
-    return moving.map(buildVolumeUpdate);
+    const volumesWithMove = volumes.map((volume) => withOperation(viewAndTime, volume, 'move', input));
+    result = volumesWithMove[0] ?? result;
+    return volumesWithMove.map(buildVolumeUpdate);
   });
   return result;
 }
@@ -79,14 +79,14 @@ export async function moveVolume(
  * Returns what `moveVolume` would move, to where, and what would stay behind. For that last part, `listMoveWarnings`
  * gets the volumes that move (`moving`) and all volumes of the cluster (`volumes`).
  */
-export function previewMove(moment: StoreMoment, { ref, node, force }: MoveVolumeRequest): MovePreview {
-  const { view } = moment;
+export function previewMove(viewAndTime: StoreMoment, { ref, node, force }: MoveVolumeRequest): MovePreview {
+  const { view } = viewAndTime;
   const volume = resolveVolume(view, ref);
   const requestedNodeId = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, requestedNodeId);
   const decision = isUnderWay
     ? describeRunningMove(view, volume, requestedNodeId)
-    : decideRequestedMove(moment, volume, requestedNodeId);
+    : decideRequestedMove(viewAndTime, volume, requestedNodeId);
   if (decision.kind === 'switchover')
     return {
       to_node: formatNodeName(view, decision.nodeId),
@@ -106,7 +106,7 @@ export function previewMove(moment: StoreMoment, { ref, node, force }: MoveVolum
     tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => formatTaskName(task)),
     warnings: from ? listMoveWarnings({ ...move, from }) : [],
     downtimes: predictVolumeDowntimes(view, 'volume_move', volumes, force),
-    obstacle: findMoveObstacle(moment, volumes) ?? '',
+    obstacle: findMoveObstacle(viewAndTime, volumes) ?? '',
   };
 }
 

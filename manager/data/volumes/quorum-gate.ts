@@ -21,10 +21,10 @@ import type { HoldGate, VolumeOperationRun } from './run.js';
 const POLL_INTERVAL: Millis = 1_000;
 
 export class QuorumGate implements HoldGate {
-  readonly #run: VolumeOperationRun;
+  readonly #operationRun: VolumeOperationRun;
 
-  constructor(run: VolumeOperationRun) {
-    this.#run = run;
+  constructor(operationRun: VolumeOperationRun) {
+    this.#operationRun = operationRun;
   }
 
   /**
@@ -32,22 +32,22 @@ export class QuorumGate implements HoldGate {
    * blocks other operations on its volumes.
    */
   async wait(): Promise<boolean> {
-    const run = this.#run;
-    const deadline = run.clock.monotonic() + limits.member_wait_ms;
-    const isMove = run.operation.kind === 'move';
+    const operationRun = this.#operationRun;
+    const deadline = operationRun.clock.monotonic() + limits.member_wait_ms;
+    const isMove = operationRun.operation.kind === 'move';
     let reportedStep = '';
     for (let { awaited } = this.#decide(); awaited; { awaited } = this.#decide()) {
-      if (run.clock.monotonic() >= deadline) {
+      if (operationRun.clock.monotonic() >= deadline) {
         const why = `it has waited ${formatWait(limits.member_wait_ms)} for ${describeMemberWait(awaited)}`;
-        const { name } = run.volume;
+        const { name } = operationRun.volume;
         throw isMove
           ? swarmError('MOVE_REFUSED', { name, why: `${why}. ${FORCE_MOVE_ADVICE}` })
           : swarmError('BACKUP_IMPOSSIBLE', { name, why: `${why}. The stop for the backup would risk the quorum` });
       }
       const step = `waiting for ${isMove ? explainMemberWait(awaited, FORCE_MOVE_ADVICE) : describeMemberWait(awaited)}`;
-      if (step !== reportedStep) run.report({ step });
+      if (step !== reportedStep) operationRun.report({ step });
       reportedStep = step;
-      await run.waitUntil(() => false, POLL_INTERVAL);
+      await operationRun.waitUntil(() => false, POLL_INTERVAL);
     }
     return reportedStep !== '';
   }
@@ -66,7 +66,7 @@ export class QuorumGate implements HoldGate {
    * unavailable member that they must wait for, if any.
    */
   #decide(): StopDecision {
-    const { view, clock, volume, volumes } = this.#run;
+    const { view, clock, volume, volumes } = this.#operationRun;
     const isForced = moveIgnoresQuorum(view.volumes.get(volume.id) ?? volume);
     return decideStop(
       { view, now: clock.now() },

@@ -283,8 +283,10 @@ export class VolumeApi {
 /** Returns the record that must know of new data in the node's volume. */
 function findRecordForCopy(view: StoreView, name: string, nodeId: string): Volume | undefined {
   const records = [...view.volumes.byName(name)];
-  const [bound, ...otherBound] = records.filter(({ services }) => services.length > 0);
-  return records.find(({ node_id }) => node_id === nodeId) ?? (otherBound.length === 0 ? bound : undefined);
+  const [usedByServices, ...otherUsedByServices] = records.filter(({ services }) => services.length > 0);
+  return (
+    records.find(({ node_id }) => node_id === nodeId) ?? (otherUsedByServices.length === 0 ? usedByServices : undefined)
+  );
 }
 
 /** The record that lists one of an engine's volumes. If `copy` is unset, that volume is the record's true copy. */

@@ -103,12 +103,12 @@ function updateCopy(
   if (!finding || (finding.empty && (finding.mark === '' || copy.state === 'split'))) return undefined;
   // The copy has another mark than the record knows. Managers that were restored from a backup may not know that it has
   // been the true copy since that backup.
-  const isMarkedAgain = Boolean(finding.mark) && finding.mark !== copy.mark;
+  const hasNewMark = Boolean(finding.mark) && finding.mark !== copy.mark;
   const isCheckedForWrites = survey === 'after_recovery' ? copy.cause !== 'found' : copy.state === 'stale';
   const updatedCopy = { ...copy, mark: finding.mark ?? copy.mark };
-  if (!isCheckedForWrites && !(survey === 'after_recovery' && isMarkedAgain))
+  if (!isCheckedForWrites && !(survey === 'after_recovery' && hasNewMark))
     return finding.mark === '' ? updatedCopy : copy;
-  if (!isMarkedAgain && !isWrittenLate(copy, finding)) return updatedCopy;
+  if (!hasNewMark && !isWrittenLate(copy, finding)) return updatedCopy;
   return { ...updatedCopy, ...markSplit('written'), since: now, settled_at: now };
 }
 

@@ -29,19 +29,19 @@ export type AdoptionResult = Required<Pick<TrueCopyChange, 'setAside' | 'mark'>>
 
 export class VolumeTransfer {
   readonly volume: Volume;
-  readonly #run: VolumeOperationRun;
+  readonly #operationRun: VolumeOperationRun;
   readonly #callNode: CallNode;
   readonly #names: TransferRef;
   readonly #destinationId: string;
   /** The uid and gid that a container's root user has on the new node's host. */
-  #root: ContainerRootIds = { uid: 0, gid: 0 };
+  #containerRootIds: ContainerRootIds = { uid: 0, gid: 0 };
   #labels: Record<string, string> = {};
   /** Says which files, uploaded by a deploy, the volume was filled from, if any. This record moves with the volume. */
   #seed: NodeCallResult<'transfer-send'>['seed'];
 
   constructor(volume: Volume, run: VolumeOperationRun, callNode: CallNode) {
     this.volume = volume;
-    this.#run = run;
+    this.#operationRun = run;
     this.#callNode = callNode;
     this.#names = { volume: volume.name, staging: formatStagingVolumeName(volume.name, run.operation) };
     this.#destinationId = run.operation.node_id;
@@ -50,21 +50,21 @@ export class VolumeTransfer {
   /** Returns the free space on the new node, in bytes. */
   async open(): Promise<number> {
     const { root, freeBytes } = await this.#call(this.#destinationId, 'transfer-open', this.#names);
-    this.#root = { uid: sanitizeCount(root.uid), gid: sanitizeCount(root.gid) };
+    this.#containerRootIds = { uid: sanitizeCount(root.uid), gid: sanitizeCount(root.gid) };
     return freeBytes;
   }
 
   /** Returns how much the next pass must copy. During the final pass, the tasks are stopped. */
-  async scan(last: boolean): Promise<TransferChanges> {
-    const request = { ...this.#names, last, mark: this.volume.mark };
+  async scan(isFinalPass: boolean): Promise<TransferChanges> {
+    const request = { ...this.#names, last: isFinalPass, mark: this.volume.mark };
     const { bytes, files, others } = await this.#call(this.volume.node_id, 'transfer-scan', request);
     return { bytes: sanitizeCount(bytes), files: sanitizeCount(files), others: sanitizeCount(others) };
   }
 
   /** Copies what `scan` has found. Throws MOVE_DIFFERS if the last pass leaves two different trees. */
-  async copy(last: boolean, onBytes: (count: number) => void): Promise<void> {
+  async copy(isFinalPass: boolean, onBytes: (count: number) => void): Promise<void> {
     const passEnded = new AbortController();
-    const signal = AbortSignal.any([this.#run.signal, passEnded.signal]);
+    const signal = AbortSignal.any([this.#operationRun.signal, passEnded.signal]);
     // No buffering: chunks that wait or are concatenated survive a minor garbage collection, and then take up memory
     // until a major one.
     const upload = new PassThrough({ objectMode: true, highWaterMark: 1 });
@@ -73,7 +73,7 @@ export class VolumeTransfer {
       onBytes(chunk.length);
       if (!upload.write(chunk)) await once(upload, 'drain', { signal });
     };
-    const request = { ...this.#names, root: this.#root };
+    const request = { ...this.#names, root: this.#containerRootIds };
     try {
       const [sent, received] = await Promise.all([
         // Only a complete download may end the upload.
@@ -84,11 +84,11 @@ export class VolumeTransfer {
         this.#call(
           this.#destinationId,
           'transfer-receive',
-          { ...this.#names, last },
+          { ...this.#names, last: isFinalPass },
           { signal, upload: upload.iterator({ destroyOnReturn: false }) },
         ),
       ]);
-      if (last && sent.digest !== received.digest) throw swarmError('MOVE_DIFFERS', { name: this.volume.name });
+      if (isFinalPass && sent.digest !== received.digest) throw swarmError('MOVE_DIFFERS', { name: this.volume.name });
       // Reserved labels would make the new node treat the volume as one of the swarm's internal volumes.
       this.#labels = Object.fromEntries(
         Object.entries(sent.labels).filter(([key]) => !key.startsWith(RESERVED_LABEL_PREFIX)),
@@ -123,9 +123,12 @@ export class VolumeTransfer {
     nodeId: string,
     name: Name,
     request: NodeCallRequest<Name>,
-    options: NodeCallOptions = { signal: this.#run.signal },
+    options: NodeCallOptions = { signal: this.#operationRun.signal },
   ): Promise<NodeCallResult<Name>> {
-    return withNodeContext(formatNodeName(this.#run.view, nodeId), this.#callNode(nodeId, name, request, options));
+    return withNodeContext(
+      formatNodeName(this.#operationRun.view, nodeId),
+      this.#callNode(nodeId, name, request, options),
+    );
   }
 }
 

@@ -24,14 +24,14 @@ export class ProblemTracker {
    */
   #firstSeen = new Map<string, { at: Millis; since: Millis }>();
   #lastSeen = new Map<string, Millis>();
-  readonly #explainedAt = new Map<string, Millis>();
-  #unsettled: ReadonlySet<string> = new Set();
+  readonly #externalCauseSeenAt = new Map<string, Millis>();
+  #recoveringKeys: ReadonlySet<string> = new Set();
   #now: Millis = 0;
   #countsFrom: Millis = 0;
 
   reset(): void {
     this.record(0, [], [], new Set());
-    this.#explainedAt.clear();
+    this.#externalCauseSeenAt.clear();
   }
   /** No duration is counted from before `time`, so durations are negative until then. */
   countFrom(time: Millis): void {
@@ -47,18 +47,18 @@ export class ProblemTracker {
     now: Millis,
     problems: readonly HealthProblem[],
     incidentKeys: readonly string[],
-    unsettled: ReadonlySet<string>,
+    recoveringKeys: ReadonlySet<string>,
   ): void {
     this.#now = now;
-    this.#unsettled = unsettled;
+    this.#recoveringKeys = recoveringKeys;
     this.#firstSeen = new Map(
       problems.map((problem) => {
-        const name = getProblemId(problem);
-        return [name, { at: this.#firstSeen.get(name)?.at ?? now, since: problem.since }];
+        const problemId = getProblemId(problem);
+        return [problemId, { at: this.#firstSeen.get(problemId)?.at ?? now, since: problem.since }];
       }),
     );
     this.#lastSeen = new Map([
-      ...incidentKeys.map((key) => [key, unsettled.has(key) ? now : (this.#lastSeen.get(key) ?? now)] as const),
+      ...incidentKeys.map((key) => [key, recoveringKeys.has(key) ? now : (this.#lastSeen.get(key) ?? now)] as const),
       ...problems.map(({ key }) => [key, now] as const),
     ]);
   }
@@ -68,8 +68,9 @@ export class ProblemTracker {
    * `record`.
    */
   recordExplained(changes: readonly string[]): void {
-    for (const change of changes) this.#explainedAt.set(change, this.#now);
-    for (const [change, at] of this.#explainedAt) if (this.#now - at > RECOVERY_GRACE) this.#explainedAt.delete(change);
+    for (const change of changes) this.#externalCauseSeenAt.set(change, this.#now);
+    for (const [change, at] of this.#externalCauseSeenAt)
+      if (this.#now - at > RECOVERY_GRACE) this.#externalCauseSeenAt.delete(change);
   }
   /** Returns for how long the problem has been seen without a break. */
   getActiveDuration(problem: HealthProblem): Millis {
@@ -80,7 +81,7 @@ export class ProblemTracker {
   }
   /** Whether the problem is no longer found, but its service has not recovered yet. */
   isUnsettled(key: string): boolean {
-    return this.#unsettled.has(key);
+    return this.#recoveringKeys.has(key);
   }
   /**
    * Returns when the problem began, according to its first sighting. The store does not record when, for example, a
@@ -88,7 +89,7 @@ export class ProblemTracker {
    */
   readonly findSince = (problem: ProblemRef): Millis | undefined => this.#firstSeen.get(getProblemId(problem))?.since;
   /** Whether `recordExplained` has recently received this update, so that it must not be blamed. */
-  readonly wasExplained = (change: string): boolean => this.#explainedAt.has(change);
+  readonly wasExplained = (change: string): boolean => this.#externalCauseSeenAt.has(change);
 
   #getDurationSince(time = this.#now): Millis {
     return this.#now - Math.max(time, this.#countsFrom);

@@ -33,20 +33,20 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 export const createChannelSender =
   (clock: Clock): ChannelSender =>
-  async (channel, message, stop) => {
+  async (channel, message, stopSignal) => {
     const abort = new AbortController();
     const abortAttempt = (): void => abort.abort();
     const timeout = once(abort.signal, 'abort').then(() => TIMED_OUT); // a DNS lookup cannot be aborted
     const cancel = clock.after(limits.channel_attempt_ms, abortAttempt);
-    stop.addEventListener('abort', abortAttempt);
-    if (stop.aborted) abortAttempt();
+    stopSignal.addEventListener('abort', abortAttempt);
+    if (stopSignal.aborted) abortAttempt();
     try {
       return await Promise.race([timeout, sendOnce(channel, message, clock, abort.signal)]);
     } catch (error) {
       return abort.signal.aborted ? TIMED_OUT : { result: 'failed', why: describeConnectionError(error) };
     } finally {
       cancel();
-      stop.removeEventListener('abort', abortAttempt);
+      stopSignal.removeEventListener('abort', abortAttempt);
       abortAttempt(); // closes the connection
     }
   };

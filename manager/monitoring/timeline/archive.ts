@@ -4,8 +4,8 @@
  * manager.
  *
  * Each entry belongs to one of two retention classes (`RetentionBudget`), `changes` or `activity`. Each class has its
- * own limits of age and size, and its own partition of the database. Entries arrive in batches: a `TimelineRun` has all
- * entries of one `span`, which is a range of consecutive raft commits.
+ * own limits of age and size, and its own partition of the database. Entries arrive in batches: a `TimelineSpanEntries`
+ * has all entries of one `span`, which is a range of consecutive raft commits.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import type { OpenHistoryDb } from '../../../lib/history/sealed-db.js';
@@ -15,7 +15,7 @@ import type { Log } from '../../../lib/log.js';
 import { Mutex } from '../../../lib/mutex.js';
 import { getRetentionBudget, type RetentionBudget, type TimelineEntry } from '../../../model/timeline/types.js';
 import { decodePageEntries, type PageHeader } from './pages.js';
-import { TimelinePartition, readPage, type RetentionBounds, type TimelineRun } from './partition.js';
+import { TimelinePartition, readPage, type RetentionBounds, type TimelineSpanEntries } from './partition.js';
 import { addSpan, type CommitSpan } from './spans.js';
 
 export interface TimelineArchiveOptions {
@@ -46,7 +46,7 @@ export interface BudgetSnapshot {
 }
 
 /** The more valuable class comes first. */
-const BUDGETS = ['changes', 'activity'] as const;
+const RETENTION_CLASSES = ['changes', 'activity'] as const;
 const BOUNDS = {
   changes: { age: limits.timeline_changes_ms, bytes: limits.timeline_changes_bytes },
   activity: { age: limits.timeline_activity_ms, bytes: limits.timeline_activity_bytes },
@@ -54,25 +54,25 @@ const BOUNDS = {
 /** Entries that a crash loses within this delay come back from the raft log, or from other managers. */
 const WRITE_DELAY: Millis = 2_000;
 /** Unwritten entries are written, or dropped, in batches of about this many. */
-const RUN_ENTRIES = 1_000;
+const BATCH_ENTRIES = 1_000;
 /** Without commits, pages still expire, and other programs may fill the disk. */
 const MAINTENANCE_INTERVAL: Millis = 30_000;
 
 export class TimelineArchive {
   readonly #options: TimelineArchiveOptions;
-  readonly #store: HistoryStore<Record<RetentionBudget, TimelinePartition>>;
+  readonly #history: HistoryStore<Record<RetentionBudget, TimelinePartition>>;
   readonly #mutex = new Mutex();
   /** The buffered entries of both retention classes, oldest first. A batch that is being written does not change. */
-  #unwritten: TimelineRun[] = [];
+  #unwritten: TimelineSpanEntries[] = [];
   /** The last batch of `#unwritten`, as long as `append` may still add to it. */
-  #openRun: TimelineRun | undefined;
+  #openBatch: TimelineSpanEntries | undefined;
   #cancel: Cancel = () => undefined;
   #isWriteScheduled = false;
   #isClosed = false;
 
   constructor(options: TimelineArchiveOptions) {
     this.#options = options;
-    this.#store = new HistoryStore({
+    this.#history = new HistoryStore({
       ...options,
       load: async (db) => ({
         changes: await TimelinePartition.load(db, 'changes'),
@@ -83,14 +83,14 @@ export class TimelineArchive {
   }
 
   /** Buffers the entries of the next commit. */
-  append({ span, entries }: TimelineRun): void {
-    const run = this.#openRun;
-    if (run?.span.through === span.after && run.entries.length < RUN_ENTRIES) {
-      run.span = { after: run.span.after, through: span.through };
-      run.entries.push(...entries);
+  append({ span, entries }: TimelineSpanEntries): void {
+    const batch = this.#openBatch;
+    if (batch?.span.through === span.after && batch.entries.length < BATCH_ENTRIES) {
+      batch.span = { after: batch.span.after, through: span.through };
+      batch.entries.push(...entries);
     } else {
-      this.#openRun = { span, entries: [...entries] };
-      this.#unwritten.push(this.#openRun);
+      this.#openBatch = { span, entries: [...entries] };
+      this.#unwritten.push(this.#openBatch);
       this.#dropOldest();
     }
     if (!this.#isWriteScheduled) this.#scheduleWrite(WRITE_DELAY);
@@ -101,41 +101,46 @@ export class TimelineArchive {
    * Whether the disk has room for entries of other managers, with some to spare so that they are not evicted at once.
    */
   get hasRoom(): boolean {
-    return this.#store.db.room() > limits.history_kept_bytes;
+    return this.#history.db.room() > limits.history_kept_bytes;
   }
 
   /** While the database cannot be read, only the unwritten entries are known. */
   async snapshot(): Promise<BudgetSnapshot[]> {
-    const runs = this.#unwritten.map(({ span, entries }) => ({ span, entries: [...entries] }));
-    const snapshotBudget = (budget: RetentionBudget, stored?: TimelinePartition): BudgetSnapshot => ({
-      budget,
+    const batches = this.#unwritten.map(({ span, entries }) => ({ span, entries: [...entries] }));
+    const snapshotClass = (retentionClass: RetentionBudget, stored?: TimelinePartition): BudgetSnapshot => ({
+      budget: retentionClass,
       heads: stored?.pages.heads ?? [],
-      known: runs.reduce((all, { span }) => addSpan(all, span), stored?.known ?? []),
-      unwritten: runs.flatMap((run) => filterRunByBudget(budget, run).entries),
+      known: batches.reduce((all, { span }) => addSpan(all, span), stored?.known ?? []),
+      unwritten: batches.flatMap((batch) => filterBatchByClass(retentionClass, batch).entries),
       read: async (head, mentions) => {
-        const content = await readPage(this.#store.db, budget, head);
+        const content = await readPage(this.#history.db, retentionClass, head);
         const isWanted = content && (mentions.length === 0 || mentions.some((text) => content.includes(text)));
         return isWanted ? decodePageEntries(content) : [];
       },
     });
-    const snapshots = this.#store.use((stored) => BUDGETS.map((budget) => snapshotBudget(budget, stored[budget])));
-    return (await ignoreHistoryUnavailable(snapshots)) ?? BUDGETS.map((budget) => snapshotBudget(budget));
+    const snapshots = this.#history.use((stored) =>
+      RETENTION_CLASSES.map((retentionClass) => snapshotClass(retentionClass, stored[retentionClass])),
+    );
+    return (
+      (await ignoreHistoryUnavailable(snapshots)) ??
+      RETENTION_CLASSES.map((retentionClass) => snapshotClass(retentionClass))
+    );
   }
 
   /**
    * Serves another manager's fetch: returns the first part of `span` that this manager has in the retention class
    * `name`. Throws HISTORY_UNAVAILABLE.
    */
-  async readFirstRun(name: string, span: CommitSpan): Promise<TimelineRun | undefined> {
+  async readFirstRun(name: string, span: CommitSpan): Promise<TimelineSpanEntries | undefined> {
     await this.write();
-    const budget = BUDGETS.find((each) => each === name);
-    return budget && this.#store.use((stored) => stored[budget].readFirstRun(span));
+    const retentionClass = RETENTION_CLASSES.find((each) => each === name);
+    return retentionClass && this.#history.use((stored) => stored[retentionClass].readFirstRun(span));
   }
 
   /** Stores a batch that was fetched from another manager. Throws HISTORY_UNAVAILABLE. */
-  async add(budget: RetentionBudget, run: TimelineRun): Promise<void> {
-    await this.#addPages(budget, run);
-    await this.#expire(budget);
+  async add(retentionClass: RetentionBudget, batch: TimelineSpanEntries): Promise<void> {
+    await this.#addPages(retentionClass, batch);
+    await this.#expire(retentionClass);
   }
 
   /** Writes the buffered entries, and enforces the bounds. If the write fails, they stay buffered. */
@@ -150,7 +155,7 @@ export class TimelineArchive {
     this.#cancel();
     // With nothing buffered, only wait for a running write. So a manager that could not start leaves its files alone.
     await (this.#unwritten.length > 0 ? this.write() : this.#mutex.run(() => Promise.resolve()));
-    await this.#store.db.close();
+    await this.#history.db.close();
   }
 
   /**
@@ -158,26 +163,28 @@ export class TimelineArchive {
    * up first.
    */
   async #write(): Promise<void> {
-    for (const budget of BUDGETS.toReversed()) {
-      const room = this.#store.db.room();
-      if (room < 0 && (await this.#store.use((stored) => stored[budget].shrink(-room)))) this.#options.onLost();
+    for (const retentionClass of RETENTION_CLASSES.toReversed()) {
+      const room = this.#history.db.room();
+      if (room < 0 && (await this.#history.use((stored) => stored[retentionClass].shrink(-room))))
+        this.#options.onLost();
     }
-    this.#openRun = undefined;
-    for (const run of [...this.#unwritten]) {
-      for (const budget of BUDGETS) await this.#addPages(budget, filterRunByBudget(budget, run));
-      this.#unwritten = this.#unwritten.filter((other) => other !== run);
+    this.#openBatch = undefined;
+    for (const batch of [...this.#unwritten]) {
+      for (const retentionClass of RETENTION_CLASSES)
+        await this.#addPages(retentionClass, filterBatchByClass(retentionClass, batch));
+      this.#unwritten = this.#unwritten.filter((other) => other !== batch);
     }
-    for (const budget of BUDGETS) await this.#expire(budget);
+    for (const retentionClass of RETENTION_CLASSES) await this.#expire(retentionClass);
   }
 
   /** Writes one page at a time, so that readers and other writers get their turn. */
-  async #addPages(budget: RetentionBudget, run: TimelineRun): Promise<void> {
-    while (await this.#store.use((stored) => stored[budget].addPage(run)));
+  async #addPages(retentionClass: RetentionBudget, batch: TimelineSpanEntries): Promise<void> {
+    while (await this.#history.use((stored) => stored[retentionClass].addPage(batch)));
   }
 
-  #expire(budget: RetentionBudget): Promise<void> {
+  #expire(retentionClass: RetentionBudget): Promise<void> {
     const { bounds = BOUNDS, clock } = this.#options;
-    return this.#store.use((stored) => stored[budget].expire(bounds[budget], clock.now()));
+    return this.#history.use((stored) => stored[retentionClass].expire(bounds[retentionClass], clock.now()));
   }
 
   #scheduleWrite(ms: Millis): void {
@@ -194,12 +201,15 @@ export class TimelineArchive {
     let count = this.#unwritten.reduce((sum, { entries }) => sum + entries.length + 1, 0);
     if (count <= limits.timeline_waiting_max) return;
     while (count > limits.timeline_waiting_max) count -= (this.#unwritten.shift()?.entries.length ?? 0) + 1;
-    if (this.#unwritten.length === 0) this.#openRun = undefined;
+    if (this.#unwritten.length === 0) this.#openBatch = undefined;
     this.#options.onLost();
   }
 }
 
-const filterRunByBudget = (budget: RetentionBudget, { span, entries }: TimelineRun): TimelineRun => ({
+const filterBatchByClass = (
+  retentionClass: RetentionBudget,
+  { span, entries }: TimelineSpanEntries,
+): TimelineSpanEntries => ({
   span,
-  entries: entries.filter(({ type }) => getRetentionBudget(type) === budget),
+  entries: entries.filter(({ type }) => getRetentionBudget(type) === retentionClass),
 });

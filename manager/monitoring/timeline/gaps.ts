@@ -12,7 +12,7 @@ import { Mutex } from '../../../lib/mutex.js';
 import type { RetentionBudget } from '../../../model/timeline/types.js';
 import type { TimelineArchive } from './archive.js';
 import { TIMELINE_START, type TimelinePosition } from './keys.js';
-import type { TimelineRun } from './partition.js';
+import type { TimelineSpanEntries } from './partition.js';
 import { findMissingSpans, type CommitSpan } from './spans.js';
 
 /** The calls that one manager makes to another. */
@@ -20,7 +20,7 @@ export interface TimelinePeerCalls {
   /**
    * Returns the first part of the span that the peer has, with its entries. Undefined if the peer has no part of it.
    */
-  fetch(budget: RetentionBudget, span: CommitSpan, signal: AbortSignal): Promise<TimelineRun | undefined>;
+  fetch(budget: RetentionBudget, span: CommitSpan, signal: AbortSignal): Promise<TimelineSpanEntries | undefined>;
 }
 
 /** The returned `fetch` resolves to whether no gap is left. */
@@ -36,10 +36,10 @@ export function createGapFetcher(
   const fillFrom = async (peer: TimelinePeerCalls, signal: AbortSignal): Promise<void> => {
     for (const { budget, span } of await listGaps()) {
       for (let { after } = span; after < span.through && archive.hasRoom && !signal.aborted;) {
-        const run = await peer.fetch(budget, { after, through: span.through }, signal);
-        if (!run) break;
-        await archive.add(budget, run);
-        after = run.span.through;
+        const fetched = await peer.fetch(budget, { after, through: span.through }, signal);
+        if (!fetched) break;
+        await archive.add(budget, fetched);
+        after = fetched.span.through;
       }
     }
   };

@@ -74,8 +74,8 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
    */
   #isEnabled(serviceId: string): boolean {
     const { view } = this.options.store;
-    const owners = [view.services.get(serviceId), view.cluster()];
-    return supportsOrigins(view) && owners.every((owner) => owner && !areLastLinesOff(owner.spec.labels));
+    const serviceAndCluster = [view.services.get(serviceId), view.cluster()];
+    return supportsOrigins(view) && serviceAndCluster.every((object) => object && !areLastLinesOff(object.spec.labels));
   }
 
   async #read(task: Task, signal: AbortSignal): Promise<Line[]> {

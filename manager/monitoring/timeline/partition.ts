@@ -19,7 +19,7 @@ import { decodePageEntries, fillPage, hasPageRoom, type PageHeader } from './pag
 import { spanContains, addSpan, findMissingSpans, trimSpansBefore, intersectSpans, type CommitSpan } from './spans.js';
 
 /** All entries of one budget in a span of commits. */
-export interface TimelineRun {
+export interface TimelineSpanEntries {
   span: CommitSpan;
   entries: TimelineEntry[];
 }
@@ -85,10 +85,10 @@ export class TimelinePartition {
    * Stores at most one page of the given entries, from the parts of their span that are not known yet. Returns false if
    * the whole span is known.
    */
-  async addPage(run: TimelineRun): Promise<boolean> {
-    const [span] = findMissingSpans(this.known, run.span);
+  async addPage(spanEntries: TimelineSpanEntries): Promise<boolean> {
+    const [span] = findMissingSpans(this.known, spanEntries.span);
     if (!span) return false;
-    const entries = run.entries.filter(({ key }) => spanContains(span, key));
+    const entries = spanEntries.entries.filter(({ key }) => spanContains(span, key));
     const [first] = entries;
     if (!first) return this.#db.write([this.#setKnown(addSpan(this.known, span))]).then(() => true);
     const previousPage = this.pages.heads.findLast(({ last }) => last < first.key);
@@ -109,7 +109,7 @@ export class TimelinePartition {
   }
 
   /** Returns the first part of `span` that is known, with at most one page of entries. */
-  async readFirstRun(span: CommitSpan): Promise<TimelineRun | undefined> {
+  async readFirstRun(span: CommitSpan): Promise<TimelineSpanEntries | undefined> {
     const [part] = intersectSpans(this.known, span);
     if (!part) return undefined;
     const [head, next] = this.pages.heads.filter(({ first, last }) => last > part.after && first <= part.through);

@@ -77,9 +77,9 @@ function listSources({ contents, query, through, now, signal }: PastReadOptions,
       direction,
     );
   async function* readPages({ heads, read }: BudgetSnapshot): Batches {
-    for (const head of toOrdered(heads, direction)) {
+    for (const pageHeader of toOrdered(heads, direction)) {
       signal.throwIfAborted();
-      if (mayPageMatch(query, head)) yield selectMatching(await read(head, query.subjects));
+      if (mayPageMatch(query, pageHeader)) yield selectMatching(await read(pageHeader, query.subjects));
     }
   }
   const inMemory = [...contents.flatMap(({ unwritten }) => unwritten), ...buildGapEntries(contents, through, now)].sort(
@@ -117,10 +117,10 @@ async function* mergeSources(sources: readonly BatchSource[], direction: Directi
  * around it, so the real gap may be shorter.
  */
 function buildGapEntries(contents: readonly BudgetSnapshot[], through: TimelinePosition, now: string): TimelineEntry[] {
-  const holes = contents.flatMap(({ budget, known }) =>
+  const missingSpans = contents.flatMap(({ budget, known }) =>
     findMissingSpans(known, { after: TIMELINE_START, through }).map((span) => ({ span, budget })),
   );
-  if (holes.length === 0) return [];
+  if (missingSpans.length === 0) return [];
   const timedKeys = contents
     .flatMap(({ heads, unwritten }) => [
       ...heads.flatMap(({ first, last, earliest, latest }) => [
@@ -138,10 +138,10 @@ function buildGapEntries(contents: readonly BudgetSnapshot[], through: TimelineP
   };
   // Both budgets miss the same commits, unless one was shrunk to free disk space. The gap then names that budget
   // (`only`).
-  return [...groupBy(holes, ({ span }) => span.after).values()].flatMap(([hole, otherHole]) => {
-    if (!hole) return [];
-    const longer = otherHole && otherHole.span.through > hole.span.through ? otherHole : hole;
-    return [buildGap(longer.span, otherHole ? '' : hole.budget)];
+  return [...groupBy(missingSpans, ({ span }) => span.after).values()].flatMap(([missing, otherMissing]) => {
+    if (!missing) return [];
+    const longer = otherMissing && otherMissing.span.through > missing.span.through ? otherMissing : missing;
+    return [buildGap(longer.span, otherMissing ? '' : missing.budget)];
   });
 }
 

@@ -29,7 +29,7 @@ export interface TimelineStreamSource {
   subscribe: (subscriber: TimelineSubscriber) => Cancel;
 }
 
-export interface TimelineReader {
+export interface TimelineClient {
   query: TimelineQuery;
   sink: StreamSink<TimelineResponse>;
   signal: AbortSignal;
@@ -46,11 +46,11 @@ const EMPTY_RESPONSE: TimelineResponse = { entries: [], synced: false, position:
  */
 export async function serveTimeline(
   { archive, clock, position, subscribe }: TimelineStreamSource,
-  reader: TimelineReader,
+  client: TimelineClient,
 ): Promise<void> {
-  const { query, sink, redact } = reader;
+  const { query, sink, redact } = client;
   const failed = new AbortController();
-  const signal = AbortSignal.any([reader.signal, failed.signal]);
+  const signal = AbortSignal.any([client.signal, failed.signal]);
   /** Ends the current wait: for the client to accept more, for new entries, or for the time `query.until`. */
   let wake = (): void => undefined;
   const onAbort = (): void => wake();
@@ -84,7 +84,7 @@ export async function serveTimeline(
     isFollowing = false;
     wake();
   };
-  const through = position();
+  const startPosition = position();
   const cancels = [
     ...(isFollowing ? [subscribe({ onEntries, onError: (error) => failed.abort(error) })] : []),
     ...(isFollowing && timeLeft < Infinity ? [clock.after(timeLeft, stopFollowing)] : []),
@@ -95,21 +95,21 @@ export async function serveTimeline(
       const readOptions = {
         contents: await archive.snapshot(),
         query,
-        through,
+        through: startPosition,
         now: formatRfc3339(clock.now()),
         signal,
       };
       for await (const batch of readPastEntries(readOptions))
         for (const entries of splitIntoChunks(batch.flatMap(redact))) await send({ entries });
     }
-    await send({ synced: true, position: through, no_majority: !reader.hasMajority });
+    await send({ synced: true, position: startPosition, no_majority: !client.hasMajority });
     while (isFollowing || pending.length > 0) {
       await waitUntil(() => !isFollowing || pending.length > 0);
       for (const entries of splitIntoChunks(pending.splice(0)))
         await send({ entries, position: entries.at(-1)?.key ?? '' });
     }
   } catch (error) {
-    if (!reader.signal.aborted) throw error;
+    if (!client.signal.aborted) throw error;
   } finally {
     signal.removeEventListener('abort', onAbort);
     for (const cancel of cancels) cancel();

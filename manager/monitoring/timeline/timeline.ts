@@ -20,7 +20,7 @@ import { TimelineArchive, type TimelineArchiveOptions } from './archive.js';
 import { deriveCommitEntries } from './derive/commit.js';
 import { createGapFetcher, type TimelinePeerCalls } from './gaps.js';
 import { TIMELINE_START, getPositionAfterCommit, type TimelinePosition } from './keys.js';
-import type { TimelineRun } from './partition.js';
+import type { TimelineSpanEntries } from './partition.js';
 import { redactForWorker, parseTimelineQuery } from './query.js';
 import { serveTimeline, type TimelineSubscriber } from './serve.js';
 import type { CommitSpan } from './spans.js';
@@ -85,7 +85,7 @@ export class Timeline {
    * `span`. Returns the entries of the first such part (a "run"), for one retention class (`budget`). Throws
    * HISTORY_UNAVAILABLE.
    */
-  readFirstRun(budget: string, span: CommitSpan): Promise<TimelineRun | undefined> {
+  readFirstRun(budget: string, span: CommitSpan): Promise<TimelineSpanEntries | undefined> {
     return this.#archive.readFirstRun(budget, span);
   }
 

@@ -37,8 +37,8 @@ export class UsageFrame {
     this.#tasks = hasSameTasks ? previousTasks : tasks.map(({ id, service_id }) => ({ id, service_id }));
     this.#values = new Float32Array(tasks.length * MEASURES.length);
     let offset = 0;
-    for (const use of usageByTask.values())
-      for (const measure of MEASURES) this.#values[offset++] = use[measure] ?? NaN;
+    for (const usage of usageByTask.values())
+      for (const measure of MEASURES) this.#values[offset++] = usage[measure] ?? NaN;
   }
 
   findTaskUsage(taskId: string): Use | undefined {
@@ -55,12 +55,12 @@ export class UsageFrame {
   }
 
   #readRow(row: number): Use {
-    const use: Use = {};
+    const usage: Use = {};
     let offset = row * MEASURES.length;
     for (const measure of MEASURES) {
       const value = this.#values[offset++] ?? NaN;
-      if (!Number.isNaN(value)) use[measure] = value;
+      if (!Number.isNaN(value)) usage[measure] = value;
     }
-    return use;
+    return usage;
   }
 }

@@ -48,12 +48,12 @@ export interface MinuteUsage {
 export class MinuteAggregator {
   readonly #nodes = new Map<string, NodeMinute>();
   /** By service id. */
-  readonly #means = new Map<string, Use>();
+  readonly #meanByService = new Map<string, Use>();
   /**
    * The total usage of all nodes: by the number of the sampling period (`frame.slot`, not a task's slot), then by
    * service id.
    */
-  readonly #sumsBySlot = new Map<number, Map<string, Use>>();
+  readonly #sumsByPeriod = new Map<number, Map<string, Use>>();
   readonly #requests = new Map<string, RequestMinute>();
 
   /**
@@ -66,16 +66,16 @@ export class MinuteAggregator {
     const last = hosts.at(-1);
     if (last) this.#nodes.set(nodeId, { mean: computeMeanUsage(uses), peak: computePeakUsage(uses), last });
 
-    const shares = frames.map((frame) => {
-      const share = frame.addTo(new Map());
-      const sums = this.#sumsBySlot.get(frame.slot) ?? new Map<string, Use>();
-      this.#sumsBySlot.set(frame.slot, sums);
-      for (const [id, use] of share) sums.set(id, addUsage(sums.get(id) ?? {}, use));
-      return share;
+    const nodeUsageBySample = frames.map((frame) => {
+      const usageByService = frame.addTo(new Map());
+      const sums = this.#sumsByPeriod.get(frame.slot) ?? new Map<string, Use>();
+      this.#sumsByPeriod.set(frame.slot, sums);
+      for (const [id, use] of usageByService) sums.set(id, addUsage(sums.get(id) ?? {}, use));
+      return usageByService;
     });
-    for (const id of new Set(shares.flatMap((share) => [...share.keys()]))) {
-      const mean = computeMeanUsage(shares.flatMap((share) => share.get(id) ?? []));
-      this.#means.set(id, addUsage(this.#means.get(id) ?? {}, mean));
+    for (const id of new Set(nodeUsageBySample.flatMap((usageByService) => [...usageByService.keys()]))) {
+      const mean = computeMeanUsage(nodeUsageBySample.flatMap((usageByService) => usageByService.get(id) ?? []));
+      this.#meanByService.set(id, addUsage(this.#meanByService.get(id) ?? {}, mean));
     }
   }
 
@@ -88,8 +88,8 @@ export class MinuteAggregator {
 
   build(at: Millis): MinuteUsage {
     const services = new Map<string, MeanAndPeak>();
-    for (const [id, mean] of this.#means) {
-      const sums = [...this.#sumsBySlot.values()].flatMap((slot) => slot.get(id) ?? []);
+    for (const [id, mean] of this.#meanByService) {
+      const sums = [...this.#sumsByPeriod.values()].flatMap((slot) => slot.get(id) ?? []);
       // The mean is a candidate for the peak: if each period lacks the sample of some node, all their sums may be below
       // the mean.
       services.set(id, { mean, peak: computePeakUsage([mean, ...sums]) });

@@ -84,7 +84,7 @@ export class RecentUsage implements LeaderLoop {
     let samples = this.#nodes.get(nodeId);
     if (!samples || samples.at > now) samples = { frames: [], at }; // start over if the clock was set back
     const previous = samples.frames.at(-1);
-    const slot = assignSlot(at, previous && { slot: previous.slot, at: samples.at });
+    const slot = assignSamplingPeriod(at, previous && { slot: previous.slot, at: samples.at });
     if (previous && slot <= previous.slot) return;
     const usageByTask = new Map<Task, Use>();
     for (const { task_id, use } of tasks) {
@@ -191,7 +191,7 @@ export class RecentUsage implements LeaderLoop {
  * into one, and sometimes into the other. So the period is counted on from the previous sample's period, as long as the
  * sample's time is less than half a period outside the result.
  */
-function assignSlot(at: Millis, previous: { slot: number; at: Millis } | undefined): number {
+function assignSamplingPeriod(at: Millis, previous: { slot: number; at: Millis } | undefined): number {
   const exact = at / SAMPLE_INTERVAL;
   if (previous) {
     const following = previous.slot + Math.round((at - previous.at) / SAMPLE_INTERVAL);

@@ -65,7 +65,7 @@ export class AddressTable {
     // In each network, the search for a free address continues after the addresses of the newest object.
     const newestByNetwork = new Map<string, string>();
     const load = ({ created_at: time }: { created_at: string }, assignments: readonly Assignment[]): void => {
-      this.#count(assignments, 1);
+      this.#adjustUsage(assignments, 1);
       for (const assignment of assignments) {
         if (time < (newestByNetwork.get(assignment[0]) ?? '')) continue;
         newestByNetwork.set(assignment[0], time);
@@ -120,12 +120,12 @@ export class AddressTable {
     const isSame = before.length === after.length && before.every((assignment, at) => isEqual(assignment, after[at]));
     if (isSame) return [];
     const [freed, added] = [subtract(before, after), subtract(after, before)];
-    this.#count(freed, -1);
-    this.#count(added, 1);
+    this.#adjustUsage(freed, -1);
+    this.#adjustUsage(added, 1);
     for (const assignment of added) this.#continueAfter(assignment);
     return freed.map(([networkId]) => networkId);
   }
-  #count(assignments: readonly Assignment[], sign: 1 | -1): void {
+  #adjustUsage(assignments: readonly Assignment[], sign: 1 | -1): void {
     for (const [networkId, address] of assignments)
       for (const pool of this.getPools(networkId)) pool.adjustUsage(address, sign);
   }

@@ -26,7 +26,7 @@ import { allocate, ALLOCATION_KINDS, type AllocationBatch } from './decide.js';
 import { AddressDraft } from './draft.js';
 import { supportsExtensions } from './nodes.js';
 import { needsAddresses } from './tasks.js';
-import { ANY_CHANGE, getAddressResource, MESH_ADDRESSES, FREE_PORT, FREE_SUBNET } from './wait-list.js';
+import { ANY_CHANGE, getAddressResource, INGRESS_ADDRESSES, FREE_PORT, FREE_SUBNET } from './wait-list.js';
 
 const WORK_QUEUE_KEY = 'what is due';
 
@@ -126,7 +126,7 @@ export class Allocator extends KeyedLoop {
   #handleEvent(event: StoreEvent, handle: () => void): void {
     for (const id of this.#table.apply(event)) {
       this.#queue.markFreed(id);
-      if (this.#table.mesh.has(id)) this.#queue.markFreed(MESH_ADDRESSES);
+      if (this.#table.mesh.has(id)) this.#queue.markFreed(INGRESS_ADDRESSES);
     }
     handle();
     this.#enqueueIfDue();

@@ -83,11 +83,13 @@ class AllocationPass implements AllocationResult {
     const taken = [...table.taken.values()];
     const hosts = [...table.hosts.values()].flat();
     const routed = listHostSubnets(view.nodes.values()).map(({ block }) => block);
-    const mesh = [...table.mesh.values()];
+    const ingressNetworks = [...table.mesh.values()];
     let cursor = { lastVni: table.lastVni, lastSubnet: table.lastSubnet };
     for (const network of unallocated) {
       const otherRequests = [...table.requested].flatMap(([id, request]) => (id === network.id ? [] : [request]));
-      const requested = network.spec.extension ? [...otherRequests, ...mesh.map(computeLookalikeClaim)] : otherRequests;
+      const requested = network.spec.extension
+        ? [...otherRequests, ...ingressNetworks.map(computeLookalikeClaim)]
+        : otherRequests;
       const object = {
         ...network,
         state: allocateNetworkState(network, view.cluster(), { taken, requested, hosts, routed }, cursor),
@@ -98,7 +100,7 @@ class AllocationPass implements AllocationResult {
         continue;
       }
       taken.push(getAllocatedClaim(object));
-      if (object.spec.ingress) mesh.push(object);
+      if (object.spec.ingress) ingressNetworks.push(object);
       cursor = { lastVni: object.state.vni, lastSubnet: findPoolSubnet(object) ?? cursor.lastSubnet };
     }
   }

@@ -8,7 +8,7 @@ import { formatAddressShortageAdvice } from '../../../model/network/room.js';
 import type { Network } from '../../../proto/types.js';
 import type { SubnetAddressPool } from '../../rules/networks/pool.js';
 import type { AddressTable } from './address-table.js';
-import { getAddressResource, MESH_ADDRESSES, type AwaitedResource, type AllocationShortage } from './wait-list.js';
+import { getAddressResource, INGRESS_ADDRESSES, type AwaitedResource, type AllocationShortage } from './wait-list.js';
 
 /** An extension that is being removed gives out no more addresses. */
 export const isClosedExtension = ({ spec, pending_delete }: Network): boolean => spec.extension && pending_delete;
@@ -83,7 +83,7 @@ export class AddressDraft {
    * whole mesh.
    */
   countAvailable(awaited: AwaitedResource): number {
-    const ids = awaited === MESH_ADDRESSES ? this.#listOpenMeshNetworks().map(({ id }) => id) : [awaited];
+    const ids = awaited === INGRESS_ADDRESSES ? this.#listOpenMeshNetworks().map(({ id }) => id) : [awaited];
     return ids.reduce((sum, id) => sum + this.#countFreeInNetwork(id), 0);
   }
   /** Whether more than half of the network's addresses are free. */

@@ -25,7 +25,7 @@ export class NodeAttachmentAllocator {
   /** The addresses that this pass of the allocator has taken so far. */
   readonly #draft: AddressDraft;
   /** Attachable networks that have a range left. In a large cluster, few have. */
-  readonly #withRanges = new Set<string>();
+  readonly #networksWithFreeRange = new Set<string>();
   /** Attachable networks that have none left. */
   readonly outOfRanges: string[] = [];
 
@@ -34,7 +34,7 @@ export class NodeAttachmentAllocator {
     this.#table = table;
     this.#draft = draft;
     for (const id of table.attachable)
-      if (draft.hasRange(id)) this.#withRanges.add(id);
+      if (draft.hasRange(id)) this.#networksWithFreeRange.add(id);
       else this.outOfRanges.push(id);
   }
 
@@ -59,7 +59,8 @@ export class NodeAttachmentAllocator {
       if (taken && 'addresses' in taken) addressesByNetwork.set(id, taken.addresses.flat());
       else if (spec.extension && !addressesByNetwork.has(id)) addressesByNetwork.set(id, []);
     }
-    for (const id of this.#withRanges) if (!addressesByNetwork.has(id)) this.#takeRange(id, addressesByNetwork);
+    for (const id of this.#networksWithFreeRange)
+      if (!addressesByNetwork.has(id)) this.#takeRange(id, addressesByNetwork);
     return {
       attachments: [...addressesByNetwork].map(([network_id, addresses]) => ({
         network_id,
@@ -74,7 +75,7 @@ export class NodeAttachmentAllocator {
   #takeRange(networkId: string, addressesByNetwork: Map<string, string[]>): void {
     const range = this.#draft.takeRange(networkId);
     if (range !== undefined) return void addressesByNetwork.set(networkId, [range]);
-    this.#withRanges.delete(networkId);
+    this.#networksWithFreeRange.delete(networkId);
     this.outOfRanges.push(networkId);
   }
 }

@@ -6,7 +6,7 @@ import { getTaskReason } from '../../../model/reasons.js';
 import type { NetworkAttachmentConfig, Service, Task } from '../../../proto/types.js';
 import { buildWaitingStatus, type StoreMoment } from '../../rules/tasks/plan.js';
 import type { AddressDraft } from './draft.js';
-import { getAddressResource, MESH_ADDRESSES, type AwaitedResource } from './wait-list.js';
+import { getAddressResource, INGRESS_ADDRESSES, type AwaitedResource } from './wait-list.js';
 
 export function needsAddresses(task: Task): boolean {
   const { desired_state: desired, status } = task;
@@ -89,7 +89,7 @@ const needsOnlyAddresses = ({ status, spec, run }: Task): boolean =>
 function listRequestedAttachments(task: Task, draft: AddressDraft): NetworkAttachmentConfig[] {
   const attachments = listClusterNetworks(task.spec);
   if (!isInMesh(task)) return attachments;
-  return [...attachments, { target: draft.pickMeshNetwork() ?? MESH_ADDRESSES, aliases: [], driver_opts: {} }];
+  return [...attachments, { target: draft.pickMeshNetwork() ?? INGRESS_ADDRESSES, aliases: [], driver_opts: {} }];
 }
 
 /** The reason code stays, because the task still waits for the same thing. */

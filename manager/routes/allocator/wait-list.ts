@@ -13,7 +13,7 @@ export type AwaitedResource = string;
  * Addresses in the ingress network, or in an extension network, which adds addresses to it. A missing ingress network
  * is reported under this name.
  */
-export const MESH_ADDRESSES: AwaitedResource = 'ingress';
+export const INGRESS_ADDRESSES: AwaitedResource = 'ingress';
 export const FREE_PORT: AwaitedResource = 'a port';
 export const FREE_SUBNET: AwaitedResource = 'a subnet or an identifier';
 /**
@@ -22,7 +22,7 @@ export const FREE_SUBNET: AwaitedResource = 'a subnet or an identifier';
  */
 export const ANY_CHANGE: AwaitedResource = 'a change of a service or network';
 
-export const getAddressResource = ({ id, spec }: Network): AwaitedResource => (spec.ingress ? MESH_ADDRESSES : id);
+export const getAddressResource = ({ id, spec }: Network): AwaitedResource => (spec.ingress ? INGRESS_ADDRESSES : id);
 
 export interface AllocationShortage {
   resource: AwaitedResource;

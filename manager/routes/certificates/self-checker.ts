@@ -87,16 +87,16 @@ export class SelfChecker {
     if ('obstacle' in location)
       return isWildcard(record.host) ? { verdict: 'blocked', ...location, digest: '', nodeAddresses: [] } : checkHttp();
     const { name: proofName, digest } = location;
-    const byDns: SelfCheck = {
+    const dnsCheck: SelfCheck = {
       verdict: 'clear',
       obstacle: '',
       digest,
       nodeAddresses: record.node_addresses,
       proofName,
     };
-    if (isWildcard(record.host) || record.setback?.sight !== digest) return byDns;
+    if (isWildcard(record.host) || record.setback?.sight !== digest) return dnsCheck;
     const httpCheck = await checkHttp();
-    return httpCheck.verdict === 'clear' || httpCheck.verdict === 'unproven' ? httpCheck : byDns;
+    return httpCheck.verdict === 'clear' || httpCheck.verdict === 'unproven' ? httpCheck : dnsCheck;
   }
 
   /**

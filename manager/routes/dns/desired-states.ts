@@ -3,7 +3,7 @@
  * and the zone's settings. The zone manages the `names` that it lists, and with `keeps: 'routes'` also the hosts of
  * routes. Pure.
  */
-import { isInZone, mayUseZone, findDnsZone } from '../../../model/dns/names.js';
+import { isInZone, mayUseDnsZone, findDnsZone } from '../../../model/dns/names.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import type { DnsZone } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -28,7 +28,7 @@ export function computeDesiredNameStates(
     for (const { host } of getServedRoutes(service)) {
       if (desiredStates.has(host) || !isInZone(host, name)) continue;
       if (keeps !== 'routes' || !belongsToZone(host)) desiredStates.set(host, 'unmanaged');
-      else desiredStates.set(host, mayUseZone(host, zone, view.services) ? 'wanted' : 'forbidden');
+      else desiredStates.set(host, mayUseDnsZone(host, zone, view.services) ? 'wanted' : 'forbidden');
     }
   for (const host of names) desiredStates.set(host, belongsToZone(host) ? 'wanted' : 'unmanaged');
   return desiredStates;

@@ -159,8 +159,8 @@ const isSameRecord = (a: DnsRecord, b: DnsRecord): boolean =>
   a.proxied === b.proxied &&
   (a.ttl === b.ttl || a.proxied || a.type === 'TXT');
 
-const subtractRecords = (all: readonly DnsRecord[], foreignRecordsNote: readonly DnsRecord[]): DnsRecord[] =>
-  all.filter((item) => !foreignRecordsNote.some((other) => isSameRecord(item, other)));
+const subtractRecords = (all: readonly DnsRecord[], toRemove: readonly DnsRecord[]): DnsRecord[] =>
+  all.filter((item) => !toRemove.some((other) => isSameRecord(item, other)));
 
 const haveSameKeys = (a: readonly DnsRecord[], b: readonly DnsRecord[]): boolean =>
   a.map(toDnsRecordKey).sort().join('\n') === b.map(toDnsRecordKey).sort().join('\n');

@@ -12,7 +12,7 @@ import type { DnsZoneSpec } from '../../../proto/types.js';
 import { isCertificate } from '../../monitoring/channels/requests.js';
 import { checkCount, fieldError, checkKnownEnum, specError } from '../../rules/validate/errors.js';
 
-type Access = DnsZoneSpec['access'];
+type ProviderAccess = DnsZoneSpec['access'];
 
 const TTL = { usual: 60, most: 3_600, leastAtCloudflare: 30 };
 const ALGORITHMS = ['sha1', 'sha224', 'sha256', 'sha384', 'sha512'].map((hash) => `hmac-${hash}`);
@@ -49,7 +49,7 @@ function normalizeNames(zone: string, input: readonly string[]): string[] {
   return [...new Set(names)].sort();
 }
 
-function normalizeAccess({ provider, server, secret, ca_certificate }: Access): Access {
+function normalizeAccess({ provider, server, secret, ca_certificate }: ProviderAccess): ProviderAccess {
   checkKnownEnum('provider', provider);
   if (secret.trim() === '') throw specError('the credential is empty');
   if (Math.max(secret.length, server.length) > limits.dns_secret_bytes_max)

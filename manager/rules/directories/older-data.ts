@@ -250,12 +250,12 @@ export function findReplacements(view: StoreView, stored: Service | undefined, s
 
 /** Throws OLDER_DATA if one of the specifications needs a user's consent. */
 export function checkNoOlderData(
-  moment: ViewAtTime,
+  viewAtTime: ViewAtTime,
   specs: readonly ServiceSpec[],
   removed: readonly string[] = [],
 ): void {
-  const { now } = moment;
-  const view = removed.length > 0 ? withoutServices(moment.view, removed) : moment.view;
+  const { now } = viewAtTime;
+  const view = removed.length > 0 ? withoutServices(viewAtTime.view, removed) : viewAtTime.view;
   const switches = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
   const changes = switches
     .filter((one) => needsConsent(view, one))

@@ -56,7 +56,7 @@ export interface ProposedServices {
 }
 
 /** A service as it would be after the change. */
-interface Candidate {
+interface ServiceAfterChange {
   spec: ServiceSpec;
   workload: Workload;
   /** The current workload, or undefined if the service is new or currently has no replicas. */
@@ -68,8 +68,8 @@ interface Candidate {
 }
 
 interface OverlapFinding {
-  own: Candidate;
-  other: Candidate;
+  own: ServiceAfterChange;
+  other: ServiceAfterChange;
   overlap: MountOverlap;
   /** Whether the two services had this overlap before the change. */
   existsAlready: boolean;
@@ -79,9 +79,9 @@ interface OverlapFinding {
  * Returns all problems of the change. It is a generator so that the caller can pause the long computation between
  * steps.
  */
-export function* findDataProblems(moment: ViewAtTime, change: ProposedServices): PausableWork<DataProblem[]> {
-  const sharingProblems = yield* findSharingProblems(moment.view, change);
-  const after = { ...moment, view: withoutServices(moment.view, change.remove_services) };
+export function* findDataProblems(viewAndTime: ViewAtTime, change: ProposedServices): PausableWork<DataProblem[]> {
+  const sharingProblems = yield* findSharingProblems(viewAndTime.view, change);
+  const after = { ...viewAndTime, view: withoutServices(viewAndTime.view, change.remove_services) };
   const olderDataProblems = yield* mapInSteps(change.specs, (spec) => findOlderDataProblems(after, spec));
   return [...sharingProblems, ...olderDataProblems.flat()];
 }
@@ -132,7 +132,7 @@ export function* findSharingProblems(
 ): PausableWork<DataProblem[]> {
   const isRelevant = (spec: ServiceSpec): boolean =>
     spec.task_template.container_spec.mounts.length > 0 && hasReplicas(spec);
-  const proposed = yield* mapInSteps(specs.filter(isRelevant), (spec) => createCandidate(view, spec));
+  const proposed = yield* mapInSteps(specs.filter(isRelevant), (spec) => predictServiceAfterChange(view, spec));
   if (proposed.length === 0) return [];
   const replaced = new Set([...remove_services, ...specs.map(({ name }) => name)]);
   const others = [...view.services.values()].filter(({ spec }) => isRelevant(spec) && !replaced.has(spec.name));
@@ -150,7 +150,9 @@ export function* findSharingProblems(
     );
   const mounted = proposed.flatMap(({ workload }) => workload.mounts);
   const overlapping = yield* mapInSteps(others, ({ id, spec }) =>
-    mayOverlap(mounted, listDirectoryMounts(buildFirstSlotTask(spec, id))) ? [createCandidate(view, spec)] : [],
+    mayOverlap(mounted, listDirectoryMounts(buildFirstSlotTask(spec, id)))
+      ? [predictServiceAfterChange(view, spec)]
+      : [],
   );
   const unchanged = overlapping.flat();
   // Of two proposed services, the one that is already running owns the directory.
@@ -158,7 +160,7 @@ export function* findSharingProblems(
   const findingsByService = yield* mapInSteps(proposed.entries(), ([index, own]) =>
     [...unchanged, ...proposed.slice(0, index)]
       .filter((other) => mayOverlap(own.workload.mounts, other.workload.mounts))
-      .flatMap((other) => compareCandidates(own, other)),
+      .flatMap((other) => findOverlapsBetween(own, other)),
   );
   const findings = findingsByService.flat();
   const nonBlocking = findings.filter((finding) => !isBlocking(view, finding));
@@ -167,17 +169,17 @@ export function* findSharingProblems(
     findings
       .filter((finding) => isBlocking(view, finding))
       .sort((a, b) => Number(b.other.isPlaced) - Number(a.other.isPlaced)),
-    ({ own, overlap, existsAlready: isPresent }) => `${own.spec.name} ${overlap.own.target} ${isPresent}`,
+    ({ own, overlap, existsAlready: existedBefore }) => `${own.spec.name} ${overlap.own.target} ${existedBefore}`,
   );
   const conflicts = [...byMount.values()].flatMap((all) => all.slice(0, 1));
   return [
-    ...conflicts.map(({ own, other, overlap, existsAlready: isPresent }): DataProblem => {
+    ...conflicts.map(({ own, other, overlap, existsAlready: existedBefore }): DataProblem => {
       const isSecond = !own.isPlaced || other.isPlaced;
       const sides = isSecond
         ? ([own.workload, other.workload, overlap] as const)
         : ([other.workload, own.workload, { ...overlap, own: overlap.other, other: overlap.own }] as const);
       return {
-        kind: isPresent ? 'warning' : 'second_server',
+        kind: existedBefore ? 'warning' : 'second_server',
         text: `${describeConflict(...sides)}. ${adviseOnConflict(...sides)}`,
       };
     }),
@@ -191,7 +193,7 @@ export function* findSharingProblems(
 /** A stopped service counts, since it keeps its directories. */
 const hasReplicas = ({ mode }: ServiceSpec): boolean => mode.replicated?.replicas !== 0;
 
-function createCandidate(view: StoreView, spec: ServiceSpec): Candidate {
+function predictServiceAfterChange(view: StoreView, spec: ServiceSpec): ServiceAfterChange {
   const stored = view.services.byName(spec.name);
   const describe = (one: ServiceSpec): Workload => toWorkload(buildFirstSlotTask(one, stored?.id), one);
   const allowed = listAllowedNodes(spec, { nodes: [...view.nodes.values()] });
@@ -206,7 +208,7 @@ function createCandidate(view: StoreView, spec: ServiceSpec): Candidate {
   };
 }
 
-function compareCandidates(own: Candidate, other: Candidate): OverlapFinding[] {
+function findOverlapsBetween(own: ServiceAfterChange, other: ServiceAfterChange): OverlapFinding[] {
   const otherNodes = new Set(other.nodes);
   const commonNodes = own.nodes.filter((node) => otherNodes.has(node));
   const hasFolders = own.workload.mounts.some(({ directory }) => isHostFolder(directory));

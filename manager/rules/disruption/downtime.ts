@@ -58,7 +58,7 @@ export function predictDowntime(
     ...(!isReplacing(action) && { exclusion: undefined }),
     servingTasks: serving.length,
     affectedTasks: affected.length,
-    ...countMembers(view, service, action, ids, isForced),
+    ...countQuorumMembers(view, service, action, ids, isForced),
     ...overrides,
   };
   return [forecastDowntime(service.spec, action, context) ?? []].flat();
@@ -72,7 +72,7 @@ const isReplacing = (action: DowntimeAction): action is ReplacingAction =>
  * majority), and how many of them would be unavailable. Members that are already down count only for actions that do
  * not wait for them.
  */
-function countMembers(
+function countQuorumMembers(
   view: StoreView,
   service: Service,
   action: DowntimeAction,

@@ -34,7 +34,7 @@ export class SubnetAddressPool {
    * The offset at which the upper part of the pool begins, from which nodes' ranges are allocated. Single addresses
    * come from below it while any are free.
    */
-  readonly #rangeZoneStart: number;
+  readonly #nodeRangesStart: number;
   readonly #rangePrefix: number;
   /** How many objects use each address: one, unless there is an error. */
   readonly #useCounts = new Map<number, number>();
@@ -63,7 +63,7 @@ export class SubnetAddressPool {
     this.#rangePrefix = Math.min(RANGE_PREFIX_MAX, Math.max(RANGE_PREFIX_MIN, range.prefix + RANGE_BITS));
     const hasRanges = isAttachable && this.#subnet.family === 4;
     this.rangeSize = hasRanges ? 2 ** (32 - this.#rangePrefix) : 0;
-    this.#rangeZoneStart = this.#end - (hasRanges ? Math.floor(size / 2 / this.rangeSize) * this.rangeSize : 0);
+    this.#nodeRangesStart = this.#end - (hasRanges ? Math.floor(size / 2 / this.rangeSize) * this.rangeSize : 0);
   }
   /** Number of addresses that are assigned, or part of a node's range. */
   get used(): number {
@@ -92,13 +92,13 @@ export class SubnetAddressPool {
    * is reused as late as possible.
    */
   *listFreeOffsets(): Generator<number, undefined> {
-    yield* this.#listFreeBetween(0, this.#rangeZoneStart);
-    yield* this.#listFreeBetween(this.#rangeZoneStart, this.#end);
+    yield* this.#listFreeBetween(0, this.#nodeRangesStart);
+    yield* this.#listFreeBetween(this.#nodeRangesStart, this.#end);
   }
   /** Returns the first address of the uppermost range without any assigned address. */
   findFreeRange(isTaken: (offset: number) => boolean): number | undefined {
     const size = this.rangeSize;
-    for (let first = this.#end - size; size > 0 && first >= this.#rangeZoneStart; first -= size) {
+    for (let first = this.#end - size; size > 0 && first >= this.#nodeRangesStart; first -= size) {
       let isFree = true;
       for (let offset = first; offset < first + size && isFree; offset++)
         isFree = !this.#useCounts.has(offset) && !isTaken(offset);

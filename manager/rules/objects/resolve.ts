@@ -70,7 +70,9 @@ function resolveNamed<T extends Identified & { spec: { name: string } }>(
 
 /** Leaves out the internal secrets and configs that lists do not show. */
 function resolveSecretOrConfig<T extends Secret | Config>(kind: string, table: NamedTable<T>, ref: string): T {
-  const exact = [table.get(ref), table.byName(ref)].find((payload) => payload && isPayloadListed(payload));
+  const exact = [table.get(ref), table.byName(ref)].find(
+    (secretOrConfig) => secretOrConfig && isPayloadListed(secretOrConfig),
+  );
   const candidates = exact ? [] : [...table.values()].filter(isPayloadListed);
   return resolve(kind, ref, exact, candidates, ({ spec }) => spec.name);
 }

@@ -15,10 +15,10 @@ import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.
  * Returns another member of the tasks' quorum that is unavailable, and will not recover by itself. The "true copy" is
  * the authoritative copy of a volume, and `clusterState` is the cluster store's content with the current time.
  */
-function findBrokenPeer(moment: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
+function findBrokenPeer(clusterState: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
   const { awaited } = decideStop(
-    moment,
-    volumes.flatMap((volume) => listTasksOnTrueCopy(moment.view, volume)),
+    clusterState,
+    volumes.flatMap((volume) => listTasksOnTrueCopy(clusterState.view, volume)),
   );
   return awaited && isMemberBroken(awaited) ? awaited : undefined;
 }
@@ -27,8 +27,8 @@ function findBrokenPeer(moment: StoreMoment, volumes: readonly Volume[]): Unavai
  * Returns why a move of these volumes would wait until a user acts: a peer in their quorum group (such as an etcd
  * cluster) is broken.
  */
-export function findMoveObstacle(moment: StoreMoment, volumes: readonly Volume[]): string | undefined {
-  const peer = findBrokenPeer(moment, volumes);
+export function findMoveObstacle(clusterState: StoreMoment, volumes: readonly Volume[]): string | undefined {
+  const peer = findBrokenPeer(clusterState, volumes);
   return peer && `a move of the volume ${volumes[0]?.name} would wait for ${describeMemberWait(peer)}`;
 }
 
@@ -37,11 +37,11 @@ export function findMoveObstacle(moment: StoreMoment, volumes: readonly Volume[]
  * the error gets a warning. The reason: a drain shows this error and then suggests a deadline, which would stop the
  * task and risk the quorum.
  */
-export function decideRequestedMove(moment: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
+export function decideRequestedMove(clusterState: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
   try {
-    return decideMove(moment.view, volume, nodeId);
+    return decideMove(clusterState.view, volume, nodeId);
   } catch (error) {
-    const peer = nodeId === '' ? findBrokenPeer(moment, [volume]) : undefined;
+    const peer = nodeId === '' ? findBrokenPeer(clusterState, [volume]) : undefined;
     if (!peer || !(error instanceof SwarmError)) throw error;
     const caution = `Stopping its task with a drain deadline risks the quorum: a deadline does not wait for ${describeMemberWait(peer)}`;
     throw new SwarmError(error.code, `${error.message}. ${caution}`, { cause: error });
@@ -49,5 +49,5 @@ export function decideRequestedMove(moment: StoreMoment, volume: Volume, nodeId:
 }
 
 /** Returns why `swarm volume move` cannot succeed now. */
-export const explainUnmovable = (moment: StoreMoment, volume: Volume): string | undefined =>
-  findMoveRefusal(moment.view, volume) ?? findMoveObstacle(moment, [volume]);
+export const explainUnmovable = (clusterState: StoreMoment, volume: Volume): string | undefined =>
+  findMoveRefusal(clusterState.view, volume) ?? findMoveObstacle(clusterState, [volume]);

@@ -53,10 +53,10 @@ export function planMove(view: StoreView, volume: Volume, nodeId: string): Volum
     volumes: volumes.filter(({ node_id }) => node_id !== id),
     slots,
   });
-  const moving = [...view.volumes.values()].filter((member) => getVolumeActivity(member, view) === 'move');
+  const volumesInOtherMoves = [...view.volumes.values()].filter((member) => getVolumeActivity(member, view) === 'move');
   const evaluations = [...view.nodes.values()]
     .filter(({ id }) => (nodeId === '' ? id !== volume.node_id : id === nodeId))
-    .map((node) => ({ node, ...evaluateNode(view, node, buildPlan(node), moving) }))
+    .map((node) => ({ node, ...evaluateNode(view, node, buildPlan(node), volumesInOtherMoves) }))
     .sort((a, b) => a.load - b.load || (a.node.id < b.node.id ? -1 : 1));
   const best = evaluations.find(({ refusals }) => refusals.length === 0);
   if (best) return buildPlan(best.node);
@@ -84,16 +84,16 @@ function collectMoveGroup(view: StoreView, first: Volume): Omit<VolumeMovePlan, 
   const volumes = new Map([[first.id, first]]);
   const slots = new Map<string, MovingSlot>();
   for (const volume of volumes.values()) {
-    const neededVolumes = listFormerSiblings(view, volume);
+    const neededVolumes = listVolumesOfSameRemovedService(view, volume);
     for (const service of listBoundServices(view, volume)) {
       const serviceSlots = listMovingSlots(view, service, volume);
-      for (const moving of [
+      for (const movingSlot of [
         ...serviceSlots,
         ...serviceSlots.flatMap(({ task }) => listMovingPodSlots(view, service, task.slot)),
       ]) {
-        const { task } = moving;
+        const { task } = movingSlot;
         const { spec } = view.services.get(task.service_id) ?? service;
-        slots.set(`${task.service_id} ${task.slot}`, moving);
+        slots.set(`${task.service_id} ${task.slot}`, movingSlot);
         neededVolumes.push(...listVolumeBindings(task, spec, view).flatMap((binding) => binding.volume ?? []));
       }
     }
@@ -106,7 +106,7 @@ function collectMoveGroup(view: StoreView, first: Volume): Omit<VolumeMovePlan, 
  * If the volume belonged to a service that was removed, returns that service's volumes on the same node. When the
  * service is deployed again, it only finds its data if all its volumes are still on one node.
  */
-function listFormerSiblings(view: StoreView, { services, node_id, in_use }: Volume): Volume[] {
+function listVolumesOfSameRemovedService(view: StoreView, { services, node_id, in_use }: Volume): Volume[] {
   if (in_use) return [];
   return [...view.volumes.values()].filter(
     (other) => !other.in_use && other.node_id === node_id && other.services.some((name) => services.includes(name)),
@@ -186,10 +186,10 @@ function evaluateNode(
   view: StoreView,
   node: Node,
   { volumes, slots }: VolumeMovePlan,
-  moving: readonly Volume[],
+  volumesInOtherMoves: readonly Volume[],
 ): { refusals: string[]; load: number } {
   const info = buildNodeInfoWithout(view, node, []);
-  for (const { task } of listIncomingSlots(view, node.id, moving, volumes)) reserveRoom(info, task);
+  for (const { task } of listIncomingSlots(view, node.id, volumesInOtherMoves, volumes)) reserveRoom(info, task);
   const load = info.activeTasks;
   if (node.status.state !== 'ready') return { refusals: ['it is down'], load };
   if (node.spec.availability !== 'active') return { refusals: [`its availability is ${node.spec.availability}`], load };
@@ -218,10 +218,10 @@ function evaluateNode(
 function listIncomingSlots(
   view: StoreView,
   nodeId: string,
-  moving: readonly Volume[],
+  volumesInOtherMoves: readonly Volume[],
   ownVolumes: readonly Volume[],
 ): MovingSlot[] {
-  return moving
+  return volumesInOtherMoves
     .filter((volume) => getFutureNodeId(volume) === nodeId && listOperationVolumes(view, volume)[0] === volume)
     .filter(({ id }) => !ownVolumes.some((volume) => volume.id === id))
     .flatMap((volume) => collectMoveGroup(view, volume).slots)

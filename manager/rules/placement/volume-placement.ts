@@ -96,7 +96,9 @@ export class VolumePlacement {
     this.#bindings = needs
       .filter(isVolumeLocated)
       .map((need) => ({ ...need, home: hasDataNode(need.volume, view) ? need.volume.node_id : undefined }))
-      .map((binding) => (binding.isStrict || !this.#lacksPaths(binding) ? binding : { ...binding, isStrict: true }));
+      .map((binding) =>
+        binding.isStrict || !this.#lacksBindMountSource(binding) ? binding : { ...binding, isStrict: true },
+      );
     this.delay = this.#findDelay(needs);
   }
 
@@ -126,7 +128,7 @@ export class VolumePlacement {
     // last task has worked on one, its successor continues there until a user decides.
     const ranOnForkedCopy = this.#bindings.some(({ volume }) => isForkedCopy(findCopyOnNode(volume, lastDataNodeId)));
     const dataNodeIds = this.#bindings.flatMap((binding) =>
-      binding.home && !this.#startsBesideWriter(binding) ? binding.home : [],
+      binding.home && !this.#startsBesidePredecessor(binding) ? binding.home : [],
     );
     const copied = this.volumes.flatMap(({ copies }) => copies.filter(({ state }) => state === 'copied'));
     return [...(ranOnForkedCopy ? [lastDataNodeId] : []), ...dataNodeIds, ...copied.map(({ node_id }) => node_id)];
@@ -223,7 +225,7 @@ export class VolumePlacement {
    * `x-on-loss: empty`, a task normally starts elsewhere without its data if that node cannot run it. A missing bind
    * mount source is not reason enough for that.
    */
-  #lacksPaths({ home = '' }: VolumeBinding): boolean {
+  #lacksBindMountSource({ home = '' }: VolumeBinding): boolean {
     const node = this.#view.nodes.get(home);
     if (!node || !this.#service || !acceptsServiceTasks(node, this.#service)) return false;
     return findHostPathPlacement(this.#task, this.#view)?.allows(node) === false;
@@ -232,33 +234,33 @@ export class VolumePlacement {
     // Without the service, it is unknown which records bind the task. The orchestrator is about to remove the task
     // anyway.
     if (!this.#service && !this.#task.run && this.#names.length > 0 && tracksVolumes(this.#view.cluster()))
-      return createSilentDelay('its service was removed');
+      return createDelayWithoutError('its service was removed');
     const uncertain = needs.flatMap(
       ({ volume, isStrict }) => (volume && findUncertainLocationError(this.#view, volume, isStrict)) ?? [],
     );
     if (uncertain[0]) return { text: uncertain[0].err, error: uncertain[0] };
     const unlocatedNeed = needs.find((need) => !isVolumeLocated(need));
-    if (unlocatedNeed) return createSilentDelay(`the leader asks the nodes who has volume ${unlocatedNeed.name}`);
+    if (unlocatedNeed) return createDelayWithoutError(`the leader asks the nodes who has volume ${unlocatedNeed.name}`);
     const isBeingFilled = ({ volume, home }: VolumeBinding): boolean =>
       isRelocating(volume) && (!home || volume.missing !== 'present');
     const blocked = this.heldVolume ?? this.#bindings.find(isBeingFilled)?.volume;
     if (blocked) return { text: `it is ${createHoldWaitError(blocked).err}`, error: createHoldWaitError(blocked) };
-    const lockedByRun = this.#bindings.find(({ volume, name }) =>
+    const lockedByOneOffTask = this.#bindings.find(({ volume, name }) =>
       listTasksOnTrueCopy(this.#view, volume).some(
         (other) => other.run?.exclusive && mayHaveContainer(other, this.#view) && bothWrite(other, this.#task, name),
       ),
     );
-    if (lockedByRun)
+    if (lockedByOneOffTask)
       return {
-        text: `it is ${createRunWaitError(lockedByRun.volume).err}`,
-        error: createRunWaitError(lockedByRun.volume),
+        text: `it is ${createRunWaitError(lockedByOneOffTask.volume).err}`,
+        error: createRunWaitError(lockedByOneOffTask.volume),
       };
     const stillWritten = this.#bindings.find((binding) =>
       listTasksOnTrueCopy(this.#view, binding.volume).some((old) => this.#mustWaitForWriter(old, binding)),
     );
     return (
       stillWritten &&
-      createSilentDelay(`an earlier task still writes to volume ${stillWritten.name}, and is being stopped`)
+      createDelayWithoutError(`an earlier task still writes to volume ${stillWritten.name}, and is being stopped`)
     );
   }
   /**
@@ -276,7 +278,7 @@ export class VolumePlacement {
    * Whether the task would start beside the task that it replaces. Only `x-on-loss: empty` allows that, on another
    * copy. A task with `follows` set waits for its predecessor to end.
    */
-  #startsBesideWriter({ volume, name, isStrict }: VolumeBinding): boolean {
+  #startsBesidePredecessor({ volume, name, isStrict }: VolumeBinding): boolean {
     const task = this.#task;
     if (isStrict || task.follows !== '') return false;
     return listTasksOnTrueCopy(this.#view, volume).some(
@@ -338,4 +340,4 @@ export class VolumePlacement {
 }
 
 /** Returns a delay that puts no error into the task's status. */
-const createSilentDelay = (text: string): PlacementDelay => ({ text, error: NO_ERROR });
+const createDelayWithoutError = (text: string): PlacementDelay => ({ text, error: NO_ERROR });

@@ -18,11 +18,11 @@ type RevisionOutcome = ServiceRevision['outcome'];
  * Judges a version that gets no more time, because it is being replaced or its tasks are being stopped. Any running
  * task counts in its favor. `run_skipped` marks a job that had already completed in this version.
  */
-export function computeFinalOutcome(moment: StoreMoment, service: Service): RevisionOutcome {
+export function computeFinalOutcome(clusterState: StoreMoment, service: Service): RevisionOutcome {
   if (service.stopped && isUpdating(service)) return 'untried'; // its update was cut short
   if (service.run_skipped) return 'well';
-  const outcome = judgeCurrentVersion(moment, service);
-  return outcome === 'well' && isUpdating(service) && hasOutdatedTasks(moment, service) ? 'untried' : outcome;
+  const outcome = judgeCurrentVersion(clusterState, service);
+  return outcome === 'well' && isUpdating(service) && hasOutdatedTasks(clusterState, service) ? 'untried' : outcome;
 }
 
 /**
@@ -30,25 +30,25 @@ export function computeFinalOutcome(moment: StoreMoment, service: Service): Revi
  * outcome may then change without any event.
  */
 export function computeCurrentOutcome(
-  moment: StoreMoment,
+  clusterState: StoreMoment,
   service: Service,
 ): { outcome: RevisionOutcome; again?: Millis } {
-  const { view, now } = moment;
-  if (isJobService(service)) return { outcome: computeFinalOutcome(moment, service) };
-  const isUpdateAboutToStart = service.update_status === null && hasOutdatedTasks(moment, service);
+  const { view, now } = clusterState;
+  if (isJobService(service)) return { outcome: computeFinalOutcome(clusterState, service) };
+  const isUpdateAboutToStart = service.update_status === null && hasOutdatedTasks(clusterState, service);
   if (isUpdating(service) || isUpdateAboutToStart) return { outcome: 'untried' };
   /** For each running task of this version, the time at which it has run long enough to count as stable ("proven"). */
   const provenTimes = [...view.tasks.byService(service.id)]
     .filter((task) => task.running_since !== '' && !hasTerminated(task) && !isTaskOutdated(task, service, view))
     .map((task) => computeProvenTime(task, service));
-  const again = provenTimes.reduce((next, at) => (at > now ? Math.min(next, at) : next), Infinity);
-  const outcome = computeFinalOutcome(moment, service);
-  if (again === Infinity) return { outcome };
+  const recheckAt = provenTimes.reduce((next, at) => (at > now ? Math.min(next, at) : next), Infinity);
+  const outcome = computeFinalOutcome(clusterState, service);
+  if (recheckAt === Infinity) return { outcome };
   // Normally the version is `untried` until one task is proven. If its update was paused by a failure, `outcome` is
   // returned as it is: it is `failed` until all tasks are proven.
   return isUpdatePaused(service) || provenTimes.some((at) => at <= now)
-    ? { outcome, again }
-    : { outcome: 'untried', again };
+    ? { outcome, again: recheckAt }
+    : { outcome: 'untried', again: recheckAt };
 }
 
 const hasOutdatedTasks = ({ view }: StoreMoment, service: Service): boolean =>

@@ -46,14 +46,14 @@ export const supportsRevisions = (view: StoreView): boolean => getClusterLevel(v
  * store with the current time. `stored` is undefined for a new service. Throws OLDER_DATA and ROUTE_RESERVED.
  */
 export function buildRevisionedWrites(
-  moment: StoreMoment,
+  snapshot: StoreMoment,
   stored: Service | undefined,
   desired: Service,
   origin: ChangeOrigin,
 ): StoreChange[] {
-  const history = moment.view.serviceRevisions.byService(desired.id);
-  const next = withDataEpoch(moment, stored, withConfinement(moment.view, stored, desired, origin), origin);
-  const reservedRouteError = findReservedRoute(next, stored, moment.view.stackRevisions);
+  const history = snapshot.view.serviceRevisions.byService(desired.id);
+  const next = withDataEpoch(snapshot, stored, withConfinement(snapshot.view, stored, desired, origin), origin);
+  const reservedRouteError = findReservedRoute(next, stored, snapshot.view.stackRevisions);
   if (reservedRouteError) throw reservedRouteError;
   const buildWrite = (object: Service): StoreChange => ({
     action: stored ? 'update' : 'create',
@@ -63,10 +63,10 @@ export function buildRevisionedWrites(
   const isNewVersion = !stored || !isSameVersion(stored.spec, next.spec);
   // A service that needs no more tasks gets its outcome recorded now: its tasks would be gone before the background
   // recorder checks them.
-  if (!supportsRevisions(moment.view) || (!isNewVersion && !shouldHaveNoTasks(next))) return [buildWrite(next)];
+  if (!supportsRevisions(snapshot.view) || (!isNewVersion && !shouldHaveNoTasks(next))) return [buildWrite(next)];
   const { cause, author = '', stack_revision = 0, hasFailed = false } = origin;
   const outcomeWrite =
-    stored && buildOutcomeWrite(stored, history, hasFailed ? 'failed' : computeFinalOutcome(moment, stored));
+    stored && buildOutcomeWrite(stored, history, hasFailed ? 'failed' : computeFinalOutcome(snapshot, stored));
   if (!isNewVersion) return outcomeWrite ? [buildWrite(next), outcomeWrite] : [buildWrite(next)];
   const earlierRevisions = outcomeWrite?.action === 'create' ? [outcomeWrite.object] : history;
   const restored = earlierRevisions.findLast(({ spec }) => cause === 'rolled_back' && isSameVersion(spec, next.spec));
@@ -90,15 +90,15 @@ export function buildRevisionedWrites(
  * writes so far.
  */
 function withDataEpoch(
-  moment: StoreMoment,
+  snapshot: StoreMoment,
   stored: Service | undefined,
   next: Service,
   { acceptsOlderData }: ChangeOrigin,
 ): Service {
-  if (!acceptsOlderData) checkNoOlderData(moment, [next.spec]);
+  if (!acceptsOlderData) checkNoOlderData(snapshot, [next.spec]);
   const isChanged = stored ? !hasSameDirectories(stored.spec, next.spec) : hasDirectories(next.spec);
-  const needsNewEpoch = isChanged || (acceptsOlderData && findUnacceptedData(moment.view, next).length > 0);
-  return needsNewEpoch ? { ...next, data_epoch: computeNextEpoch(moment, stored, acceptsOlderData ?? false) } : next;
+  const needsNewEpoch = isChanged || (acceptsOlderData && findUnacceptedData(snapshot.view, next).length > 0);
+  return needsNewEpoch ? { ...next, data_epoch: computeNextEpoch(snapshot, stored, acceptsOlderData ?? false) } : next;
 }
 
 /**

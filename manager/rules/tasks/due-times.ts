@@ -22,8 +22,8 @@ export function findSettledTime(
   schedule: string,
   now: Millis,
 ): Millis | undefined {
-  const settled = status?.schedule === schedule ? parseTime(status.settled) : Infinity;
-  return settled <= now + LATENESS_MAX ? settled : undefined;
+  const handledUntil = status?.schedule === schedule ? parseTime(status.settled) : Infinity;
+  return handledUntil <= now + LATENESS_MAX ? handledUntil : undefined;
 }
 
 /**
@@ -32,10 +32,14 @@ export function findSettledTime(
  * - `due`: the latest scheduled time that has passed.
  * If both are undefined, runs were due, but it is too late to start any of them.
  */
-export function computeNextDue(schedule: string, settled: Millis, now: Millis): { lookAgain?: Millis; due?: Millis } {
-  const next = computeNextScheduledTime(schedule, settled);
+export function computeNextDue(
+  schedule: string,
+  handledUntil: Millis,
+  now: Millis,
+): { lookAgain?: Millis; due?: Millis } {
+  const next = computeNextScheduledTime(schedule, handledUntil);
   if (next > now) return { lookAgain: Math.min(next, now + SCHEDULE_RECHECK_INTERVAL) };
-  const due = findLastScheduledTime(schedule, Math.max(settled, now - LATENESS_MAX - 1), now);
+  const due = findLastScheduledTime(schedule, Math.max(handledUntil, now - LATENESS_MAX - 1), now);
   return due === undefined ? {} : { due };
 }
 
@@ -47,9 +51,9 @@ const RETRY_DELAY_MAX: Millis = 600_000;
  * Returns when to retry an automatic update that was due at `dueAt` and could not begin. The delay grows with each
  * retry. Returns "" if the retry would be too late, or not before the next scheduled time.
  */
-export function computeUpdateRetryTime(schedule: string, settled: Millis, now: Millis): string {
-  const at = now + Math.min(Math.max(now - settled, RETRY_DELAY_MIN), RETRY_DELAY_MAX);
-  return isTooLate(settled, at) || at >= computeNextScheduledTime(schedule, settled) ? '' : formatRfc3339(at);
+export function computeUpdateRetryTime(schedule: string, dueAt: Millis, now: Millis): string {
+  const at = now + Math.min(Math.max(now - dueAt, RETRY_DELAY_MIN), RETRY_DELAY_MAX);
+  return isTooLate(dueAt, at) || at >= computeNextScheduledTime(schedule, dueAt) ? '' : formatRfc3339(at);
 }
 
 export const isTooLate = (due: Millis, now: Millis): boolean => now > due + LATENESS_MAX;

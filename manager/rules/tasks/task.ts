@@ -93,11 +93,11 @@ export function isMisplaced(task: Task, service: Service, view: StoreView, isStr
  * constraints name the node with its data, or because the service is global. Replacing the task would gain nothing. It
  * may still be running there, and continues when the node is back.
  */
-export function isStranded(task: Task, service: Service, view: StoreView, hasOpenNode: () => boolean): boolean {
+export function isStranded(task: Task, service: Service, view: StoreView, hasAvailableNode: () => boolean): boolean {
   const node = view.nodes.get(task.node_id);
   if (node?.status.state !== 'down' || node.spec.availability === 'drain') return false;
   if (violatesPlacement(task, service, view)) return false;
-  return isGlobal(service) || !hasOpenNode();
+  return isGlobal(service) || !hasAvailableNode();
 }
 
 /**
@@ -133,7 +133,7 @@ function mayBeRunningJob({ job_iteration, slot, status, desired_state }: Task): 
 }
 
 /** Whether any node accepts tasks of the service, and has a working container runtime. */
-export function hasOpenNode(service: Service, view: StoreView): boolean {
+export function hasAvailableNode(service: Service, view: StoreView): boolean {
   for (const node of view.nodes.values()) if (acceptsServiceTasks(node, service) && !hasRuntimeFault(node)) return true;
   return false;
 }

@@ -11,8 +11,8 @@ export function checkMounts(mounts: readonly Mount[]): void {
   for (const mount of mounts) checkKnownEnum('mount type', mount.type);
   validateMountPaths(mounts, { hasTemplates: true });
   for (const mount of mounts) {
-    const fault = findMountProblem(mount);
-    if (fault !== undefined) throw specError(`invalid mount config for type "${mount.type}": ${fault}`);
+    const problem = findMountProblem(mount);
+    if (problem !== undefined) throw specError(`invalid mount config for type "${mount.type}": ${problem}`);
   }
 }
 

@@ -49,7 +49,7 @@ function checkProxy({ image, trusted_networks: networks }: ProxySettings): void 
 const PRINTABLE_TOKEN = /^[!-~]{0,255}$/;
 
 function checkAcme({ directory, ca_certificate, email, profile, eab_id, eab_key }: AcmeSettings): void {
-  if (directory !== '' && !isPlainHttps(directory))
+  if (directory !== '' && !isHttpsUrlWithoutLogin(directory))
     throw specError('invalid acme-directory: give a URL that begins with https://, without a user or a password');
   if (ca_certificate !== '') checkCaCertificates(ca_certificate);
   if (email !== '' && !(PRINTABLE_TOKEN.test(email) && /^[^@,:?]+@[^@,?]+\.[^@,?]+$/.test(email)))
@@ -61,7 +61,7 @@ function checkAcme({ directory, ca_certificate, email, profile, eab_id, eab_key 
     throw specError('invalid acme-eab-key: give only the key in base64url, as the authority has given it to you');
 }
 
-function isPlainHttps(text: string): boolean {
+function isHttpsUrlWithoutLogin(text: string): boolean {
   if (!/^[!-~]{1,2000}$/.test(text) || !URL.canParse(text)) return false;
   const { protocol, username, password } = new URL(text);
   return protocol === 'https:' && username + password === '';

@@ -21,11 +21,11 @@ import { checkCount } from './errors.js';
 /** Checks the specification alone, without the store. */
 export function checkRoutes(spec: ServiceSpec): void {
   checkCount('routes', spec.routes, limits.routes_max);
-  const fault = findServiceRoutesProblem(spec.routes, {
+  const problem = findServiceRoutesProblem(spec.routes, {
     isJob: isJob(spec),
     engineNetwork: findHostOrNoneNetwork(spec),
   });
-  if (fault) throwIfProblem(fault.route, fault.why);
+  if (problem) throwIfProblem(problem.route, problem.why);
 }
 
 /**
@@ -107,6 +107,8 @@ function findCertificateProblem(
   now: Millis,
 ): string | undefined {
   const data = view.secrets.get(secret_id)?.spec.data;
-  const site = data && validateSitePem(data, host, now);
-  return site && 'fault' in site ? `the secret ${secret_name} cannot be used: ${site.why}` : undefined;
+  const validation = data && validateSitePem(data, host, now);
+  return validation && 'fault' in validation
+    ? `the secret ${secret_name} cannot be used: ${validation.why}`
+    : undefined;
 }

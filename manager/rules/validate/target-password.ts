@@ -27,9 +27,9 @@ import { specError } from './errors.js';
  * `swarm status` reports the problem instead.
  */
 export function checkTargetUsableForVolumes(view: StoreView, target: BackupTarget, subject: string): void {
-  const reservingTarget = findReservingTarget(view, target);
-  if (!reservingTarget || !hasWorkers(view) || isTargetUsedByServices(view, target)) return;
-  const why = `${describeReservation(target.spec, reservingTarget.spec)}, so workers do not get its password`;
+  const managersTarget = findReservingTarget(view, target);
+  if (!managersTarget || !hasWorkers(view) || isTargetUsedByServices(view, target)) return;
+  const why = `${describeReservation(target.spec, managersTarget.spec)}, so workers do not get its password`;
   throw specError(`${subject}: ${why}. Give volumes a target with another password`);
 }
 
@@ -44,10 +44,10 @@ export function withPasswordChecked(view: StoreView, requested: BackupTarget, is
   // Whether those who knew the old password still count as knowing it. That is so even after a change of the password,
   // if the target has the managers' backups: a new password only re-encrypts the key of a repository, and whoever had
   // the old one may have kept that key.
-  const keepsExposure = old && (hasSamePassword(old.spec, requested.spec) || holdsManagersBackups(old));
+  const keepsKnownTo = old && (hasSamePassword(old.spec, requested.spec) || holdsManagersBackups(old));
   const recorded = {
     ...requested,
-    password_known_to: isSentToWorker ? 'workers' : keepsExposure ? getPasswordExposure(view, old) : 'managers',
+    password_known_to: isSentToWorker ? 'workers' : keepsKnownTo ? getPasswordExposure(view, old) : 'managers',
   } as const;
   const knownTo = getPasswordExposure(view, recorded);
   const target = {

@@ -89,14 +89,15 @@ export function applyVariableSettings(
       values.set(name, createValueSecret(generateId(random), value, storedValues));
   }
   checkCount('stored variables', [...values], limits.stack_variables_max);
-  const removed = [...new Set([...(before.removedNames ?? []), ...remove])].filter((name) => {
+  const removedImportedNames = [...new Set([...(before.removedNames ?? []), ...remove])].filter((name) => {
     const { file } = splitVariableName(name);
     return file !== imported_file && before.importedFiles.includes(file);
   });
   return {
     values,
     importedFiles: [...before.importedFiles, imported_file].filter(Boolean),
-    removedNames: getClusterLevel(view) < REMOVED_VARIABLES_LEVEL ? [] : removed.slice(-limits.stack_variables_max),
+    removedNames:
+      getClusterLevel(view) < REMOVED_VARIABLES_LEVEL ? [] : removedImportedNames.slice(-limits.stack_variables_max),
   };
 }
 

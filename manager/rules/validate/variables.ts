@@ -16,8 +16,8 @@ import { specError } from './errors.js';
 export function checkVariables(view: StoreView, spec: ServiceSpec): void {
   const { variables, secrets, configs } = spec.task_template.container_spec;
   for (const { name, secret_name } of variables) {
-    const value = parseVariableSecretName(secret_name);
-    if (value?.stack !== readStackLabel(spec.labels) || value.name !== name)
+    const parsedName = parseVariableSecretName(secret_name);
+    if (parsedName?.stack !== readStackLabel(spec.labels) || parsedName.name !== name)
       throw specError(`${secret_name} is not a value of the variable ${name} of this service's stack`);
   }
   const secretsAndConfigs = [

@@ -30,12 +30,12 @@ export function checkVolumePolicies(spec: ServiceSpec): void {
   const seen = new Set<string>();
   for (const policy of spec.volumes) {
     checkKnownEnum('on-loss', policy.on_loss);
-    const fault = seen.has(policy.source) ? 'it has two policies' : findPolicyProblem(spec, policy);
-    if (fault !== undefined) throw specError(`volume ${policy.source}: ${fault}`);
+    const problem = seen.has(policy.source) ? 'it has two policies' : findPolicyProblem(spec, policy);
+    if (problem !== undefined) throw specError(`volume ${policy.source}: ${problem}`);
     seen.add(policy.source);
   }
-  const fault = spec.stack_backup && findStackBackupProblem(spec, spec.stack_backup);
-  if (fault) throw specError(`x-backup: ${fault}`);
+  const problem = spec.stack_backup && findStackBackupProblem(spec, spec.stack_backup);
+  if (problem) throw specError(`x-backup: ${problem}`);
 }
 
 function findStackBackupProblem({ name, labels }: ServiceSpec, policy: StackBackupPolicy): string | undefined {

@@ -12,27 +12,27 @@ import type { StoreView } from '../../store/types.js';
 import { isOnLostNode } from '../tasks/task.js';
 import { hasStarted } from './find.js';
 
-const findBind = (task: MountingTask, path: string): HostBind | undefined =>
-  listHostBinds(task).find((bind) => bind.path === path);
+const findBind = (task: MountingTask, hostPath: string): HostBind | undefined =>
+  listHostBinds(task).find((bind) => bind.path === hostPath);
 
 /** Returns the service's tasks that have a node and mount the path, the oldest first. */
-const listPlacedTasks = (view: StoreView, { id }: Service, path: string): Task[] =>
-  [...view.tasks.byService(id)].filter((task) => view.nodes.get(task.node_id) && findBind(task, path));
+const listPlacedTasks = (view: StoreView, { id }: Service, hostPath: string): Task[] =>
+  [...view.tasks.byService(id)].filter((task) => view.nodes.get(task.node_id) && findBind(task, hostPath));
 
 /** Returns the last task that could have written to the path. Tasks of replicas that were scaled away do not count. */
-export const findLastWriter = (view: StoreView, service: Service, path: string): Task | undefined =>
-  listPlacedTasks(view, service, path).findLast(
-    (task) => hasStarted(task) && task.desired_state !== 'remove' && findBind(task, path)?.writes,
+export const findLastWriter = (view: StoreView, service: Service, hostPath: string): Task | undefined =>
+  listPlacedTasks(view, service, hostPath).findLast(
+    (task) => hasStarted(task) && task.desired_state !== 'remove' && findBind(task, hostPath)?.writes,
   );
 
 /**
  * Returns the node on which the service currently has a task with the path. A task that a lost node never accepted does
  * not count.
  */
-export function findCurrentNode(view: StoreView, service: Service, path: string): Node | undefined {
+export function findCurrentNode(view: StoreView, service: Service, hostPath: string): Node | undefined {
   const holdsResources = (task: Task): boolean =>
     isDesiredToRun(task) && occupiesNode(task) && (task.status.state !== 'assigned' || !isOnLostNode(task, view));
-  return view.nodes.get(listPlacedTasks(view, service, path).findLast(holdsResources)?.node_id ?? '');
+  return view.nodes.get(listPlacedTasks(view, service, hostPath).findLast(holdsResources)?.node_id ?? '');
 }
 
 /**
@@ -40,13 +40,13 @@ export function findCurrentNode(view: StoreView, service: Service, path: string)
  * several replicas. It looks at the tasks first, and then at the host paths that are recorded for each node, since the
  * leader updates those records slightly later.
  */
-export function listPathDataNodes(view: StoreView, service: Service, path: string): Node[] {
-  const last = view.nodes.get(findLastWriter(view, service, path)?.node_id ?? '');
+export function listPathDataNodes(view: StoreView, service: Service, hostPath: string): Node[] {
+  const last = view.nodes.get(findLastWriter(view, service, hostPath)?.node_id ?? '');
   if (last) return [last];
   const recorded = [...view.nodes.values()].filter((node) =>
-    findHostPathEntry(node, path)?.services.includes(service.spec.name),
+    findHostPathEntry(node, hostPath)?.services.includes(service.spec.name),
   );
-  return recorded.length > 0 ? recorded : [findCurrentNode(view, service, path) ?? []].flat();
+  return recorded.length > 0 ? recorded : [findCurrentNode(view, service, hostPath) ?? []].flat();
 }
 
 /** Another service that mounts the same path, and whose tasks are placed where that path's data is. */
@@ -57,11 +57,11 @@ export interface PathSharer {
   writes: boolean;
 }
 
-export function listPathSharers(view: StoreView, ownService: Service, path: string): PathSharer[] {
+export function listPathSharers(view: StoreView, ownService: Service, hostPath: string): PathSharer[] {
   return [...view.services.values()].flatMap((service) => {
     if (service.id === ownService.id || service.spec.task_template.container_spec.mounts.length === 0) return [];
     const task = buildFirstSlotTask(service.spec, service.id);
-    const bind = findBind(task, path);
+    const bind = findBind(task, hostPath);
     return bind && mustFollowData(service.spec, bind, task) ? [{ service, task, writes: bind.writes }] : [];
   });
 }

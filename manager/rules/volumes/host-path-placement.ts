@@ -91,15 +91,15 @@ export class HostPathPlacement {
   readonly #view: StoreView;
   readonly #service: Service | undefined;
   /** The bind mounts for which the task must run where their data is. */
-  readonly #followed: readonly HostBind[];
+  readonly #dataBinds: readonly HostBind[];
 
   constructor(view: StoreView, task: MountingTask, service: Service | undefined, binds: readonly HostBind[]) {
     this.#view = view;
     this.#service = service;
-    this.#followed = binds.filter((bind) => service && mustFollowData(service.spec, bind, task));
+    this.#dataBinds = binds.filter((bind) => service && mustFollowData(service.spec, bind, task));
     this.requirements = binds.map((bind) => ({
       ...bind,
-      ...(service && this.#followed.includes(bind) ? this.#findDataRequirement(bind, service) : NO_DATA_NEEDED),
+      ...(service && this.#dataBinds.includes(bind) ? this.#findDataRequirement(bind, service) : NO_DATA_NEEDED),
     }));
   }
 
@@ -111,7 +111,7 @@ export class HostPathPlacement {
       needs,
       homes.map(({ id }) => id),
     ]);
-    return JSON.stringify([this.#followed.length > 0 ? this.#service?.id : '', parts]);
+    return JSON.stringify([this.#dataBinds.length > 0 ? this.#service?.id : '', parts]);
   }
 
   listRejections(node: Node): PathRejection[] {
@@ -130,14 +130,14 @@ export class HostPathPlacement {
    */
   listPreferredNodeSets(): ReadonlySet<string>[] {
     const service = this.#service;
-    if (!service || this.#followed.length === 0) return [];
+    if (!service || this.#dataBinds.length === 0) return [];
     const view = this.#view;
     const allowed = [...view.nodes.values()].filter((node) => this.allows(node));
     const isLocal = (node: Node, path: string): boolean => !getHostPathState(node, path).shared;
     const dataNodes = this.requirements.flatMap(({ path, homes: dataNodes }) =>
       dataNodes.filter((node) => isLocal(node, path)),
     );
-    const localBinds = this.#followed.filter(({ path }) => allowed.some((node) => isLocal(node, path)));
+    const localBinds = this.#dataBinds.filter(({ path }) => allowed.some((node) => isLocal(node, path)));
     const sharers = localBinds.flatMap(({ path, writes }) =>
       listPathSharers(view, service, path).flatMap((sharer) => (writes || sharer.writes ? { ...sharer, path } : [])),
     );
@@ -194,7 +194,7 @@ export class HostPathPlacement {
       node.status.state !== 'ready' || !isMissingOrEmpty(getHostPathState(node, path));
     const listNodesWithData = (): Node[] =>
       filterFitting([...view.nodes.values()].filter((node) => holdsData(node, path)));
-    const isCurrent = (node: Node): boolean => (findHostPathEntry(node, path)?.services.length ?? 0) > 0;
+    const isUsedByService = (node: Node): boolean => (findHostPathEntry(node, path)?.services.length ?? 0) > 0;
     return (
       jobRequirement ??
       toRequirement('home', filterFitting(ownDataNodes)) ??
@@ -203,7 +203,7 @@ export class HostPathPlacement {
         'home',
         listWriterNodes(() => true),
       ) ??
-      toRequirement('home', listNodesWithData().filter(isCurrent)) ??
+      toRequirement('home', listNodesWithData().filter(isUsedByService)) ??
       toRequirement('home', listNodesWithData()) ??
       NO_DATA_NEEDED
     );

@@ -27,7 +27,7 @@ const formatNodeNames = (nodes: readonly Node[]): string => formatShortList(node
  * Returns the error for a task that fits on no node, or undefined if its host paths are not the cause.
  * `listOtherRejections` returns the reasons against a node that have nothing to do with paths.
  */
-export function explainPathWait(
+export function explainHostPathWait(
   task: Task,
   view: StoreView,
   listOtherRejections: (node: Node) => string[],

@@ -7,9 +7,9 @@ import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import {
   describeWholeRestore,
   findMembership,
-  getStoreName,
+  getDataStoreName,
   isMemberRestoreRefused,
-  type StoreMembership,
+  type DataStoreMembership,
 } from '../../../model/volume/membership.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -17,7 +17,7 @@ import type { StoreView } from '../../store/types.js';
 /**
  * If the volume belongs to a member of a replicated database that must not be restored alone, returns that membership.
  */
-export function findProtectedMembership(view: StoreView, volume: Volume): StoreMembership | undefined {
+export function findProtectedMembership(view: StoreView, volume: Volume): DataStoreMembership | undefined {
   const membership = findMembership(volume, view.services);
   return membership && isMemberRestoreRefused(membership, view.cluster()) ? membership : undefined;
 }
@@ -31,11 +31,15 @@ export function checkLoneRestore(view: StoreView, volume: Volume, { isAutomatic 
   const membership = findProtectedMembership(view, volume);
   if (!membership) return;
   const { name, policy } = volume;
-  const store = getStoreName(membership.service.spec);
+  const databaseName = getDataStoreName(membership.service.spec);
   if (isAutomatic) {
-    const why = `it has the data of one member of ${store}, and old data would not agree with the other members. If they are independent, set "x-quorum: false"`;
+    const why = `it has the data of one member of ${databaseName}, and old data would not agree with the other members. If they are independent, set "x-quorum: false"`;
     throw swarmError('RESTORE_IMPOSSIBLE', { name, why });
   }
   if (policy.backup?.same_dump || !membership.services.every(shouldHaveNoTasks))
-    throw swarmError('RESTORE_LONE_MEMBER', { name, store, whole: describeWholeRestore(volume, membership) });
+    throw swarmError('RESTORE_LONE_MEMBER', {
+      name,
+      store: databaseName,
+      whole: describeWholeRestore(volume, membership),
+    });
 }

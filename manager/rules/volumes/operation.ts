@@ -53,19 +53,19 @@ export function withPreemption({ view, now }: StoreMoment, volume: Volume, reque
  * `checkLoneRestore`.
  */
 export function withOperation(
-  moment: StoreMoment,
+  viewAndTime: StoreMoment,
   volume: Volume,
   request: DataRequest,
   { alone = false, ...input }: VolumeOperationInput & { id: string; alone?: boolean },
 ): Volume {
   if (input.kind === 'restore' && !input.stack && !alone)
-    checkLoneRestore(moment.view, volume, { isAutomatic: input.automatic ?? false });
-  const idleVolume = withPreemption(moment, volume, request);
+    checkLoneRestore(viewAndTime.view, volume, { isAutomatic: input.automatic ?? false });
+  const idleVolume = withPreemption(viewAndTime, volume, request);
   assert(!idleVolume.operation, 'a volume has one operation at a time');
   const progress = { step: 'waiting for its turn' };
   return {
     ...idleVolume,
-    operation: makeVolumeOperation({ ...input, requested_at: formatRfc3339(moment.now), progress }),
+    operation: makeVolumeOperation({ ...input, requested_at: formatRfc3339(viewAndTime.now), progress }),
   };
 }
 

@@ -55,16 +55,25 @@ interface MountingService extends VolumeConsumer {
 export function reconcileVolumeRecords(view: StoreView, name: string, now: string): StoreChange[] {
   const stored = [...view.volumes.byName(name)];
   const records = new VolumeRecordSet(view, name, stored);
-  const users = listMountingServices(view, name, stored);
-  const [bound, unbound] = [users.filter(({ isBound }) => isBound), users.filter(({ isBound }) => !isBound)];
+  const mountingServices = listMountingServices(view, name, stored);
+  const [bound, unbound] = [
+    mountingServices.filter(({ isBound }) => isBound),
+    mountingServices.filter(({ isBound }) => !isBound),
+  ];
   for (const { service } of unbound) records.unbind(service);
-  records.bindSharers(users);
+  records.bindSharers(mountingServices);
   const rebound = bound.filter(({ service }) => records.rebind(service));
-  for (const user of bound) if (!isJob(user.service.spec)) records.bindService(user);
+  for (const mountingService of bound) if (!isJob(mountingService.service.spec)) records.bindService(mountingService);
   for (const { tasks } of unbound) for (const task of tasks) if (hasStarted(task)) records.recordOwnCopy(task);
-  for (const user of bound) if (isJob(user.service.spec)) records.bindJob(user, unbound);
-  records.refresh(users);
-  for (const user of bound) records.absorbReplicaCopies(user.service, user.shares || rebound.includes(user), now);
+  for (const mountingService of bound)
+    if (isJob(mountingService.service.spec)) records.bindJob(mountingService, unbound);
+  records.refresh(mountingServices);
+  for (const mountingService of bound)
+    records.absorbReplicaCopies(
+      mountingService.service,
+      mountingService.shares || rebound.includes(mountingService),
+      now,
+    );
   return diffRecords(
     stored,
     records.all.filter((one) => isWorthKeeping(view, one, records.all)),
@@ -120,14 +129,14 @@ class VolumeRecordSet {
    * Binds all services with `x-shared` to one record. `absorbReplicaCopies` handles the other copies that they have
    * used.
    */
-  bindSharers(users: readonly MountingService[]): void {
-    const sharers = users.filter(({ shares, service }) => shares && !isJob(service.spec));
+  bindSharers(mountingServices: readonly MountingService[]): void {
+    const sharers = mountingServices.filter(({ shares, service }) => shares && !isJob(service.spec));
     const [first] = sharers;
     if (!first) return;
     for (const { service, tasks } of sharers)
       if (!this.#findByService(service.spec.name))
         for (const task of tasks.filter(hasStarted)) this.recordOwnCopy(task);
-    const mountings = users.map(({ service, sample, shares, tasks }) => ({
+    const mountings = mountingServices.map(({ service, sample, shares, tasks }) => ({
       name: service.spec.name,
       writes: writesToVolume(sample, this.#name),
       shares,
@@ -172,7 +181,9 @@ class VolumeRecordSet {
     const current = this.#findByService(service.spec.name);
     const isServed = (volume: Volume): boolean =>
       volume.services.some((name) => this.#isService(name)) ||
-      unbound.some((user) => user.tasks.some((task) => task.node_id === volume.node_id && this.#isServing(task)));
+      unbound.some((mountingService) =>
+        mountingService.tasks.some((task) => task.node_id === volume.node_id && this.#isServing(task)),
+      );
     if (current && (isServed(current) || tasks.some((task) => task.node_id !== '' && !isTerminal(task.status.state))))
       return;
     const prefer = (volumes: Volume[]): Volume | undefined =>
@@ -202,8 +213,8 @@ class VolumeRecordSet {
     this.#put(makeVolume({ id, name: this.#name, node_id: nodeId, generation: 1, has_data: true, survey: 'due' }));
   }
 
-  refresh(users: readonly MountingService[]): void {
-    for (const volume of this.all) this.#put(refreshRecord(this.#view, volume, users));
+  refresh(mountingServices: readonly MountingService[]): void {
+    for (const volume of this.all) this.#put(refreshRecord(this.#view, volume, mountingServices));
   }
 
   /**
@@ -349,19 +360,22 @@ function findTasksDataNode(tasks: readonly Task[]): string | undefined {
  * Returns the record, updated from the current state of its services and tasks. `bypassed` means that all tasks of a
  * formerly bound service are on other nodes.
  */
-function refreshRecord(view: StoreView, volume: Volume, allUsers: readonly MountingService[]): Volume {
+function refreshRecord(view: StoreView, volume: Volume, allMountingServices: readonly MountingService[]): Volume {
   const isHere = ({ node_id }: Task): boolean => node_id !== '' && node_id === volume.node_id;
   const spread_services = volume.node_id === '' ? [] : volume.spread_services;
   const isUnbound = ({ spec }: Service): boolean => spread_services.includes(spec.name);
-  const users = allUsers.filter(({ service, tasks, isBound }) =>
+  const mountingServices = allMountingServices.filter(({ service, tasks, isBound }) =>
     isBound ? volume.services.includes(service.spec.name) : isUnbound(service) || tasks.some(isHere),
   );
-  const in_use = users.length > 0;
+  const in_use = mountingServices.length > 0;
   const isUp = view.nodes.get(volume.node_id)?.status.state === 'ready';
   const isWritten = isUp && listTasksOnTrueCopy(view, volume).some((task) => isDesiredToRun(task) && hasStarted(task));
   const copies = volume.copies.filter(({ node_id }) => view.nodes.get(node_id));
-  const creator = volume.creator || (getClusterLevel(view) < OWNERS_LEVEL ? '' : findCreatorStack(users, volume.name));
-  const entitled = users.filter((user) => mayMount(user, { name: volume.name, creator }));
+  const creator =
+    volume.creator || (getClusterLevel(view) < OWNERS_LEVEL ? '' : findCreatorStack(mountingServices, volume.name));
+  const entitled = mountingServices.filter((mountingService) =>
+    mayMount(mountingService, { name: volume.name, creator }),
+  );
   const policy = in_use ? mergeVolumePolicies(entitled, volume.name) : volume.policy;
   const waitsForData = volume.has_data && resolveOnLossPolicy({ policy }, view.cluster()) !== 'empty';
   const bypassesTrueCopy = ({ service, tasks }: MountingService): boolean => {
@@ -376,16 +390,16 @@ function refreshRecord(view: StoreView, volume: Volume, allUsers: readonly Mount
   return {
     ...volume,
     spread_services,
-    bypassed: waitsForData && users.some(bypassesTrueCopy),
+    bypassed: waitsForData && mountingServices.some(bypassesTrueCopy),
     in_use,
     // While nothing used the volume, somebody may have removed it in the engine, so the nodes are surveyed again.
     survey: in_use && !volume.in_use && volume.survey === 'done' ? 'due' : volume.survey,
-    has_data: volume.has_data || users.some(hasWrittenData),
+    has_data: volume.has_data || mountingServices.some(hasWrittenData),
     copies: isWritten ? copies.map(invalidateUserCopy) : copies,
     policy,
     creator,
     stacks: listBackupSetStacks(entitled, volume.name),
-    purposes: getClusterLevel(view) < PURPOSES_LEVEL ? volume.purposes : computePurposes(volume, users),
+    purposes: getClusterLevel(view) < PURPOSES_LEVEL ? volume.purposes : computePurposes(volume, mountingServices),
   };
 }
 
@@ -393,8 +407,8 @@ function refreshRecord(view: StoreView, volume: Volume, allUsers: readonly Mount
  * Returns what the volume is used for (image and mount path). Earlier purposes are kept while there is room, since the
  * services of a stack are removed one by one.
  */
-function computePurposes({ name, purposes }: Volume, users: readonly MountingService[]): string[] {
-  const current = users.flatMap(({ service: { spec } }) =>
+function computePurposes({ name, purposes }: Volume, mountingServices: readonly MountingService[]): string[] {
+  const current = mountingServices.flatMap(({ service: { spec } }) =>
     spec.task_template.container_spec.mounts
       .filter(({ source }) => source === name)
       .map((one) => computeMountPurpose(spec, one)),

@@ -35,8 +35,8 @@ export function findVolumeStopReason(task: Task, service: Service, view: StoreVi
     .filter(isVolumeLocated)
     .find((need) => isOnWrongCopy(task, need));
   if (wrongCopy) return createReplacedCopyError(wrongCopy.volume);
-  const isHoldable = task.job_iteration === null && mayHaveContainer(task, view);
-  const heldVolume = isHoldable ? listVolumesUsedByTask(task, view).find(({ hold }) => hold) : undefined;
+  const canBeStoppedByHold = task.job_iteration === null && mayHaveContainer(task, view);
+  const heldVolume = canBeStoppedByHold ? listVolumesUsedByTask(task, view).find(({ hold }) => hold) : undefined;
   return heldVolume && createHoldStopError(heldVolume);
 }
 
@@ -91,7 +91,7 @@ export function findWriteConflict(old: Task, service: Service, view: StoreView):
  * Ranks a slot for a scale-down: slots with lower ranks are kept. The task on a true copy is kept even if it does not
  * run. Where each slot has its own volume, the first slots have the oldest data.
  */
-export function rankByData(slot: number, tasks: readonly Task[], service: Service, view: StoreView): number {
+export function rankSlotByData(slot: number, tasks: readonly Task[], service: Service, view: StoreView): number {
   const task = tasks.findLast(isDesiredToRun);
   if (!task || task.spec.container_spec.mounts.length === 0) return Infinity;
   const { name } = service.spec;

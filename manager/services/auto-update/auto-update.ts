@@ -171,14 +171,14 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
         ...status,
       };
       auto_update_status.problem = truncateToBytes(auto_update_status.problem, limits.status_text_bytes_max);
-      const moment = { view, now: clock.now() };
-      const change = newerImage && computeUpdate(moment, stored, withImage(stored.spec, newerImage));
+      const updateContext = { view, now: clock.now() };
+      const change = newerImage && computeUpdate(updateContext, stored, withImage(stored.spec, newerImage));
       const update_status = isJob(stored.spec)
         ? null
-        : createUpdateStatus(moment, 'updating', 'update to a newer image in progress');
+        : createUpdateStatus(updateContext, 'updating', 'update to a newer image in progress');
       const updated = change && { ...change, update_status, ...CLEARED_VERSION_HISTORY };
       const object = { ...stored, ...updated, auto_update_status };
-      return buildRevisionedWrites(moment, stored, object, { cause: 'auto_updated' });
+      return buildRevisionedWrites(updateContext, stored, object, { cause: 'auto_updated' });
     });
   }
 }

@@ -166,13 +166,15 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
       const stored = view.services.get(id);
       if (!stored?.spec.autoscale || getReplicas(stored) !== from) return [];
       const { mode } = makeServiceSpec({ mode: { replicated: { replicas: to } } });
-      const version = { spec_version: stored.spec_version.index, replicas: from };
+      const replacedVersion = { spec_version: stored.spec_version.index, replicas: from };
       const object = {
         ...stored,
         spec: { ...stored.spec, mode },
         previous_spec: stored.previous_spec && { ...stored.previous_spec, mode },
         autoscale_status: { scaled_at: formatRfc3339(clock.now()), from, to, cpu_percent, problem: '' },
-        versions_before_scaling: [...stored.versions_before_scaling, version].slice(-limits.changes_while_editing_max),
+        versions_before_scaling: [...stored.versions_before_scaling, replacedVersion].slice(
+          -limits.changes_while_editing_max,
+        ),
       };
       return [{ action: 'update', kind: 'service', object }];
     });

@@ -20,10 +20,10 @@ import type { Service, SetManifest } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isTrustedManager, getUnpulledImages } from '../images/decide.js';
 import { getImageStack } from '../images/supply.js';
-import type { SetImageProgress } from './image-progress.js';
+import type { BackupImageProgress } from './image-progress.js';
 import type { StackOperationRun } from './stack-run.js';
 
-type SetImages = SetManifest['images'];
+type BackupImages = SetManifest['images'];
 
 /** Returns the services' filesets, keyed by their paths in the tar file. */
 const mapFilesetEntries = (services: readonly Service[]): Map<string, FilesetRef> =>
@@ -34,7 +34,7 @@ const mapFilesetEntries = (services: readonly Service[]): Map<string, FilesetRef
   );
 
 /** Returns the images' layers, keyed by their paths in the tar file. */
-const mapLayerEntries = (images: SetImages): Map<string, { stack: string; id: string }> =>
+const mapLayerEntries = (images: BackupImages): Map<string, { stack: string; id: string }> =>
   new Map(
     images.flatMap(({ name, config }) =>
       (parseLayerIds(config) ?? []).map(
@@ -59,9 +59,9 @@ export const listUnpulledImages = (services: readonly Service[]): string[] => [
 export async function collectImages(
   { options: { cache, nodeId }, signal }: StackOperationRun,
   services: readonly Service[],
-  progress: SetImageProgress,
-): Promise<{ images: SetImages; warnings: string[] }> {
-  const images: SetImages = [];
+  progress: BackupImageProgress,
+): Promise<{ images: BackupImages; warnings: string[] }> {
+  const images: BackupImages = [];
   const warnings: string[] = [];
   for (const name of listUnpulledImages(services)) {
     let reason = "the leader's engine does not have it for a single platform";
@@ -82,7 +82,7 @@ export async function packArtifacts(
   { options: { cache, filesets } }: StackOperationRun,
   manifest: SetManifest,
   add: AddFile,
-  progress: SetImageProgress,
+  progress: BackupImageProgress,
 ): Promise<void> {
   const { layers } = cache.supply.options;
   for (const [name, fileset] of mapFilesetEntries(manifest.services)) {
@@ -105,11 +105,11 @@ export async function packArtifacts(
  * stored only if it has the digest that the manifest names.
  */
 export async function unpackArtifacts(
-  run: StackOperationRun,
+  operation: StackOperationRun,
   manifest: SetManifest,
   entries: AsyncIterable<TarEntry>,
 ): Promise<void> {
-  const { cache, filesets } = run.options;
+  const { cache, filesets } = operation.options;
   const { layers } = cache.supply.options;
   const [expectedFilesets, expectedLayers] = [mapFilesetEntries(manifest.services), mapLayerEntries(manifest.images)];
   for await (const { name, content } of entries) {
@@ -120,7 +120,7 @@ export async function unpackArtifacts(
   }
   const allFilesets = [...expectedFilesets.values()];
   if (!allFilesets.every((fileset) => filesets.disk.has(fileset)))
-    throw swarmError('FILESET_MISSING', { stack: run.stack });
+    throw swarmError('FILESET_MISSING', { stack: operation.stack });
   await filesets.replicate(allFilesets);
 }
 
@@ -129,7 +129,7 @@ export async function unpackArtifacts(
  * the cluster. Such a name may by now refer to a newer image. The name of an image that a deploy has built always
  * refers to the same content.
  */
-export const listImagesToKeep = (view: StoreView, images: SetImages): string[] =>
+export const listImagesToKeep = (view: StoreView, images: BackupImages): string[] =>
   listUnpulledImages([...view.services.values()]).filter(
     (name) => parseBuiltImageStack(name) === undefined && images.some((image) => image.name === name),
   );
@@ -140,7 +140,7 @@ export const listImagesToKeep = (view: StoreView, images: SetImages): string[] =
  */
 export async function loadImages(
   { options: { cache }, view, signal }: StackOperationRun,
-  images: SetImages,
+  images: BackupImages,
   nodeIds: readonly string[],
 ): Promise<string[]> {
   const nodes = [...view.nodes.values()].filter(

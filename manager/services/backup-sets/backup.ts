@@ -16,7 +16,7 @@ import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
-import { getSetRetention } from '../../../model/stack/backup.js';
+import { getBackupSetRetention } from '../../../model/stack/backup.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { formatRepositoryFolder } from '../../../model/volume/repository.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
@@ -38,41 +38,41 @@ import { formatNodeName } from '../../rules/volumes/find.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import { listStackServices } from '../deploys/stack.js';
 import { collectImages, packArtifacts } from './artifacts.js';
-import { getSetRepository, listRepositorySets, toSetTags } from './catalog.js';
+import { getBackupSetRepository, listBackupSetsInRepository, toBackupSetTags } from './catalog.js';
 import {
-  checkSetVolumes,
+  checkBackupSetVolumes,
   collectObjects,
-  toSetVolume,
+  toBackupSetVolume,
   requireStackPolicy,
-  listSetVolumes,
+  listBackupSetVolumes,
   findCodeChange,
 } from './contents.js';
 import { recordFirstWrites } from './folders.js';
-import { SetImageProgress } from './image-progress.js';
+import { BackupImageProgress } from './image-progress.js';
 import { sealManifest } from './seal.js';
 import { chooseSetServices } from './service-versions.js';
 import { MANIFEST_FILE } from './set-archive.js';
 import type { StackOperationRun } from './stack-run.js';
 
 /** Returns the message for the user. */
-export async function backUpStack(run: StackOperationRun): Promise<string> {
-  for (let attempt = 1; !run.isInPhase('storing'); attempt++) {
-    if (run.isInPhase('preparing')) await startVolumeBackups(run);
-    const results = await run.waitForVolumeResults();
+export async function backUpStack(execution: StackOperationRun): Promise<string> {
+  for (let attempt = 1; !execution.isInPhase('storing'); attempt++) {
+    if (execution.isInPhase('preparing')) await startVolumeBackups(execution);
+    const results = await execution.waitForVolumeResults();
     /**
      * Some volumes begin as a copy of files that a deploy uploaded. Such a volume is backed up only once a task has
      * written to it, so those first writes are recorded now.
      */
-    const nodeWarnings = await recordFirstWrites(run, listStackServices(run.view, run.stack));
-    const reason = findInconsistency(run, results);
-    if (reason === undefined) await collectResults(run, results, nodeWarnings);
-    else if (attempt < limits.set_attempts_max) await run.advance(() => ({ operation: { phase: 'preparing' } }));
-    else throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack: run.stack, why: reason });
+    const nodeWarnings = await recordFirstWrites(execution, listStackServices(execution.view, execution.stack));
+    const reason = findInconsistency(execution, results);
+    if (reason === undefined) await collectResults(execution, results, nodeWarnings);
+    else if (attempt < limits.set_attempts_max) await execution.advance(() => ({ operation: { phase: 'preparing' } }));
+    else throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack: execution.stack, why: reason });
   }
-  const progress = new SetImageProgress(run);
-  await storeSet(run, progress).finally(() => progress.end());
-  await checkRepositoryIfDue(run);
-  const { set, volumes } = run.operation;
+  const progress = new BackupImageProgress(execution);
+  await storeSet(execution, progress).finally(() => progress.end());
+  await checkRepositoryIfDue(execution);
+  const { set, volumes } = execution.operation;
   const suspectNote = set.suspect ? ', but it is suspect' : '';
   return `stored the backup set ${set.id} in ${set.target}, with ${formatDockerBytes(set.bytes)} in ${formatCount(volumes.length, 'volume')}${suspectNote}`;
 }
@@ -82,9 +82,9 @@ export async function backUpStack(run: StackOperationRun): Promise<string> {
  * volumes in one transaction. 'urgent backup' is the priority with which they compete with other operations on a
  * volume.
  */
-async function startVolumeBackups(run: StackOperationRun): Promise<void> {
-  const { view, stack, record } = run;
-  const { id, automatic, accept } = run.operation;
+async function startVolumeBackups(execution: StackOperationRun): Promise<void> {
+  const { view, stack, record } = execution;
+  const { id, automatic, accept } = execution.operation;
   const policy = requireStackPolicy(view, stack);
   /**
    * `ancestors` are the clusters from whose backup sets the stack's data was once restored. `fork_times` has, for each
@@ -100,26 +100,32 @@ async function startVolumeBackups(run: StackOperationRun): Promise<void> {
   });
   // Read the list of sets from the target. The cluster's own state may lack the latest sets, if it was restored from a
   // backup of the managers.
-  const keptSets = await listRepositorySets(run.caller, getSetRepository(view, set)).catch((error: unknown) => {
-    if (hasCode(error, 'REPOSITORY_MISSING') && isNewRepository(record.status, getSetRepository(view, set))) return [];
-    throw error;
-  });
-  const everyVolume = (test: (volume: Volume) => boolean) => () => listSetVolumes(view, stack).every(test);
-  await run.waitUntil(() => !view.stackRevisions.byStack(stack).some(isRevisionInProgress), limits.set_deploy_wait_ms);
-  await recordFirstWrites(run, listStackServices(view, stack));
-  await run.waitUntil(
+  const keptSets = await listBackupSetsInRepository(execution.caller, getBackupSetRepository(view, set)).catch(
+    (error: unknown) => {
+      if (hasCode(error, 'REPOSITORY_MISSING') && isNewRepository(record.status, getBackupSetRepository(view, set)))
+        return [];
+      throw error;
+    },
+  );
+  const everyVolume = (test: (volume: Volume) => boolean) => () => listBackupSetVolumes(view, stack).every(test);
+  await execution.waitUntil(
+    () => !view.stackRevisions.byStack(stack).some(isRevisionInProgress),
+    limits.set_deploy_wait_ms,
+  );
+  await recordFirstWrites(execution, listStackServices(view, stack));
+  await execution.waitUntil(
     everyVolume(
       (volume) => !volumeAllows(view, volume, 'urgent backup') || canBackUp(view, withBackupSetPolicy(view, volume)),
     ),
     limits.archive_patience_ms,
   );
-  for (const deadline = run.context.now + getBackupTimeout(policy); run.isInPhase('preparing');) {
+  for (const deadline = execution.context.now + getBackupTimeout(policy); execution.isInPhase('preparing');) {
     const areVolumesFree = everyVolume((volume) => volumeAllows(view, volume, 'urgent backup'));
-    const isLate = !(await run.waitUntil(areVolumesFree, Math.max(0, deadline - run.context.now)));
-    await run.advance(() => {
+    const isLate = !(await execution.waitUntil(areVolumesFree, Math.max(0, deadline - execution.context.now)));
+    await execution.advance(() => {
       if (!areVolumesFree() && !isLate) return {};
-      const setVolumes = listSetVolumes(view, stack);
-      checkSetVolumes(view, stack, setVolumes);
+      const setVolumes = listBackupSetVolumes(view, stack);
+      checkBackupSetVolumes(view, stack, setVolumes);
       const input = {
         id,
         stack,
@@ -128,7 +134,7 @@ async function startVolumeBackups(run: StackOperationRun): Promise<void> {
         accept,
         volumes: setVolumes.map((volume) => volume.id),
       };
-      const volumes = setVolumes.map((volume) => toSetVolume(view, volume));
+      const volumes = setVolumes.map((volume) => toBackupSetVolume(view, volume));
       // The result of an earlier attempt has the same id, and would end this attempt.
       const withoutEarlierAttempt = (volume: Volume): Volume => ({
         ...volume,
@@ -137,7 +143,7 @@ async function startVolumeBackups(run: StackOperationRun): Promise<void> {
       return {
         operation: { phase: 'copying', set, volumes, kept_sets: keptSets.map((keptSet) => keptSet.id) },
         changes: setVolumes.map((volume) =>
-          buildVolumeUpdate(withOperation(run.context, withoutEarlierAttempt(volume), 'urgent backup', input)),
+          buildVolumeUpdate(withOperation(execution.context, withoutEarlierAttempt(volume), 'urgent backup', input)),
         ),
       };
     });
@@ -145,10 +151,10 @@ async function startVolumeBackups(run: StackOperationRun): Promise<void> {
 }
 
 /** Returns why the volumes' backups do not form a consistent set, or undefined if they do. */
-function findInconsistency(run: StackOperationRun, [result]: readonly VolumeOperation[]): string | undefined {
-  const { view, stack } = run;
-  const { volumes } = run.operation;
-  const added = listSetVolumes(view, stack).find((volume) => !volumes.some(({ id }) => id === volume.id));
+function findInconsistency(execution: StackOperationRun, [result]: readonly VolumeOperation[]): string | undefined {
+  const { view, stack } = execution;
+  const { volumes } = execution.operation;
+  const added = listBackupSetVolumes(view, stack).find((volume) => !volumes.some(({ id }) => id === volume.id));
   if (added) return `the volume ${added.name} has got its first data meanwhile`;
   // Check whether the stack's services were changed after the time that the data represents, so that their code may not
   // match it. For a database dump, that is when the dump began. Otherwise it is `result.moment`.
@@ -157,90 +163,92 @@ function findInconsistency(run: StackOperationRun, [result]: readonly VolumeOper
 }
 
 async function collectResults(
-  run: StackOperationRun,
+  execution: StackOperationRun,
   results: readonly VolumeOperation[],
   nodeWarnings: readonly string[],
 ): Promise<void> {
-  const volumes = run.operation.volumes.map((volume, index) => {
+  const volumes = execution.operation.volumes.map((volume, index) => {
     const { backup, bytes } = must(results[index], 'the result of a volume');
     return { ...volume, bytes, backup: must(backup, 'the backup of a volume') };
   });
   const suspectWarnings = volumes
     .filter((_, index) => results[index]?.suspect)
     .map(({ name }) => `the data in the volume ${name} has shrunk or was replaced`);
-  const { moment: time = formatRfc3339(run.context.now), warnings: volumeWarnings = [] } = results[0] ?? {};
+  const { moment: time = formatRfc3339(execution.context.now), warnings: volumeWarnings = [] } = results[0] ?? {};
   const suspect = suspectWarnings.length > 0;
   const set = {
-    ...run.operation.set,
+    ...execution.operation.set,
     time,
     suspect,
     bytes: volumes.reduce((sum, { bytes }) => sum + bytes, 0),
   };
   const warnings = [...suspectWarnings, ...volumeWarnings, ...nodeWarnings];
-  await run.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
+  await execution.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
 }
 
 /**
  * Writes the set's own snapshot: a tar file with the encrypted manifest (services, networks, secrets, configs), project
  * files and images.
  */
-async function storeSet(run: StackOperationRun, progress: SetImageProgress): Promise<void> {
-  const { view, stack } = run;
-  const { callNode, clock, nodeId } = run.options;
-  const { volumes } = run.operation;
+async function storeSet(execution: StackOperationRun, progress: BackupImageProgress): Promise<void> {
+  const { view, stack } = execution;
+  const { callNode, clock, nodeId } = execution.options;
+  const { volumes } = execution.operation;
   const policy = requireStackPolicy(view, stack);
-  const reason = findCodeChange(view, stack, run.operation.set.time);
+  const reason = findCodeChange(view, stack, execution.operation.set.time);
   if (reason !== undefined) throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: reason });
-  const workingVersions = chooseSetServices(view, stack, volumes);
+  const chosenVersions = chooseSetServices(view, stack, volumes);
   const set = {
-    ...run.operation.set,
-    revision: workingVersions.revision?.number ?? 0,
-    release: workingVersions.revision?.name ?? '',
+    ...execution.operation.set,
+    revision: chosenVersions.revision?.number ?? 0,
+    release: chosenVersions.revision?.name ?? '',
   };
-  const objects = collectObjects(view, stack, workingVersions.services);
-  const { images, warnings } = await collectImages(run, objects.services, progress);
+  const objects = collectObjects(view, stack, chosenVersions.services);
+  const { images, warnings } = await collectImages(execution, objects.services, progress);
   const manifest = { ...objects, set, volumes, images, feature_level: getClusterLevel(view) };
   const [key] = resolveBackupTarget(view, set.target).recovery_keys;
   const encryptedManifest = await sealManifest(manifest, must(key, 'the recovery key of a target with sets'));
-  const repository = getSetRepository(view, set);
+  const repository = getBackupSetRepository(view, set);
   async function* writeArchive(): AsyncGenerator<Buffer> {
     yield* writeTar(async (add) => {
       await add({ name: MANIFEST_FILE, size: encryptedManifest.length, content: [encryptedManifest] });
       await add(createTextFile('volumes.tsv', formatVolumeList(manifest)));
-      await packArtifacts(run, manifest, add, progress);
+      await packArtifacts(execution, manifest, add, progress);
     }) as AsyncIterable<Buffer>;
   }
   const confirmed = await runWithTimeout(
     clock,
-    createBackupTimeLimit('backup', getBackupTimeout(policy), run.signal),
+    createBackupTimeLimit('backup', getBackupTimeout(policy), execution.signal),
     async (signal) => {
-      const tags = { node: formatNodeName(view, nodeId), generation: 0, set: toSetTags(set) };
+      const tags = { node: formatNodeName(view, nodeId), generation: 0, set: toBackupSetTags(set) };
       const request = {
         ...tags,
         repository,
-        create: isNewRepository(run.record.status, repository),
+        create: isNewRepository(execution.record.status, repository),
         source: { kind: 'set' } as const,
       };
       const { snapshot } = await callNode(nodeId, 'backup-store', request, { signal, upload: writeArchive() });
       // This write fails if another manager has become the leader, so a former leader never confirms a snapshot.
-      await run.advance(() => ({ record: { status: withRepository(run.record.status, repository) } }));
+      await execution.advance(() => ({ record: { status: withRepository(execution.record.status, repository) } }));
       return callNode(
         nodeId,
         'backup-confirm',
-        { repository, snapshot, keep: getSetRetention(policy), suspect: set.suspect },
+        { repository, snapshot, keep: getBackupSetRetention(policy), suspect: set.suspect },
         { signal },
       );
     },
   );
   progress.end();
   const withResult = set.suspect ? withSuspectBackup : withGoodBackup;
-  await run.advance(() => ({
-    record: { status: withResult(run.record.status, { snapshot: set.id, bytes: set.bytes }, parseTime(set.time)) },
+  await execution.advance(() => ({
+    record: {
+      status: withResult(execution.record.status, { snapshot: set.id, bytes: set.bytes }, parseTime(set.time)),
+    },
     operation: {
       set,
       progress: null,
       warnings: [
-        ...new Set([...run.operation.warnings, ...workingVersions.warnings, ...warnings, ...confirmed.warnings]),
+        ...new Set([...execution.operation.warnings, ...chosenVersions.warnings, ...warnings, ...confirmed.warnings]),
       ],
     },
   }));
@@ -255,16 +263,16 @@ const formatVolumeList = ({ volumes }: SetManifest): string =>
     )
     .join('');
 
-async function checkRepositoryIfDue(run: StackOperationRun): Promise<void> {
-  const { status } = run.record;
-  if (!isCheckDue(status, run.context.now)) return;
+async function checkRepositoryIfDue(execution: StackOperationRun): Promise<void> {
+  const { status } = execution.record;
+  if (!isCheckDue(status, execution.context.now)) return;
   const { found: checkStatus, warnings } = await checkRepository(
-    run.caller,
-    getSetRepository(run.view, run.operation.set),
+    execution.caller,
+    getBackupSetRepository(execution.view, execution.operation.set),
     status,
   );
-  await run.advance(() => ({
-    record: { status: { ...run.record.status, ...checkStatus } },
-    operation: { warnings: [...run.operation.warnings, ...warnings] },
+  await execution.advance(() => ({
+    record: { status: { ...execution.record.status, ...checkStatus } },
+    operation: { warnings: [...execution.operation.warnings, ...warnings] },
   }));
 }

@@ -10,7 +10,11 @@ import { parseTime } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
-import { formatSetsRepositoryId, parseSetsRepositoryId, findStackBackupPolicy } from '../../../model/stack/backup.js';
+import {
+  formatBackupSetRepositoryId,
+  parseBackupSetRepositoryId,
+  findStackBackupPolicy,
+} from '../../../model/stack/backup.js';
 import type { ResticRepository, BackupSetTags } from '../../../model/volume/calls/backup.js';
 import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
 import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
@@ -23,13 +27,16 @@ import type { StoreView } from '../../store/types.js';
  * Returns the restic repository that holds a backup set. Repositories are addressed by cluster id and volume id, so a
  * stack's backup sets use a pseudo volume id that is derived from the stack's name.
  */
-export const getSetRepository = (view: StoreView, { target, cluster_id, stack }: BackupSet): ResticRepository => ({
+export const getBackupSetRepository = (
+  view: StoreView,
+  { target, cluster_id, stack }: BackupSet,
+): ResticRepository => ({
   target: resolveBackupTarget(view, target).spec,
   clusterId: cluster_id,
-  volumeId: formatSetsRepositoryId(stack),
+  volumeId: formatBackupSetRepositoryId(stack),
 });
 
-export const toSetTags = ({
+export const toBackupSetTags = ({
   id,
   stack,
   time,
@@ -54,7 +61,7 @@ const parseForkTimes = (tag: string): BackupSet['fork_times'] =>
   Object.fromEntries([...tag.matchAll(/([^+@]+)@([^+]+)/g)].map(([, cluster = '', time = '']) => [cluster, time]));
 
 /** Throws REPOSITORY_MISSING, and the errors of the target. */
-export async function listRepositorySets(
+export async function listBackupSetsInRepository(
   { callNode, nodeId, signal }: RepositoryCaller,
   repository: ResticRepository,
 ): Promise<BackupSet[]> {
@@ -62,7 +69,7 @@ export async function listRepositorySets(
   const location = {
     target: repository.target.name,
     cluster_id: repository.clusterId,
-    stack: parseSetsRepositoryId(repository.volumeId) ?? '',
+    stack: parseBackupSetRepositoryId(repository.volumeId) ?? '',
   };
   return backups.flatMap(({ kind, set: tags, snapshot, suspect = false }) => {
     if (kind !== 'set' || !tags) return [];
@@ -95,10 +102,10 @@ export async function listBackupSets(
   const repositories: ResticRepository[] = [];
   for (const { spec: target } of selectTargets(view, request))
     for (const name of (await callNode(nodeId, 'target-list', { target }, { signal })).repositories)
-      if (isRequested(parseSetsRepositoryId(name.volumeId))) repositories.push({ ...name, target });
+      if (isRequested(parseBackupSetRepositoryId(name.volumeId))) repositories.push({ ...name, target });
   const warnings: string[] = [];
   const setsByRepository = await mapConcurrently(repositories, limits.backup_lists_max, (repository) =>
-    listRepositorySets(caller, repository).catch((error: unknown) => {
+    listBackupSetsInRepository(caller, repository).catch((error: unknown) => {
       signal.throwIfAborted();
       // The target's index may still list the folder of an old cluster that a user has deleted.
       if (!hasCode(error, 'REPOSITORY_MISSING'))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
 import type { BackupSet } from '../../../proto/types.js';
-import { chooseSet } from './choose-set.js';
+import { chooseBackupSet } from './choose-set.js';
 import { computeLineage } from './lineage.js';
 
 const set = (cluster_id: string, day: number, restored?: BackupSet) =>
@@ -14,7 +14,7 @@ const set = (cluster_id: string, day: number, restored?: BackupSet) =>
     ...(restored && computeLineage(restored, 'shop', cluster_id)),
   });
 const choice = (sets: BackupSet[], overrides = {}, own = 'new') =>
-  chooseSet(sets, { stack: 'shop', target: 'vault', cluster_id: '', set: '', at: '', ...overrides }, own);
+  chooseBackupSet(sets, { stack: 'shop', target: 'vault', cluster_id: '', set: '', at: '', ...overrides }, own);
 const chosen = (...args: Parameters<typeof choice>) => choice(...args).set.id;
 
 test('a new cluster takes the last set of the only other one, or the one that is named', () => {

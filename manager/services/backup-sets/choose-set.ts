@@ -12,21 +12,21 @@ import { formatDockerBytes } from '../../../lib/human.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { BackupSet } from '../../../proto/types.js';
-import { descendsFrom, findForks, listLatestPerCluster, describeSetOrigin } from './lineage.js';
+import { descendsFrom, findForks, listLatestPerCluster, describeBackupSetOrigin } from './lineage.js';
 
-type SetQuery = Pick<RestoreStackRequest, 'stack' | 'target' | 'cluster_id' | 'set' | 'at'>;
+type BackupSetQuery = Pick<RestoreStackRequest, 'stack' | 'target' | 'cluster_id' | 'set' | 'at'>;
 
 /**
  * `backupSets` are those of the stack, oldest first. `query.set` and `query.cluster_id` are prefixes of ids, `query.at`
  * is the latest acceptable time, and "" means any. Throws BACKUP_NONE, SET_AMBIGUOUS, AMBIGUOUS.
  */
-export function chooseSet(
-  sets: readonly BackupSet[],
-  query: SetQuery,
+export function chooseBackupSet(
+  backupSets: readonly BackupSet[],
+  query: BackupSetQuery,
   ownClusterId: string,
 ): { set: BackupSet; warnings: string[] } {
   const { stack, at } = query;
-  const matching = sets
+  const matching = backupSets
     .filter(
       ({ id, cluster_id }) =>
         id.startsWith(query.set.toLowerCase()) && cluster_id.startsWith(query.cluster_id.toLowerCase()),
@@ -37,8 +37,10 @@ export function chooseSet(
     throw swarmError('AMBIGUOUS', { kind: 'backup set', ref: query.set, count: matching.length });
   const usable = query.set === '' ? matching.filter(({ suspect }) => !suspect) : matching;
   const isExplicit = query.set + query.cluster_id !== '';
-  const [set, ...others] = isExplicit ? listLatestPerCluster(usable) : listCandidateSets(usable, sets, ownClusterId);
-  if (!set) throw createNoSetError(query, sets.length > 0);
+  const [set, ...others] = isExplicit
+    ? listLatestPerCluster(usable)
+    : listCandidateSets(usable, backupSets, ownClusterId);
+  if (!set) throw createNoSetError(query, backupSets.length > 0);
   if (others.length > 0) {
     const choices = [set, ...others].map((candidate) => describeChoice(candidate, ownClusterId)).join(' or ');
     throw swarmError('SET_AMBIGUOUS', { stack, choices });
@@ -48,7 +50,7 @@ export function chooseSet(
   const suspectWarnings = last.suspect
     ? [last === set ? suspectNote : `${suspectNote}. To take it instead, use --set ${last.id}`]
     : [];
-  return { set, warnings: [...suspectWarnings, ...listOriginWarnings(set, sets, ownClusterId)] };
+  return { set, warnings: [...suspectWarnings, ...listOriginWarnings(set, backupSets, ownClusterId)] };
 }
 
 /**
@@ -59,16 +61,16 @@ export function chooseSet(
  */
 function listCandidateSets(
   usable: readonly BackupSet[],
-  allSets: readonly BackupSet[],
+  allBackupSets: readonly BackupSet[],
   ownClusterId: string,
 ): BackupSet[] {
   const latest = listLatestPerCluster(usable);
-  const supersededClusters = listLatestPerCluster(allSets)
+  const supersededClusters = listLatestPerCluster(allBackupSets)
     .filter((last) => last.cluster_id !== ownClusterId && latest.some((other) => descendsFrom(other, last)))
     .map(({ cluster_id }) => cluster_id);
   const heads = latest.filter(({ cluster_id }) => !supersededClusters.includes(cluster_id));
   const forks = heads
-    .flatMap((set) => findForks(set, allSets))
+    .flatMap((set) => findForks(set, allBackupSets))
     .filter(({ cluster_id }) => !supersededClusters.includes(cluster_id));
   return listLatestPerCluster([...forks, ...heads]);
 }
@@ -77,7 +79,7 @@ function describeChoice(set: BackupSet, ownClusterId: string): string {
   const details = [
     ...(set.cluster_id === ownClusterId ? ['this one'] : []),
     `${formatDockerBytes(set.bytes)} from ${truncateToSecond(set.time)}`,
-    ...set.ancestors.slice(-1).map((parent) => describeSetOrigin(set, parent)),
+    ...set.ancestors.slice(-1).map((parent) => describeBackupSetOrigin(set, parent)),
   ];
   return `--cluster ${set.cluster_id} (${details.join(', ')})`;
 }
@@ -86,21 +88,21 @@ function describeChoice(set: BackupSet, ownClusterId: string): string {
  * Warns if the set may come from a drill. That can happen in two ways: the user has picked such a set from a list, or
  * production made no set after the drill, so that the drill looks like a move to a new cluster.
  */
-function listOriginWarnings(set: BackupSet, sets: readonly BackupSet[], ownClusterId: string): string[] {
+function listOriginWarnings(set: BackupSet, backupSets: readonly BackupSet[], ownClusterId: string): string[] {
   const describeOrigin = (ancestor: string): string =>
-    `this set comes from a stack that was ${describeSetOrigin(set, ancestor)}`;
-  const forks = findForks(set, sets).map(
+    `this set comes from a stack that was ${describeBackupSetOrigin(set, ancestor)}`;
+  const forks = findForks(set, backupSets).map(
     ({ cluster_id, id, time }) =>
       `${describeOrigin(cluster_id)}, and may lack the data of that cluster's set ${id} from ${truncateToSecond(time)}`,
   );
   if (forks.length > 0 || set.cluster_id === ownClusterId) return forks;
   return set.ancestors
     .slice(-1)
-    .filter((parent) => sets.some(({ cluster_id }) => cluster_id === parent))
+    .filter((parent) => backupSets.some(({ cluster_id }) => cluster_id === parent))
     .map((parent) => `${describeOrigin(parent)}. If that was only a drill, use --cluster ${parent}`);
 }
 
-function createNoSetError({ stack, target, cluster_id, set, at }: SetQuery, hasOthers: boolean): Error {
+function createNoSetError({ stack, target, cluster_id, set, at }: BackupSetQuery, hasOthers: boolean): Error {
   const what = [
     set === '' ? `${hasOthers ? 'good ' : ''}backup set` : `backup set ${set}`,
     `of the stack ${stack}`,

@@ -32,13 +32,13 @@ export function requireStackPolicy(view: StoreView, stack: string): StackBackupP
 }
 
 /** Returns the stack's local volumes that have data. Volumes with a driver are not backed up. */
-export const listSetVolumes = (view: StoreView, stack: string): Volume[] =>
+export const listBackupSetVolumes = (view: StoreView, stack: string): Volume[] =>
   [...view.volumes.values()].filter(
     ({ stacks, has_data, has_driver }) => stacks.includes(stack) && has_data && !has_driver,
   );
 
 /** Returns the volume's entry in a set. Its backup is filled in later. */
-export const toSetVolume = (view: StoreView, { id, name, services, policy, node_id }: Volume): SetVolume => ({
+export const toBackupSetVolume = (view: StoreView, { id, name, services, policy, node_id }: Volume): SetVolume => ({
   ...{ id, name, services, policy },
   node: formatNodeName(view, node_id),
   backup: makeBackupChoice(),
@@ -49,7 +49,7 @@ export const toSetVolume = (view: StoreView, { id, name, services, policy, node_
  * Checks that each volume can be backed up, and that its node's version supports backup sets. Throws BACKUP_IMPOSSIBLE,
  * STACK_BACKUP_IMPOSSIBLE.
  */
-export function checkSetVolumes(view: StoreView, stack: string, volumes: readonly Volume[]): void {
+export function checkBackupSetVolumes(view: StoreView, stack: string, volumes: readonly Volume[]): void {
   if (volumes.length > limits.set_volumes_max)
     throw createBackupError(
       stack,
@@ -106,17 +106,17 @@ export function collectObjects(
   };
 }
 
-function hasChangedSince(view: StoreView, { id, spec }: Service, moment: string): boolean {
+function hasChangedSince(view: StoreView, { id, spec }: Service, since: string): boolean {
   // A migration (a service that others wait for to complete) that completed later counts as a change even if its deploy
   // is older, since the data lacks its result.
   const hasCompletedSince = ({ status, updated_at }: Task): boolean =>
-    status.state === 'complete' && updated_at > moment;
+    status.state === 'complete' && updated_at > since;
   const specs = listStackServices(view, spec.labels[STACK_LABEL] ?? '').map((service) => service.spec);
   if (spec.schedule === '' && isMigration(specs, spec.name) && [...view.tasks.byService(id)].some(hasCompletedSince))
     return true;
   const history = view.serviceRevisions.byService(id);
-  const revisionAtMoment = history.findLast(({ created_at }) => created_at <= moment);
-  return revisionAtMoment
-    ? !isSameTaskTemplate(revisionAtMoment.spec.task_template, spec.task_template)
+  const revisionAtThatTime = history.findLast(({ created_at }) => created_at <= since);
+  return revisionAtThatTime
+    ? !isSameTaskTemplate(revisionAtThatTime.spec.task_template, spec.task_template)
     : history.length > 0;
 }

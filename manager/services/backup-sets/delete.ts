@@ -7,7 +7,7 @@ import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js'
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { formatSetsRepositoryId, parseSetsRepositoryId } from '../../../model/stack/backup.js';
+import { formatBackupSetRepositoryId, parseBackupSetRepositoryId } from '../../../model/stack/backup.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
 import { ensureVolumeAllows, ensureStackAllows } from '../../../model/volume/arbiter.js';
 import { toArchiveRepository } from '../../../model/volume/archive.js';
@@ -65,15 +65,16 @@ export async function deleteStackBackups(
     .filter(({ shown }) => confirmed.length === 0 || confirmed.includes(shown.address))
     .sort((a, b) => a.shown.volume.localeCompare(b.shown.volume));
   const volumeIds = chosen.flatMap(({ shown }) => shown.volume || []);
-  const isArchived = (): boolean => volumeIds.every((id) => findReceiverNode(view.volumes.get(id)) === undefined);
+  const isWalArchivingFinished = (): boolean =>
+    volumeIds.every((id) => findReceiverNode(view.volumes.get(id)) === undefined);
   checkUnused(view, stack, volumeIds);
-  await waitForStore({ store, clock, signal }, isArchived, limits.stop_wait_ms);
-  checkArchived(view, stack, volumeIds);
+  await waitForStore({ store, clock, signal }, isWalArchivingFinished, limits.stop_wait_ms);
+  checkWalArchivingFinished(view, stack, volumeIds);
   if (confirmed.length > 0)
     for (const { repository } of chosen) {
       await store.update((view) => {
         checkUnused(view, stack, volumeIds);
-        return resetStatus(view, stack, repository);
+        return resetBackupStatus(view, stack, repository);
       });
       await callNode(nodeId, 'backup-delete', { repository, stack }, { signal });
     }
@@ -87,7 +88,7 @@ export async function deleteStackBackups(
 async function searchTarget(
   view: StoreView,
   { callNode, nodeId, signal }: RepositoryCaller,
-  { stack, cluster_id, volumes: named }: DeleteStackBackupsRequest,
+  { stack, cluster_id, volumes: namedVolumes }: DeleteStackBackupsRequest,
   target: BackupTargetSpec,
 ): Promise<{ found: FoundRepository[]; kept: string[] }> {
   const { repositories } = await callNode(nodeId, 'target-list', { target }, { signal });
@@ -105,25 +106,25 @@ async function searchTarget(
       return { repository, snapshots: 0, stacks: [], error };
     }
   });
-  const stacksWithSets = summaries.flatMap(({ repository, snapshots, error }) =>
-    snapshots > 0 || error ? (parseSetsRepositoryId(repository.volumeId) ?? []) : [],
+  const stacksWithBackupSets = summaries.flatMap(({ repository, snapshots, error }) =>
+    snapshots > 0 || error ? (parseBackupSetRepositoryId(repository.volumeId) ?? []) : [],
   );
   const ownRepositories: FoundRepository[] = [];
   const keptNotes: string[] = [];
   for (const { repository, snapshots, stacks, error } of summaries) {
     const { volumeId } = repository;
     const address = getRepositoryAddress(repository);
-    const isSetRepository = volumeId === formatSetsRepositoryId(stack);
-    if (!isSetRepository && parseSetsRepositoryId(volumeId) !== undefined) continue;
-    const ownership = isSetRepository
+    const isBackupSetRepository = volumeId === formatBackupSetRepositoryId(stack);
+    if (!isBackupSetRepository && parseBackupSetRepositoryId(volumeId) !== undefined) continue;
+    const ownership = isBackupSetRepository
       ? 'own'
-      : decideOwnership(view, { stack, named, withSets: stacksWithSets }, volumeId, stacks);
+      : decideOwnership(view, { stack, named: namedVolumes, withSets: stacksWithBackupSets }, volumeId, stacks);
     if (ownership === 'own') {
       if (error) throw error;
-      const { parts } = isSetRepository
+      const { parts } = isBackupSetRepository
         ? { parts: [] }
         : await callNode(nodeId, 'archive-list', { repository: toArchiveRepository(repository) }, { signal });
-      const shown = { address, volume: isSetRepository ? '' : volumeId, snapshots, wal_parts: parts.length };
+      const shown = { address, volume: isBackupSetRepository ? '' : volumeId, snapshots, wal_parts: parts.length };
       if (snapshots + stacks.length + parts.length > 0) ownRepositories.push({ repository, shown });
     } else if (error) keptNotes.push(`${address} stays, since it cannot be read: ${getErrorMessage(error)}`);
     else if (ownership !== 'foreign' && snapshots > 0)
@@ -159,7 +160,7 @@ function findReceiverNode(volume: Volume | undefined): string | undefined {
   return node_id || left_nodes[0];
 }
 
-function checkArchived(view: StoreView, stack: string, volumeIds: readonly string[]): void {
+function checkWalArchivingFinished(view: StoreView, stack: string, volumeIds: readonly string[]): void {
   for (const id of volumeIds) {
     const nodeId = findReceiverNode(view.volumes.get(id));
     if (nodeId === undefined) continue;
@@ -175,7 +176,7 @@ function checkArchived(view: StoreView, stack: string, volumeIds: readonly strin
  * Clears the backup status that refers to the repository. If the stack is deployed again, it must not count as
  * protected, and its database needs a new base backup.
  */
-function resetStatus(view: StoreView, stack: string, repository: ResticRepository): StoreChange[] {
+function resetBackupStatus(view: StoreView, stack: string, repository: ResticRepository): StoreChange[] {
   const { backup_status: emptyStatus } = makeVolume({});
   const [record, volume] = [view.stackBackups.get(stack), view.volumes.get(repository.volumeId)];
   if (record && !isNewRepository(record.status, repository))

@@ -9,7 +9,7 @@ import { runInSlices } from '../../../lib/slices.js';
 import { describeOlderData } from '../../../model/directories/older-data.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { HostPathQueryOptions } from '../../data/host-paths/query-nodes.js';
-import { withFreshPaths } from '../../data/host-paths/preview.js';
+import { withFreshHostPaths } from '../../data/host-paths/preview.js';
 import { findSwitchToOlderData, needsConsent, withoutServices } from '../../rules/directories/older-data.js';
 import { findSharingProblems } from '../../rules/directories/problems.js';
 import type { Store } from '../../store/types.js';
@@ -25,7 +25,7 @@ export async function checkRestoreDirectories(
 ): Promise<string[]> {
   const specs = services.map(({ spec }) => spec);
   /** A view of the cluster store, with what the nodes report now about the host paths of these services. */
-  const view = await withFreshPaths(options, options.store.view, specs, signal);
+  const view = await withFreshHostPaths(options, options.store.view, specs, signal);
   const remove_services = listStackServices(view, stack).map(({ spec }) => spec.name);
   const sharingProblems = await runInSlices(
     findSharingProblems(view, { specs, remove_services }),
@@ -45,13 +45,13 @@ export async function checkRestoreDirectories(
   );
   // A user who restores a backup set accepts the older data in it. Older data in a directory that the backup set does
   // not contain needs a separate confirmation.
-  const needingConsent = olderData.filter(
+  const needingConfirmation = olderData.filter(
     (dataSwitch) =>
       needsConsent(view, dataSwitch) && !volumes.some(({ record }) => record.name === dataSwitch.directory.volume),
   );
-  if (needingConsent.length > 0 && !dry_run && !accept_older_data)
+  if (needingConfirmation.length > 0 && !dry_run && !accept_older_data)
     throw swarmError('OLDER_DATA', {
-      changes: needingConsent.map((dataSwitch) => describeOlderData(dataSwitch, now)).join('. '),
+      changes: needingConfirmation.map((dataSwitch) => describeOlderData(dataSwitch, now)).join('. '),
     });
   return [
     ...sharingProblems.map(({ text }) => text),

@@ -17,15 +17,15 @@ import { StackOperationRun, type BackupSetOptions, type StackOperationJob } from
  * If a write to the cluster store fails, the operation stays in its phase. The leader, or the next leader, then calls
  * this function again.
  */
-export async function executeStackOperation(options: BackupSetOptions, assignment: StackOperationJob): Promise<void> {
+export async function executeStackOperation(options: BackupSetOptions, job: StackOperationJob): Promise<void> {
   const { store, log } = options;
-  const run = new StackOperationRun(options, assignment);
+  const run = new StackOperationRun(options, job);
   try {
     const { kind } = run.operation;
     const { state, message } = run.isInPhase('removing')
       ? run.operation
-      : await withResticPool(options, assignment.id, (pooledOptions) =>
-          runProcedure(new StackOperationRun(pooledOptions, assignment)),
+      : await withResticPool(options, job.id, (pooledOptions) =>
+          runProcedure(new StackOperationRun(pooledOptions, job)),
         );
     if (kind === 'test') {
       await run.advance(() => ({

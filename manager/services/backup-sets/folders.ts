@@ -22,7 +22,7 @@ import { getNodeLevel } from '../../rules/objects/levels.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { hasStarted, formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/kinds.js';
-import { toSetVolume } from './contents.js';
+import { toBackupSetVolume } from './contents.js';
 import type { RestoreStep } from './plan-objects.js';
 import { placeRestoredVolumes, type RestoredVolumePlacement } from './plan-volumes.js';
 import type { StackOperationRun } from './stack-run.js';
@@ -51,8 +51,8 @@ function listWritableFolders(services: readonly Service[]): string[] {
  * warnings for nodes that do not answer, since a lost worker must fail neither a backup nor a restore. Throws
  * STACK_OPERATION_FAILED.
  */
-export async function recordFirstWrites(run: StackOperationRun, services: readonly Service[]): Promise<string[]> {
-  const { view } = run;
+export async function recordFirstWrites(operation: StackOperationRun, services: readonly Service[]): Promise<string[]> {
+  const { view } = operation;
   /** `survey` is `done` once the leader has asked the nodes which of them have a volume of this name. */
   const isRecorded = (name: string, nodeId: string): boolean =>
     [...view.volumes.byName(name)].some(
@@ -67,7 +67,7 @@ export async function recordFirstWrites(run: StackOperationRun, services: readon
   const checkNode = async (nodeId: string, names: string[]): Promise<string[]> => {
     const node = formatNodeName(view, nodeId);
     if (!view.nodes.get(nodeId)) return [];
-    const call = () => run.options.callNode(nodeId, 'project-volumes', { names }, { signal: run.signal });
+    const call = () => operation.options.callNode(nodeId, 'project-volumes', { names }, { signal: operation.signal });
     const [answer] = isNodeUp(view, nodeId) ? await Promise.allSettled([call().catch(call)]) : [];
     if (answer?.status !== 'fulfilled')
       return [
@@ -75,7 +75,7 @@ export async function recordFirstWrites(run: StackOperationRun, services: readon
       ];
     const { volumes } = answer.value;
     for (const { name } of volumes.filter(({ has_data }) => has_data)) {
-      if (await run.waitUntil(() => isRecorded(name, nodeId), 2 * limits.volume_watch_ms)) continue;
+      if (await operation.waitUntil(() => isRecorded(name, nodeId), 2 * limits.volume_watch_ms)) continue;
       throw swarmError('STACK_OPERATION_FAILED', {
         why: `${node} has not reported the first write to ${name}. Try again`,
       });
@@ -120,7 +120,7 @@ export function planFolderResets(
   const findSiblingNode = ({ services: users }: Volume): string | undefined =>
     restored.find(({ record }) => record.services.some((name) => users.includes(name)))?.nodeId;
   const { placed } = placeRestoredVolumes(view, stack, {
-    volumes: boundToServices.map((record) => toSetVolume(view, record)),
+    volumes: boundToServices.map((record) => toBackupSetVolume(view, record)),
     services,
   });
   const replicaCopies = writtenFolders.filter(
@@ -128,7 +128,7 @@ export function planFolderResets(
   );
   const placements = [
     ...placed.map((placement) => ({ ...placement, nodeId: findSiblingNode(placement.record) ?? placement.nodeId })),
-    ...replicaCopies.map((record) => ({ source: toSetVolume(view, record), record, nodeId: record.node_id })),
+    ...replicaCopies.map((record) => ({ source: toBackupSetVolume(view, record), record, nodeId: record.node_id })),
   ];
   for (const { record, nodeId } of placements) {
     ensureVolumeAllows(view, record, 'restore');

@@ -9,15 +9,15 @@ import { limits } from '../../../lib/limits.js';
 import type { VolumeProgress } from '../../../proto/types.js';
 import type { StackOperationRun } from './stack-run.js';
 
-export class SetImageProgress {
-  readonly #run: StackOperationRun;
+export class BackupImageProgress {
+  readonly #operationRun: StackOperationRun;
   /** False for a scheduled backup, which nobody watches. */
   #shouldStore: boolean;
   #progress: VolumeProgress | null = null;
   #cancelTimer: Cancel | undefined;
 
   constructor(run: StackOperationRun) {
-    this.#run = run;
+    this.#operationRun = run;
     this.#shouldStore = !run.operation.automatic;
   }
 
@@ -30,7 +30,7 @@ export class SetImageProgress {
     const addBytes = (count: number): void => {
       this.#progress = { step, bytes: (bytes += count), total_bytes, expected_pause: 0, phase: 'working' };
       if (this.#shouldStore)
-        this.#cancelTimer ??= this.#run.options.clock.after(limits.volume_progress_ms, () => this.#store());
+        this.#cancelTimer ??= this.#operationRun.options.clock.after(limits.volume_progress_ms, () => this.#store());
     };
     addBytes(0);
     return addBytes;
@@ -44,8 +44,8 @@ export class SetImageProgress {
 
   /** The next write is scheduled only after this one, so that writes do not pile up behind a slow disk. */
   #store(): void {
-    const { stack, options } = this.#run;
-    void this.#run
+    const { stack, options } = this.#operationRun;
+    void this.#operationRun
       .advance(() => ({ operation: { progress: this.#progress } }))
       .catch((error: unknown) =>
         options.log.debug({ stack, reason: getErrorMessage(error) }, 'progress was not stored'),

@@ -30,7 +30,7 @@ import type { PayloadObjectKind } from '../../store/references.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 export type RestoreStep = RestoreStackResponse['steps'][number];
-type SetObjects = Pick<SetManifest, 'networks' | 'secrets' | 'configs' | 'variables'>;
+type BackedUpObjects = Pick<SetManifest, 'networks' | 'secrets' | 'configs' | 'variables'>;
 type SecretOrConfig = Secret | Config;
 
 export class RestoreObjectPlan {
@@ -47,7 +47,7 @@ export class RestoreObjectPlan {
   readonly successors = new Map<string, ObjectName>();
 
   /** Throws the validation errors of these objects, and STACK_RESTORE_IMPOSSIBLE. */
-  constructor(context: ReconcileContext, stack: string, manifest: SetObjects) {
+  constructor(context: ReconcileContext, stack: string, manifest: BackedUpObjects) {
     const { view } = context;
     const { networks, secrets, configs } = this.#tables;
     this.#context = context;
@@ -91,7 +91,7 @@ export class RestoreObjectPlan {
    * A stack that is restored under another name (a copy) gets its own values, since a service may not refer to the
    * values of another stack.
    */
-  #planVariables({ secrets, variables }: SetObjects): SetManifest['variables'] {
+  #planVariables({ secrets, variables }: BackedUpObjects): SetManifest['variables'] {
     const stack = this.#stack;
     const storedValues = listStoredValues(this.view, stack);
     const { values: currentValues } = readStackVariables(this.view, stack);

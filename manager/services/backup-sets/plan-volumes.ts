@@ -9,7 +9,7 @@ import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
-import { getStoreName } from '../../../model/volume/membership.js';
+import { getDataStoreName } from '../../../model/volume/membership.js';
 import { listStableVolumeNames } from '../../../model/volume/names.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
@@ -79,11 +79,11 @@ export function placeRestoredVolumes(
      * The replicated data stores, such as etcd, to which these services belong. Their members (`peers`) should get
      * different nodes.
      */
-    const clusteredStores = mountingServices
+    const dataStoreNames = mountingServices
       .filter(({ spec }) => looksClustered(spec))
-      .map(({ spec }) => getStoreName(spec));
+      .map(({ spec }) => getDataStoreName(spec));
     const peers = services
-      .filter(({ spec }) => clusteredStores.includes(getStoreName(spec)))
+      .filter(({ spec }) => dataStoreNames.includes(getDataStoreName(spec)))
       .map(({ spec }) => spec.name);
     const countPeers = ({ id }: Node): number =>
       placed.filter(({ source, nodeId }) => nodeId === id && source.services.some((name) => peers.includes(name)))

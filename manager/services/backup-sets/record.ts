@@ -46,16 +46,16 @@ export const withBackupStatus = (record: StackBackup, status: Partial<BackupStat
  * whether it may preempt. Throws the errors of `ensureStackAllows`.
  */
 export function beginStackOperation(
-  moment: StoreMoment,
+  viewAndTime: StoreMoment,
   record: StackBackup,
   request: DataRequest,
   input: StackOperationInput,
 ): StoreChange[] {
   ensureStackAllows(record, request);
-  const operation = makeStackOperation({ ...input, requested_at: formatRfc3339(moment.now) });
+  const operation = makeStackOperation({ ...input, requested_at: formatRfc3339(viewAndTime.now) });
   return record.operation
-    ? endStackOperation(moment, record, buildPreemptedResult(request), operation)
-    : [writeStackRecord(moment.view, { ...record, operation })];
+    ? endStackOperation(viewAndTime, record, buildPreemptedResult(request), operation)
+    : [writeStackRecord(viewAndTime.view, { ...record, operation })];
 }
 
 /** Returns the volumes whose part of the stack's operation has not ended yet. */
@@ -83,12 +83,12 @@ export const withoutWorkingData = (operation: StackOperation): StackOperation =>
 
 /** Ends the record's operation, and cancels the operations of its volumes. */
 export function endStackOperation(
-  moment: StoreMoment,
+  viewAndTime: StoreMoment,
   record: StackBackup,
   result: StackOperationResult,
   next: StackOperation | null = null,
 ): StoreChange[] {
-  const { view, now } = moment;
+  const { view, now } = viewAndTime;
   if (!record.operation) return [];
   const message = truncateToBytes(result.message, limits.status_text_bytes_max);
   const paused = computeLongestPause(view, record.operation);
@@ -104,7 +104,7 @@ export function endStackOperation(
     endedOperation.kind === 'backup' && endedOperation.state === 'failed' ? message : record.status.failure;
   return [
     writeStackRecord(view, withBackupStatus({ ...record, operation: next, history }, { failure })),
-    ...cancelVolumeOperations(moment, record.operation, message),
+    ...cancelVolumeOperations(viewAndTime, record.operation, message),
     ...recordTestResult(view, endedOperation),
   ];
 }

@@ -27,8 +27,8 @@ import type { Store } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
 import { checkBindSources } from './bind-sources.js';
 import { listBackupSets, selectTargets } from './catalog.js';
-import { chooseSet } from './choose-set.js';
-import { checkSetVolumes, requireStackPolicy, listSetVolumes } from './contents.js';
+import { chooseBackupSet } from './choose-set.js';
+import { checkBackupSetVolumes, requireStackPolicy, listBackupSetVolumes } from './contents.js';
 import { checkRestoreDirectories } from './directories.js';
 import { listLaterWalWarnings } from './later-wal.js';
 import {
@@ -70,14 +70,14 @@ export class BackupSetApi {
   }
 
   list(request: ListBackupSetsRequest, signal: AbortSignal): Promise<ListBackupSetsResponse> {
-    return this.#withCaller(request.stack, signal, (caller) =>
+    return this.#withRepositoryAccess(request.stack, signal, (caller) =>
       listBackupSets(this.#options.store.view, caller, request),
     );
   }
 
   async delete(request: DeleteStackBackupsRequest, signal: AbortSignal): Promise<DeleteStackBackupsResponse> {
     const { deleteStackBackups } = await import('./delete.js');
-    return this.#withCaller(request.stack, signal, (caller) =>
+    return this.#withRepositoryAccess(request.stack, signal, (caller) =>
       deleteStackBackups(this.#options.store, caller, request),
     );
   }
@@ -87,7 +87,7 @@ export class BackupSetApi {
     const { store, clock, random } = this.#options;
     const input = { id: generateOperationId(random), kind: 'backup', accept, author } as const;
     await store.update((view) => {
-      checkBackup(view, stack);
+      ensureBackupPossible(view, stack);
       return beginStackOperation({ view, now: clock.now() }, getStackRecord(view, stack), 'backup', input);
     });
     return this.#getPublicRecord(stack);
@@ -95,9 +95,9 @@ export class BackupSetApi {
 
   previewBackup(stack: string): BackupPreview {
     const { view } = this.#options.store;
-    checkBackup(view, stack);
+    ensureBackupPossible(view, stack);
     ensureStackAllows(getStackRecord(view, stack), 'backup');
-    return buildBackupPreview(view, requireStackPolicy(view, stack).target, listSetVolumes(view, stack));
+    return buildBackupPreview(view, requireStackPolicy(view, stack).target, listBackupSetVolumes(view, stack));
   }
 
   /**
@@ -110,7 +110,7 @@ export class BackupSetApi {
     const { allow_egress, drop_constraints, test } = request;
     const stack = resolveDestination(request);
     ensureStackAllows(getStackRecord(view, stack), 'restore');
-    const response = await this.#withCaller(stack, signal, (caller) => this.#plan(request, stack, caller));
+    const response = await this.#withRepositoryAccess(stack, signal, (caller) => this.#plan(request, stack, caller));
     const { set, replaces } = response;
     if (request.dry_run || (replaces && !request.replace && !test)) return response;
 
@@ -149,11 +149,11 @@ export class BackupSetApi {
   ): Promise<RestoreStackResponse & { set: BackupSet }> {
     const { store, clock, random } = this.#options;
     const { view } = store;
-    const [{ planStackRestore }, { readSet }] = await Promise.all([
+    const [{ planStackRestore }, { readBackupSet: readSet }] = await Promise.all([
       import('./restore-plan.js'),
       import('./set-archive.js'),
     ]);
-    const { set, warnings } = await this.#chooseSet(request, caller);
+    const { set, warnings } = await this.#chooseBackupSet(request, caller);
     const manifest = await readSet(view, caller, set, (manifest) => manifest);
     const binds = await classifyBindSources(this.#options, manifest, stack, caller.signal);
     const context = { view, now: clock.now(), newId: () => generateId(random) };
@@ -172,7 +172,10 @@ export class BackupSetApi {
     };
   }
 
-  async #chooseSet(request: RestoreStackRequest, caller: RepositoryCaller): Promise<ReturnType<typeof chooseSet>> {
+  async #chooseBackupSet(
+    request: RestoreStackRequest,
+    caller: RepositoryCaller,
+  ): Promise<ReturnType<typeof chooseBackupSet>> {
     const { view } = this.#options.store;
     const {
       sets,
@@ -193,7 +196,7 @@ export class BackupSetApi {
     const target = selectTargets(view, request)
       .map(({ spec }) => spec.name)
       .join(' or ');
-    return chooseSet(sets, { ...request, target }, getClusterId(view));
+    return chooseBackupSet(sets, { ...request, target }, getClusterId(view));
   }
 
   /**
@@ -208,7 +211,7 @@ export class BackupSetApi {
   }
 
   /** Runs `read` with a `RepositoryCaller`, which runs restic on a node that can reach the backup targets. */
-  #withCaller<Result>(
+  #withRepositoryAccess<Result>(
     stack: string,
     signal: AbortSignal,
     read: (caller: RepositoryCaller) => Promise<Result>,
@@ -218,11 +221,11 @@ export class BackupSetApi {
   }
 }
 
-function checkBackup(view: StoreView, stack: string): void {
+function ensureBackupPossible(view: StoreView, stack: string): void {
   requireStackPolicy(view, stack);
   // Check only the volumes of lost nodes. Other obstacles may clear while the leader waits.
-  const lostVolumes = listSetVolumes(view, stack).filter(({ node_id }) => isNodeGone(view, node_id));
-  checkSetVolumes(view, stack, lostVolumes);
+  const lostVolumes = listBackupSetVolumes(view, stack).filter(({ node_id }) => isNodeGone(view, node_id));
+  checkBackupSetVolumes(view, stack, lostVolumes);
 }
 
 /**

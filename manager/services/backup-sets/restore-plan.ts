@@ -59,16 +59,16 @@ export function planStackRestore(
   context: ReconcileContext,
   original: SetManifest,
   options: StackRestoreOptions,
-  binds: BindKinds = new Map(),
+  bindMountKinds: BindKinds = new Map(),
 ): StackRestorePlan {
   const { view } = context;
   const { stack } = options;
   const isCopy = stack !== original.set.stack;
   const { manifest, warnings } = isCopy
-    ? toCopyManifest(original, stack, options.allow_egress, binds)
+    ? toCopyManifest(original, stack, options.allow_egress, bindMountKinds)
     : { manifest: original, warnings: [] };
   const liveServices = listStackServices(view, stack);
-  if (isCopy) checkOnlyCopies(view, stack, manifest);
+  if (isCopy) checkCopyReplacesNoOriginal(view, stack, manifest);
   const objectPlan = new RestoreObjectPlan(context, stack, manifest);
   const services = manifest.services
     // Sidecars, which name a `network_owner`, come last, since each is validated against the service whose network it
@@ -98,7 +98,7 @@ export function planStackRestore(
         `no node is left for the copy of ${name} that a replica had on ${node}, so it stays in the target`,
     ),
     ...volumes.flatMap(({ record: { name } }) =>
-      listOutsideUsers(view, stack, name).map(
+      listServicesOutsideStack(view, stack, name).map(
         (user) => `${user} uses the volume ${name} too, and restarts with the restored data`,
       ),
     ),
@@ -106,7 +106,7 @@ export function planStackRestore(
       (name) =>
         `the image ${name} is in use, and stays as it is. If its tag has moved since the backup, the newer image runs on the restored data`,
     ),
-    ...describeGaps(manifest),
+    ...describeMissingContents(manifest),
   );
   return {
     creations: objectPlan.creations,
@@ -129,7 +129,7 @@ export const listMountedVolumeNames = (spec: ServiceSpec): string[] => [
 ];
 
 /** Returns the names of the services outside the stack that mount the volume. */
-const listOutsideUsers = (view: StoreView, stack: string, volume: string): string[] =>
+const listServicesOutsideStack = (view: StoreView, stack: string, volume: string): string[] =>
   [...view.services.values()]
     .filter(({ spec }) => spec.labels[STACK_LABEL] !== stack && listMountedVolumeNames(spec).includes(volume))
     .map(({ spec }) => spec.name);
@@ -138,11 +138,11 @@ const listOutsideUsers = (view: StoreView, stack: string, volume: string): strin
  * Throws unless the isolated copy replaces at most an earlier copy of the same stack, and shares no volume with another
  * stack.
  */
-function checkOnlyCopies(view: StoreView, stack: string, { set, services }: SetManifest): void {
+function checkCopyReplacesNoOriginal(view: StoreView, stack: string, { set, services }: SetManifest): void {
   if (listStackServices(view, stack).some(({ spec }) => spec.labels[COPY_LABEL] !== set.stack))
     throw createRestoreError(set.stack, `the stack ${stack} exists, and is no copy of it`);
   for (const name of services.flatMap(({ spec }) => listMountedVolumeNames(spec)))
-    for (const user of listOutsideUsers(view, stack, name))
+    for (const user of listServicesOutsideStack(view, stack, name))
       throw createRestoreError(set.stack, `its copy would get the volume ${name}, which ${user} uses`);
 }
 
@@ -279,7 +279,7 @@ function listServiceSteps(liveServices: readonly Service[], services: readonly S
 }
 
 /** Returns warnings about the volumes, host paths and images that the services need but the set lacks. */
-function describeGaps(manifest: SetManifest): string[] {
+function describeMissingContents(manifest: SetManifest): string[] {
   const { services, images } = manifest;
   const volumes = services.flatMap(({ spec }) => listMissingVolumes(spec, manifest));
   const paths = services

@@ -26,20 +26,20 @@ import { collectConfinements, writeRevision } from '../deploys/revision.js';
 import { listStackServices } from '../deploys/stack.js';
 import { setStopped } from '../requests/stop-start.js';
 import { loadImages, unpackArtifacts } from './artifacts.js';
-import { getSetRepository, listRepositorySets } from './catalog.js';
-import { chooseSet } from './choose-set.js';
+import { getBackupSetRepository, listBackupSetsInRepository } from './catalog.js';
+import { chooseBackupSet } from './choose-set.js';
 import { planFolderResets, recordFirstWrites, describeUnreachableCopies } from './folders.js';
 import { computeLineage } from './lineage.js';
 import type { RestoredVolumePlacement } from './plan-volumes.js';
 import { listBusyVolumes } from './record.js';
 import { planStackRestore, type StackRestorePlan } from './restore-plan.js';
-import { readSet } from './set-archive.js';
+import { readBackupSet } from './set-archive.js';
 import { classifyBindSources } from './socket-search.js';
 import type { StackOperationRun } from './stack-run.js';
 
 /** Returns the message for the user. */
 export async function restoreStack(run: StackOperationRun): Promise<string> {
-  if (run.isInPhase('preparing')) await prepare(run);
+  if (run.isInPhase('preparing')) await prepareRestore(run);
   if (run.isInPhase('copying')) await waitForStaging(run);
   if (run.isInPhase('replacing')) await replaceData(run);
   await waitForServices(run);
@@ -49,15 +49,15 @@ export async function restoreStack(run: StackOperationRun): Promise<string> {
     : message;
 }
 
-async function prepare(run: StackOperationRun): Promise<void> {
+async function prepareRestore(run: StackOperationRun): Promise<void> {
   const { view, stack, operation } = run;
   /**
    * A scheduled restore test has no id of a backup set. It names only the stack and the place where backups are stored,
    * and takes the latest backup set.
    */
-  const set = operation.set.id === '' ? await findLatestSet(run, operation.set) : operation.set;
+  const backupSet = operation.set.id === '' ? await findLatestBackupSet(run, operation.set) : operation.set;
   const planOptions = { ...operation, stack };
-  const manifest = await readSet(view, run.caller, set, async (manifest, entries) => {
+  const manifest = await readBackupSet(view, run.caller, backupSet, async (manifest, entries) => {
     await unpackArtifacts(
       run,
       { ...manifest, services: planStackRestore(run.context, manifest, planOptions).services },
@@ -80,7 +80,7 @@ async function prepare(run: StackOperationRun): Promise<void> {
     return {
       operation: {
         phase: 'copying',
-        set,
+        set: backupSet,
         services,
         warnings,
         variables,
@@ -91,9 +91,9 @@ async function prepare(run: StackOperationRun): Promise<void> {
   });
 }
 
-async function findLatestSet({ view, caller }: StackOperationRun, location: BackupSet): Promise<BackupSet> {
-  return chooseSet(
-    await listRepositorySets(caller, getSetRepository(view, location)),
+async function findLatestBackupSet({ view, caller }: StackOperationRun, location: BackupSet): Promise<BackupSet> {
+  return chooseBackupSet(
+    await listBackupSetsInRepository(caller, getBackupSetRepository(view, location)),
     { ...location, set: '', at: '' },
     location.cluster_id,
   ).set;
@@ -226,7 +226,7 @@ export async function stopStackServices(run: StackOperationRun): Promise<void> {
  * rollback would run the replaced version on the restored data.
  */
 function createRestoreDeploy(
-  moment: StoreMoment,
+  storeAndTime: StoreMoment,
   stack: string,
   { id, set, services, author }: StackOperation,
 ): StoreChange[] {
@@ -243,10 +243,10 @@ function createRestoreDeploy(
       set_variables: [],
       // Allow data that is older than what the services last used: the user has agreed to that by requesting the
       // restore, and the data is already replaced.
-      accept_older_data: getClusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
+      accept_older_data: getClusterLevel(storeAndTime.view) >= WRITE_RECORDS_LEVEL,
     },
-    follows: findLastRequestedRevision(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
-    remove_services: listStackServices(moment.view, stack).map(({ spec }) => spec.name),
+    follows: findLastRequestedRevision(storeAndTime.view.stackRevisions.byStack(stack))?.request_id ?? '',
+    remove_services: listStackServices(storeAndTime.view, stack).map(({ spec }) => spec.name),
     services: services.map(({ spec }) => ({
       spec,
       version: 0,
@@ -257,7 +257,7 @@ function createRestoreDeploy(
     timeout: millisToNanos(limits.set_start_ms),
     name: `backup set ${set.id}${set.release && `: ${set.release}`}`,
   };
-  const { changes, requested } = acceptDeploy(moment, request, { author });
+  const { changes, requested } = acceptDeploy(storeAndTime, request, { author });
   const steps = requested.steps.map((step) => {
     const { run_skipped = false, stopped = false } = services.find(({ spec }) => spec.name === step.service) ?? {};
     return { ...step, run_skipped, stopped, dependents: [] };

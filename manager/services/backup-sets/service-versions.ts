@@ -100,7 +100,7 @@ function chooseVersion(context: SelectionContext, service: Service): VersionChoi
   // A service is idle if it has a schedule, is stopped or is scaled to 0. It has no task that could prove its version,
   // so only an unsuccessful deploy counts against that version.
   const isIdle = spec.schedule !== '' || shouldHaveNoTasks(service);
-  if (!current || current.outcome === 'well' || hasRun(context, service) || (isIdle && !isUnfinished))
+  if (!current || current.outcome === 'well' || hasJobCompleted(context, service) || (isIdle && !isUnfinished))
     return { service, kind: 'present' };
   const version = findWorkingVersion(context, service, history);
   if (version) {
@@ -147,7 +147,7 @@ function findWorkingVersion(
  * Whether this version of a job or migration has completed, so that the data contains its result, even if its service
  * has failed since.
  */
-function hasRun({ view, specs }: SelectionContext, service: Service): boolean {
+function hasJobCompleted({ view, specs }: SelectionContext, service: Service): boolean {
   if (service.run_skipped) return true;
   if (!canSkipOnRollback(specs, service.spec, getClusterLevel(view))) return false;
   return isOneOffJob(service.spec)
@@ -198,7 +198,13 @@ function buildService(context: SelectionContext, choice: VersionChoice): Service
   // After a failed deploy, the reverse proxy still serves the earlier HTTP routes, so those are stored.
   const spec = { ...service.spec, routes: getServedRoutes(service) };
   if (choice.kind !== 'earlier')
-    return makeService({ id, spec, stopped, confinement: service.confinement, run_skipped: hasRun(context, service) });
+    return makeService({
+      id,
+      spec,
+      stopped,
+      confinement: service.confinement,
+      run_skipped: hasJobCompleted(context, service),
+    });
   const { version } = choice;
   return makeService({
     id,

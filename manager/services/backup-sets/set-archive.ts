@@ -14,7 +14,7 @@ import type { RepositoryCaller } from '../../data/backups/repository.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import type { StoreView } from '../../store/types.js';
-import { getSetRepository } from './catalog.js';
+import { getBackupSetRepository } from './catalog.js';
 import { openManifest } from './seal.js';
 
 export const MANIFEST_FILE = 'manifest.sealed';
@@ -23,26 +23,31 @@ export const MANIFEST_FILE = 'manifest.sealed';
  * Calls `consume` with the decrypted manifest and the remaining entries. The download ends when `consume` returns.
  * Throws SET_SEALED (the manifest cannot be decrypted), STACK_RESTORE_IMPOSSIBLE, and the errors of the backup target.
  */
-export async function readSet<Result>(
+export async function readBackupSet<Result>(
   view: StoreView,
   caller: RepositoryCaller,
-  set: BackupSet,
-  use: (manifest: SetManifest, rest: AsyncIterable<TarEntry>) => Promise<Result> | Result,
+  backupSet: BackupSet,
+  consume: (manifest: SetManifest, rest: AsyncIterable<TarEntry>) => Promise<Result> | Result,
 ): Promise<Result> {
-  const createRestoreError = (why: string): Error => swarmError('STACK_RESTORE_IMPOSSIBLE', { stack: set.stack, why });
-  const entries = readTarEntries(download(view, caller, set));
+  const createRestoreError = (why: string): Error =>
+    swarmError('STACK_RESTORE_IMPOSSIBLE', { stack: backupSet.stack, why });
+  const entries = readTarEntries(download(view, caller, backupSet));
   try {
     const first = await entries.next();
     if (first.done || first.value.name !== MANIFEST_FILE || first.value.size > limits.set_manifest_bytes_max)
-      throw createRestoreError(`the backup set ${set.id} has no manifest`);
-    const manifest = await openManifest(await buffer(first.value.content), set, resolveBackupTarget(view, set.target));
+      throw createRestoreError(`the backup set ${backupSet.id} has no manifest`);
+    const manifest = await openManifest(
+      await buffer(first.value.content),
+      backupSet,
+      resolveBackupTarget(view, backupSet.target),
+    );
     // The manifest's feature level says which options the version that wrote it knows. A cluster with a lower level
     // would silently drop some of them.
     if (manifest.feature_level > getClusterLevel(view))
       throw createRestoreError(
-        `a newer version of swarm-ts has made the backup set ${set.id}. Upgrade this cluster first`,
+        `a newer version of swarm-ts has made the backup set ${backupSet.id}. Upgrade this cluster first`,
       );
-    return await use(withTargetNamed(manifest, set.target), entries);
+    return await consume(withTargetNamed(manifest, backupSet.target), entries);
   } finally {
     await entries.return(undefined);
   }
@@ -51,19 +56,19 @@ export async function readSet<Result>(
 async function* download(
   view: StoreView,
   { callNode, nodeId, signal: callerSignal }: RepositoryCaller,
-  set: BackupSet,
+  backupSet: BackupSet,
 ): AsyncGenerator<Buffer> {
   const finished = new AbortController();
   const signal = AbortSignal.any([callerSignal, finished.signal]);
   const stream = new PassThrough();
-  const download = async (chunk: Buffer): Promise<void> => {
+  const writeChunk = async (chunk: Buffer): Promise<void> => {
     if (!stream.write(chunk)) await once(stream, 'drain', { signal });
   };
   callNode(
     nodeId,
     'backup-read',
-    { repository: getSetRepository(view, set), snapshot: set.snapshot },
-    { signal, download },
+    { repository: getBackupSetRepository(view, backupSet), snapshot: backupSet.snapshot },
+    { signal, download: writeChunk },
   ).then(
     () => stream.end(),
     (error: Error) => stream.destroy(error),

@@ -17,7 +17,7 @@ import { isAwaitingFolderCopy, resumeFolderUsers } from './conversion.js';
 import { judgeFirstResponses, listServicesToQuery, withErrorBaseline, type ReleaseEvidence } from './faults.js';
 import { withRevertedFolders } from './folders.js';
 import { findSurplusRevisions } from './retention.js';
-import { findWatchToAwait, recordLateFailure } from './late-failure.js';
+import { findMonitoredRevisionToAwait, recordLateFailure } from './late-failure.js';
 import type { DeployObservation } from './observer.js';
 import { recordMissedRemoval } from './removal.js';
 import { endRevision, writeRevision, type DeployEnd } from './revision.js';
@@ -56,8 +56,9 @@ export function decideDeploy(
   if (resumeWrites) return { changes: resumeWrites };
   const removalRecord = recordMissedRemoval(context, stack);
   if (removalRecord.length > 0) return { changes: removalRecord };
-  const { surplus, again } = findSurplusRevisions(context, history);
-  if (surplus.length > 0) return { changes: surplus.map((revision) => writeRevision('remove', revision)) };
+  const { surplus: revisionsToPrune, again } = findSurplusRevisions(context, history);
+  if (revisionsToPrune.length > 0)
+    return { changes: revisionsToPrune.map((revision) => writeRevision('remove', revision)) };
   if (!last) return { changes: [] };
   /** Switches the HTTP routes that have waited for the new tasks. */
   const routeWrites = planRouteMoves(context.view, last);
@@ -66,8 +67,8 @@ export function decideDeploy(
   if (lateFailureWrite) return { changes: [lateFailureWrite] };
   if (!isRevisionInProgress(last)) {
     /** After a failed deploy, volumes with files that were uploaded with the stack get their former files back. */
-    const withOldFiles = withRevertedFolders(context, last);
-    if (withOldFiles) return { changes: [writeRevision('update', withOldFiles)] };
+    const withFormerFiles = withRevertedFolders(context, last);
+    if (withFormerFiles) return { changes: [writeRevision('update', withFormerFiles)] };
     const releaseWatch = watchRelease(context, history);
     return { changes: releaseWatch.changes, again: releaseWatch.again ?? again };
   }
@@ -79,7 +80,7 @@ export function decideDeploy(
   /**
    * An earlier revision that is still watched for faults. The new deploy waits, since new tasks would end that watch.
    */
-  const monitoredRevision = findWatchToAwait(context, history);
+  const monitoredRevision = findMonitoredRevisionToAwait(context, history);
   const message = monitoredRevision
     ? `waiting until revision ${monitoredRevision.number} is no longer watched for late failures`
     : '';
@@ -136,16 +137,16 @@ function decideByHttpResponses(
  * timeout of 0 means none. While canaries wait for a manual promotion there is no deadline, and afterwards the timeout
  * starts again.
  */
-function withDeadline({ now }: StoreMoment, revision: StackRevision, isOnHold: boolean): StackRevision {
-  if (revision.timeout === 0 || isOnHold === (revision.deadline === '')) return revision;
-  return { ...revision, deadline: isOnHold ? '' : formatRfc3339(now + nanosToMillis(revision.timeout)) };
+function withDeadline({ now }: StoreMoment, revision: StackRevision, awaitsPromotion: boolean): StackRevision {
+  if (revision.timeout === 0 || awaitsPromotion === (revision.deadline === '')) return revision;
+  return { ...revision, deadline: awaitsPromotion ? '' : formatRfc3339(now + nanosToMillis(revision.timeout)) };
 }
 
 /** A failure and its rollback are one transaction, so a change of leader cannot separate them. */
-function endDeploy(moment: StoreMoment, revision: StackRevision, result: DeployEnd): StoreChange[] {
+function endDeploy(viewAndTime: StoreMoment, revision: StackRevision, result: DeployEnd): StoreChange[] {
   const message = truncateToBytes(result.message, limits.status_text_bytes_max);
-  const endedRevision = endRevision(moment, revision, { ...result, message });
-  const change = writeRevision('update', withRevertedFolders(moment, endedRevision) ?? endedRevision);
+  const endedRevision = endRevision(viewAndTime, revision, { ...result, message });
+  const change = writeRevision('update', withRevertedFolders(viewAndTime, endedRevision) ?? endedRevision);
   const shouldRollBack = result.state === 'failed' && revision.rollback_on_failure;
-  return shouldRollBack ? [change, writeRevision('create', createRollbackRevision(moment, revision))] : [change];
+  return shouldRollBack ? [change, writeRevision('create', createRollbackRevision(viewAndTime, revision))] : [change];
 }

@@ -99,10 +99,10 @@ function withForcedRestarts(view: StoreView, revision: StackRevision): StackRevi
  * of other services keep the new files, since their migrations have run. A reverted folder gets the new files again if
  * a retry of its migration succeeds. Returns undefined if no folder changes.
  */
-export function withRevertedFolders(moment: StoreMoment, revision: StackRevision): StackRevision | undefined {
+export function withRevertedFolders(viewAtTime: StoreMoment, revision: StackRevision): StackRevision | undefined {
   if (revision.state !== 'failed' && revision.state !== 'superseded') return undefined;
   const foldersToResume = revision.folders.filter(
-    (folder) => folder.is_reverted && hasResumed(moment.view, revision, folder),
+    (folder) => folder.is_reverted && hasResumed(viewAtTime.view, revision, folder),
   );
   if (foldersToResume.length > 0)
     return {
@@ -112,7 +112,8 @@ export function withRevertedFolders(moment: StoreMoment, revision: StackRevision
       ),
     };
   const failed = revision.folders.filter(
-    (folder) => folder.former_digest !== '' && !folder.is_reverted && hasFolderReleaseFailed(moment, revision, folder),
+    (folder) =>
+      folder.former_digest !== '' && !folder.is_reverted && hasFolderDeployFailed(viewAtTime, revision, folder),
   );
   if (failed.length === 0) return undefined;
   const volumes = formatShortList(failed.map(({ volume }) => volume));
@@ -120,11 +121,11 @@ export function withRevertedFolders(moment: StoreMoment, revision: StackRevision
   // A migration that completes after `since` counts as a retry. A node's clock may be ahead, so `since` is set no
   // earlier than the end of any migration that has already ended.
   const endTimes = failed
-    .flatMap((folder) => listFolderMigrations(moment.view, revision, folder))
+    .flatMap((folder) => listFolderMigrations(viewAtTime.view, revision, folder))
     .map(({ status }) => status.timestamp);
   const reverted = {
     is_reverted: true,
-    since: endTimes.reduce((last, end) => (end > last ? end : last), formatRfc3339(moment.now)),
+    since: endTimes.reduce((last, end) => (end > last ? end : last), formatRfc3339(viewAtTime.now)),
   };
   return {
     ...revision,
@@ -142,8 +143,8 @@ const hasResumed = (view: StoreView, revision: StackRevision, folder: FolderVers
     ({ status }) => status.state === 'complete' && status.timestamp > folder.since,
   ) && !listFolderServices(view, revision, folder).some(isAwaitingDependencies);
 
-function hasFolderReleaseFailed(moment: StoreMoment, revision: StackRevision, folder: FolderVersion): boolean {
-  const { view } = moment;
+function hasFolderDeployFailed(viewAtTime: StoreMoment, revision: StackRevision, folder: FolderVersion): boolean {
+  const { view } = viewAtTime;
   // A migration may run past the timeout of its deploy, and still succeed.
   const isMigrating = listFolderMigrations(view, revision, folder).some(({ status }) => status.state !== 'complete');
   return listFolderServices(view, revision, folder).some((service) => {
@@ -151,6 +152,6 @@ function hasFolderReleaseFailed(moment: StoreMoment, revision: StackRevision, fo
     if (hasRunStablyWithFolder(view, service, folder)) return false;
     return isAwaitingDependencies(service)
       ? !isMigrating
-      : isUpdatePaused(service) || getVersionOutcome(moment, service) === 'failed';
+      : isUpdatePaused(service) || getVersionOutcome(viewAtTime, service) === 'failed';
   });
 }

@@ -31,10 +31,10 @@ export const FAILURE_FREE_MS = 300_000;
  * users with a limited role have deployed.
  */
 export function captureFoundState(
-  moment: StoreMoment,
+  viewAndTime: StoreMoment,
   history: readonly StackRevision[],
   liveServices: readonly Service[],
-  isStable = (service: Service): boolean => isServiceStable(moment, service),
+  isStable = (service: Service): boolean => isServiceStable(viewAndTime, service),
 ): Partial<StackRevision> | undefined {
   const services = liveServices.map(({ spec }) => withLogin(spec, ''));
   const [last, lastGood] = [history.at(-1), findLastGoodStackRevision(history)];
@@ -52,7 +52,7 @@ export function captureFoundState(
     // the services have become stable after all. A revision with a `fault` (something went wrong after all its tasks
     // had started) does not get one.
     if (isRevisionInProgress(last) || firstUnproven || last.fault) return undefined;
-  } else if (lastGood && isExplainedByRevisions(history.slice(history.indexOf(lastGood)), services)) return undefined;
+  } else if (lastGood && isMixOfRevisions(history.slice(history.indexOf(lastGood)), services)) return undefined;
   return {
     cause: 'found',
     services,
@@ -60,12 +60,12 @@ export function captureFoundState(
     state: firstUnproven ? 'failed' : 'succeeded',
     message: firstUnproven ? `service ${firstUnproven} did not run well` : '',
     unproven,
-    ended_at: formatRfc3339(moment.now),
+    ended_at: formatRfc3339(viewAndTime.now),
   };
 }
 
 /** Whether the state is a mix of these revisions, as left behind by deploys that did not succeed. */
-function isExplainedByRevisions(revisions: readonly StackRevision[], specs: readonly ServiceSpec[]): boolean {
+function isMixOfRevisions(revisions: readonly StackRevision[], specs: readonly ServiceSpec[]): boolean {
   const hasName = (candidates: readonly ServiceSpec[], name: string): boolean =>
     candidates.some((spec) => spec.name === name);
   const missing = revisions[0]?.services.filter(({ name }) => !hasName(specs, name)) ?? [];

@@ -53,7 +53,7 @@ function describeUpdateFailure(view: StoreView, revision: StackRevision, name: s
  * deploy's new tasks would cut that monitoring short. A bad deploy would then never be marked as failed, and would
  * remain the target for rollbacks. A rollback never waits.
  */
-export function findWatchToAwait(
+export function findMonitoredRevisionToAwait(
   { view, now }: StoreMoment,
   history: readonly StackRevision[],
 ): StackRevision | undefined {
@@ -61,7 +61,7 @@ export function findWatchToAwait(
   if (last?.state !== 'applying' || last.cause !== 'deployed' || last.steps_done > 0) return undefined;
   const previous = history.findLast(({ state }) => state === 'succeeded');
   if (!previous || Math.abs(now - parseTime(previous.ended_at)) >= limits.deploy_watch_wait_ms) return undefined;
-  const wouldInterruptWatch = (name: string): boolean => {
+  const wouldInterruptMonitoring = (name: string): boolean => {
     const service = findStackService(view, last.stack, name);
     return (
       service?.update_status?.state === 'updating' &&
@@ -69,5 +69,5 @@ export function findWatchToAwait(
       !hasTaskTemplate(last, service.spec)
     );
   };
-  return previous.watched_services.some(wouldInterruptWatch) ? previous : undefined;
+  return previous.watched_services.some(wouldInterruptMonitoring) ? previous : undefined;
 }

@@ -83,10 +83,10 @@ export class DeployObserver {
       (name) => findStackService(view, revision.stack, name) ?? [],
     );
     const serviceIds = services.map(({ id }) => id);
-    const rollback = revision.cause === 'rolled_back';
+    const isRollback = revision.cause === 'rolled_back';
     this.#checker ??= new ConvergenceChecker(this.#clock, {
       serviceIds,
-      rollback,
+      rollback: isRollback,
       deployed: revision.services,
       endsEarly: canFinishEarly(revision),
     });
@@ -95,9 +95,10 @@ export class DeployObserver {
      * (`steadyForMs`). Until then, that is undefined.
      */
     const observedState = buildObservedState(view, serviceIds, revision.created_at, this.#removedFailures.splice(0));
-    const { verdicts, holdMs, againMs = 0 } = this.#checker.evaluate(observedState);
+    const { verdicts, holdMs: steadyForMs, againMs = 0 } = this.#checker.evaluate(observedState);
     const now = this.#clock.monotonic();
-    this.#convergedAt = holdMs === undefined ? undefined : Math.min(this.#convergedAt ?? Infinity, now + holdMs);
+    this.#convergedAt =
+      steadyForMs === undefined ? undefined : Math.min(this.#convergedAt ?? Infinity, now + steadyForMs);
     const pairWithServices = (serviceVerdicts: readonly ConvergenceVerdict[]): ServiceVerdict[] =>
       services.flatMap((service, index) =>
         serviceVerdicts[index] ? [{ service, verdict: serviceVerdicts[index] }] : [],
@@ -114,7 +115,7 @@ export class DeployObserver {
     if (isSteady && unfinished.length === 0) return { end: buildSuccessResult(services) };
     const unsettled = new Set(unfinished.map(({ service }) => service.spec.name));
     const isOnHold = unfinished.length > 0 && unfinished.every(({ verdict }) => isAwaitingPromotion(verdict));
-    this.#noteProgress(verdicts, holdMs !== undefined);
+    this.#noteProgress(verdicts, steadyForMs !== undefined);
     const limit = isOnHold ? undefined : this.#findTimeLimit(revision);
     const timeoutFailure =
       limit && limit.leftMs <= 0 && findFailure(pairWithServices(failOnTimeout(verdicts, limit.why)), revision);

@@ -29,8 +29,8 @@ import { listStackServices, withLogin } from './stack.js';
  * Returns the transaction that removes a service for a user. For the last service of a stack, it also records the
  * stack's removal. Nothing is recorded until all managers support that (REMOVALS_LEVEL).
  */
-export function planServiceRemoval(moment: StoreMoment, object: Service, author: string): StoreChange[] {
-  const { view } = moment;
+export function planServiceRemoval(viewAndTime: StoreMoment, object: Service, author: string): StoreChange[] {
+  const { view } = viewAndTime;
   const { id, spec, stopped, confinement } = object;
   const stack = spec.labels[STACK_LABEL] ?? '';
   const removal: StoreChange = { action: 'remove', kind: 'service', object };
@@ -42,14 +42,14 @@ export function planServiceRemoval(moment: StoreMoment, object: Service, author:
   /** What is kept of the service. `ran_well` says whether it was running stably. */
   const content = {
     service: makeService({ id, spec, spec_version, stopped, confinement }),
-    ran_well: isServiceStable(moment, object),
+    ran_well: isServiceStable(viewAndTime, object),
   };
   /**
    * Includes this service. Its removal is not stored yet, and is newer than all others, hence the store index Infinity.
    */
   const allRemoved = [...listUnrecordedRemovals(view, stack), { ...content, version: { index: Infinity } }];
   const stackRemovalWrites =
-    listStackServices(view, stack).length === 1 ? recordStackRemoval(moment, stack, allRemoved, author) : [];
+    listStackServices(view, stack).length === 1 ? recordStackRemoval(viewAndTime, stack, allRemoved, author) : [];
   return [removal, ...(stackRemovalWrites.length > 0 ? stackRemovalWrites : buildTombstoneWrites(view, content))];
 }
 
@@ -57,29 +57,31 @@ export function planServiceRemoval(moment: StoreMoment, object: Service, author:
  * Records a stack's removal that no request has recorded, because its last services were removed concurrently or a
  * deploy was in progress.
  */
-export function recordMissedRemoval(moment: StoreMoment, stack: string): StoreChange[] {
-  const removed = listUnrecordedRemovals(moment.view, stack);
-  return removed.length === 0 || hasStack(moment.view, stack) ? [] : recordStackRemoval(moment, stack, removed, '');
+export function recordMissedRemoval(viewAndTime: StoreMoment, stack: string): StoreChange[] {
+  const removed = listUnrecordedRemovals(viewAndTime.view, stack);
+  return removed.length === 0 || hasStack(viewAndTime.view, stack)
+    ? []
+    : recordStackRemoval(viewAndTime, stack, removed, '');
 }
 
 type RemovedService = Pick<RemovedObject, 'version' | 'ran_well'> & { service: Service };
 
 function recordStackRemoval(
-  moment: StoreMoment,
+  viewAndTime: StoreMoment,
   stack: string,
   removed: readonly RemovedService[],
   author: string,
 ): StoreChange[] {
-  const { view, now } = moment;
+  const { view, now } = viewAndTime;
   const stored = view.stackRevisions.byStack(stack);
   const last = stored.at(-1);
   if (last?.state === 'applying') return [];
   // Services that were removed before the stack's last change are not part of this removal.
-  const changedAt = Math.max(...removed.map(({ service }) => service.spec_version.index));
-  const services = removed.filter(({ version }) => version.index > changedAt).map(({ service }) => service);
+  const lastChangeIndex = Math.max(...removed.map(({ service }) => service.spec_version.index));
+  const services = removed.filter(({ version }) => version.index > lastChangeIndex).map(({ service }) => service);
   const history = listRevisionsSinceRemoval(stored);
   const nextNumber = (last?.number ?? 0) + 1;
-  const foundState = captureFoundState(moment, history, services, (candidate) =>
+  const foundState = captureFoundState(viewAndTime, history, services, (candidate) =>
     removed.some(({ service, ran_well }) => service === candidate && ran_well),
   );
   const foundStateRevisions = foundState ? [createStackRevision(stack, nextNumber, foundState)] : [];
@@ -114,7 +116,7 @@ function recordStackRemoval(
   });
   const result = { state: 'superseded', message: 'the stack was removed' } as const;
   const supersession =
-    last && isRevisionInProgress(last) ? [writeRevision('update', endRevision(moment, last, result))] : [];
+    last && isRevisionInProgress(last) ? [writeRevision('update', endRevision(viewAndTime, last, result))] : [];
   return [
     ...supersession,
     ...[...foundStateRevisions, removalRevision].map((candidate) => writeRevision('create', candidate)),

@@ -64,14 +64,14 @@ interface Requester {
  * OLDER_DATA, STACK_TOO_LARGE, OUT_OF_DATE, and the validation errors of specifications.
  */
 export function acceptDeploy(
-  initialMoment: StoreMoment,
+  initialSnapshot: StoreMoment,
   request: DeployStackRequest,
   { author, holder }: Requester,
   variableUpdate?: VariableUpdate,
 ): AcceptedDeploy {
   const valueChanges = variableUpdate?.changes ?? [];
-  const view = withCreatedSecrets(initialMoment.view, valueChanges);
-  const moment = { ...initialMoment, view };
+  const view = withCreatedSecrets(initialSnapshot.view, valueChanges);
+  const snapshot = { ...initialSnapshot, view };
   const { stack, id, restores, rollback_on_failure, rollback_within, timeout, convert_folders: folders } = request;
   const stored = view.stackRevisions.byStack(stack);
   /** The revisions of an earlier stack of this name, whose removal cannot be undone. */
@@ -83,16 +83,16 @@ export function acceptDeploy(
   checkClusterRoutes(
     view,
     { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services },
-    moment.now,
+    snapshot.now,
   );
   /**
    * Changes that were made outside of a deploy get a revision of their own first, so that a rollback can return to
    * them.
    */
-  const foundState = captureFoundState(moment, listRevisionsSinceRemoval(history), liveServices);
+  const foundState = captureFoundState(snapshot, listRevisionsSinceRemoval(history), liveServices);
   const nextNumber = (stored.at(-1)?.number ?? 0) + 1;
   const foundStateRevisions = foundState
-    ? [withFolders(moment, createStackRevision(stack, nextNumber, foundState))]
+    ? [withFolders(snapshot, createStackRevision(stack, nextNumber, foundState))]
     : [];
   const content = buildRevisionContent(work, liveServices, restores === 0 ? 'deployed' : 'rolled_back');
   const rollbackTarget = history.find(({ number }) => number === restores);
@@ -142,15 +142,15 @@ export function acceptDeploy(
    * The revision with the versions of its project folders (uploaded folders that tasks mount). `lost_folders` are those
    * whose files no manager has any more.
    */
-  const baseRevision = withFolders(moment, drafted, { target: rollbackTarget, lost: request.lost_folders });
+  const baseRevision = withFolders(snapshot, drafted, { target: rollbackTarget, lost: request.lost_folders });
   const last = history.at(-1);
-  if (valueChanges.length === 0 && !isNeeded(moment, baseRevision, last))
+  if (valueChanges.length === 0 && !isNeeded(snapshot, baseRevision, last))
     return { changes: [], requested: baseRevision };
-  checkObjectsExist(moment, baseRevision);
+  checkObjectsExist(snapshot, baseRevision);
   checkConversion(view, baseRevision);
   if (!baseRevision.accept_older_data)
     checkNoOlderData(
-      moment,
+      snapshot,
       work.changed.map(({ spec }) => spec),
       request.remove_services,
     );
@@ -169,7 +169,7 @@ export function acceptDeploy(
   const message = `revision ${requested.number} has taken over`;
   const superseded =
     last && isRevisionInProgress(last)
-      ? [writeRevision('update', endRevision(moment, last, { state: 'superseded', message }))]
+      ? [writeRevision('update', endRevision(snapshot, last, { state: 'superseded', message }))]
       : [];
   const created = [...foundStateRevisions, requested].map((revision) => writeRevision('create', revision));
   return {
@@ -252,9 +252,9 @@ function planWork(
  * Whether the request needs a new revision. Even if it changes no service, it may change what happens to the last
  * deploy.
  */
-function isNeeded(moment: StoreMoment, requested: StackRevision, last: StackRevision | undefined): boolean {
-  if (requested.steps.some((step) => isChangingStep(moment, requested, step))) return true;
-  if (listChangedFolders(moment.view, requested).length > 0) return true;
+function isNeeded(snapshot: StoreMoment, requested: StackRevision, last: StackRevision | undefined): boolean {
+  if (requested.steps.some((step) => isChangingStep(snapshot, requested, step))) return true;
+  if (listChangedFolders(snapshot.view, requested).length > 0) return true;
   if (!last || last.state === 'succeeded') return false;
   // The cause of the last failure may be gone. Only a new revision can succeed, and clear the problem in `swarm
   // status`.

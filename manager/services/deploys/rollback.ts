@@ -26,12 +26,12 @@ import { findRestoredValues } from './variables.js';
  * Services keep their current number of replicas. If the rollback is impossible, the returned revision has already
  * failed.
  */
-export function createRollbackRevision(moment: StoreMoment, failed: StackRevision): StackRevision {
+export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRevision): StackRevision {
   const { stack } = failed;
-  const history = moment.view.stackRevisions.byStack(stack);
+  const history = viewAndTime.view.stackRevisions.byStack(stack);
   const target = findRollbackTarget(history);
   const targetSpecs = target?.services ?? [];
-  const liveServices = listStackServices(moment.view, stack);
+  const liveServices = listStackServices(viewAndTime.view, stack);
   // An update cannot change the mode, so a service with another mode is removed and created again.
   const hasSameNameAndMode = (a: ServiceSpec, b: ServiceSpec): boolean =>
     a.name === b.name && getServiceMode(a) === getServiceMode(b);
@@ -42,8 +42,11 @@ export function createRollbackRevision(moment: StoreMoment, failed: StackRevisio
     const current = liveServices.find((service) => hasSameNameAndMode(spec, service.spec)) ?? null;
     const removalStep = failed.steps.find(({ service, removes }) => removes && service === spec.name);
     const replicas = current?.spec.mode.replicated?.replicas ?? removalStep?.replicas;
-    const isScaled = spec.mode.replicated && replicas !== undefined;
-    return { current, spec: isScaled ? { ...spec, mode: { ...spec.mode, replicated: { replicas } } } : spec };
+    const keepsCurrentReplicas = spec.mode.replicated && replicas !== undefined;
+    return {
+      current,
+      spec: keepsCurrentReplicas ? { ...spec, mode: { ...spec.mode, replicated: { replicas } } } : spec,
+    };
   });
   const baseRevision = createStackRevision(stack, failed.number + 1, {
     cause: 'rolled_back',
@@ -53,7 +56,7 @@ export function createRollbackRevision(moment: StoreMoment, failed: StackRevisio
   });
   try {
     checkNoOlderData(
-      moment,
+      viewAndTime,
       targetSpecs,
       removed.map(({ spec }) => spec.name),
     );
@@ -62,11 +65,11 @@ export function createRollbackRevision(moment: StoreMoment, failed: StackRevisio
     // restrict what that user's services may do.
     const confinements = { ...target?.confinements, ...failed.confinements };
     const revision = { ...baseRevision, ...content, confinements, logins: failed.former_logins };
-    checkObjectsExist(moment, revision);
-    return withFolders(moment, revision, { target });
+    checkObjectsExist(viewAndTime, revision);
+    return withFolders(viewAndTime, revision, { target });
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    return endRevision(moment, withFolders(moment, { ...baseRevision, services: targetSpecs }), {
+    return endRevision(viewAndTime, withFolders(viewAndTime, { ...baseRevision, services: targetSpecs }), {
       state: 'failed',
       message: error.message,
     });
@@ -74,11 +77,11 @@ export function createRollbackRevision(moment: StoreMoment, failed: StackRevisio
 }
 
 /** Throws if a service that the revision changes needs a secret, config or network that no longer exists. */
-export function checkObjectsExist(moment: StoreMoment, revision: StackRevision): void {
-  const { view } = moment;
+export function checkObjectsExist(viewAndTime: StoreMoment, revision: StackRevision): void {
+  const { view } = viewAndTime;
   for (const step of revision.steps) {
     const isNew = step.service_id === '';
-    if (step.removes || !(isNew || isChangingStep(moment, revision, step))) continue;
+    if (step.removes || !(isNew || isChangingStep(viewAndTime, revision, step))) continue;
     const spec = getStepSpec(revision, step);
     withServiceContext(spec.name, () => {
       checkReferencesExist(view, { id: findStackService(view, revision.stack, spec.name)?.id ?? '', spec });

@@ -47,10 +47,10 @@ export interface StepContext extends StoreMoment {
 export function planNextSteps(
   context: StepContext,
   revision: StackRevision,
-  unsettled: ReadonlySet<string>,
+  unsettledServices: ReadonlySet<string>,
 ): { changes: StoreChange[]; again?: Millis } {
   const pendingSteps = revision.steps.slice(revision.steps_done);
-  if (pendingSteps[0]?.port_givers.some((name) => unsettled.has(name))) return { changes: [] };
+  if (pendingSteps[0]?.port_givers.some((name) => unsettledServices.has(name))) return { changes: [] };
   const waitUntil = pendingSteps[0] && findDependentsDeadline(context, revision, pendingSteps[0]);
   if (waitUntil !== undefined) return { changes: [], again: waitUntil };
   const draft = createStoreDraft(context.view);
@@ -132,7 +132,7 @@ function planServiceWrites(
   const { view } = context;
   const live = findStackService(view, revision.stack, step.service);
   const spec = getStepSpec(revision, step);
-  const login = revision.logins[step.service] ?? '';
+  const registryLogin = revision.logins[step.service] ?? '';
   const attribution = {
     author: revision.author,
     stack_revision: revision.number,
@@ -146,32 +146,32 @@ function planServiceWrites(
   const skipsRun = hasRun && canSkipOnRollback(revision.services, spec, getClusterLevel(view));
   const restoreOptions = { ...attribution, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live)
-    return buildServiceCreation(context, context.newId(), withLogin(spec, login), {
+    return buildServiceCreation(context, context.newId(), withLogin(spec, registryLogin), {
       ...restoreOptions,
       isStopped: step.stopped,
     });
   if (revision.cause === 'rolled_back') {
     return needsRestoring(live, spec)
-      ? buildServiceRestoration(context, live, withLogin(spec, login), restoreOptions)
+      ? buildServiceRestoration(context, live, withLogin(spec, registryLogin), restoreOptions)
       : [];
   }
   const desired = computeDesiredSpec(live, spec, step);
   if (step.run_skipped && desired === live.spec) return [];
   // A new registry login restarts no task, but it would make an unchanged job run again.
-  const takesLogin = login !== '' && !(desired === live.spec && isJob(spec));
-  return buildServiceUpdate(context, live, takesLogin ? withLogin(desired, login) : desired, {
+  const takesRegistryLogin = registryLogin !== '' && !(desired === live.spec && isJob(spec));
+  return buildServiceUpdate(context, live, takesRegistryLogin ? withLogin(desired, registryLogin) : desired, {
     ...attribution,
     skipsRun: step.run_skipped && live.run_skipped,
   });
 }
 
 /** Whether the step does more than store a registry login or a confinement. Throws MODE_CHANGE. */
-export function isChangingStep(moment: StoreMoment, revision: StackRevision, step: RevisionStep): boolean {
-  const live = findStackService(moment.view, revision.stack, step.service);
+export function isChangingStep(viewAndTime: StoreMoment, revision: StackRevision, step: RevisionStep): boolean {
+  const live = findStackService(viewAndTime.view, revision.stack, step.service);
   if (step.removes || !live) return true;
   const spec = getStepSpec(revision, step);
   if (revision.cause === 'rolled_back') return needsRestoring(live, spec);
-  return computeUpdate(moment, live, computeDesiredSpec(live, spec, step)) !== undefined;
+  return computeUpdate(viewAndTime, live, computeDesiredSpec(live, spec, step)) !== undefined;
 }
 
 export const getStepSpec = ({ services }: StackRevision, { service }: RevisionStep): ServiceSpec =>

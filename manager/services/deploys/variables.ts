@@ -58,13 +58,13 @@ export function withUpdatedReferences(spec: ServiceSpec, update: VariableUpdate 
   return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, variables } } };
 }
 
-const isEmpty = ({ services }: StackRevision): boolean => services.length === 0;
+const hasNoServices = ({ services }: StackRevision): boolean => services.length === 0;
 
 /**
  * Returns the revisions after the last one without services. While a stack has no services, its variables can change
  * without a revision, so earlier revisions say nothing about their values.
  */
-const dropUntilEmpty = (history: History): History => history.slice(history.findLastIndex(isEmpty) + 1);
+const dropUntilEmpty = (history: History): History => history.slice(history.findLastIndex(hasNoServices) + 1);
 
 const findLastValues = (history: History): DeployedValue[] =>
   dropUntilEmpty(history).findLast(({ deployed_values }) => deployed_values.length > 0)?.deployed_values ?? [];
@@ -75,7 +75,7 @@ const findLastValues = (history: History): DeployedValue[] =>
  */
 export function findRestoredValues(history: History, target: StackRevision | undefined): DeployedValue[] {
   const [kept, undone] =
-    target && !isEmpty(target)
+    target && !hasNoServices(target)
       ? [
           history.filter(({ number }) => number <= target.number),
           history.filter(({ number }) => number > target.number),
@@ -111,7 +111,9 @@ export function recordDeployedValues(
      */
     const needsFormer =
       !last ||
-      history.some((revision) => isEmpty(revision) || !revision.deployed_values.some((entry) => entry.name === name));
+      history.some(
+        (revision) => hasNoServices(revision) || !revision.deployed_values.some((entry) => entry.name === name),
+      );
     return {
       name,
       secret_id: (isStaged ? last?.secret_id : current?.id) ?? '',

@@ -34,8 +34,8 @@ export class ImageCache {
   }
 
   /** Throws IMAGE_NOT_FOUND, LAYER_MISSING. */
-  get(name: string, build: PlatformImage): StoredImage {
-    return this.supply.assemble([{ name }], this.#requireEntry(name, build).config, { isTrusted: true });
+  get(name: string, platformImage: PlatformImage): StoredImage {
+    return this.supply.assemble([{ name }], this.#requireEntry(name, platformImage).config, { isTrusted: true });
   }
 
   /**
@@ -70,21 +70,21 @@ export class ImageCache {
    * Reads an image from a worker, which is not trusted. The content must match the digest in the image's name, or else
    * its configuration in the catalog. Throws IMAGE_NOT_AS_NAMED or LAYER_MISSING if it does not.
    */
-  async fetchFromWorker(source: NodeImageClient, name: string, build: PlatformImage): Promise<StoredImage> {
+  async fetchFromWorker(source: NodeImageClient, name: string, platformImage: PlatformImage): Promise<StoredImage> {
     const { supply } = this;
     const stack = getImageStack(name);
     const read = (ids: readonly string[]) => supply.read(source, name, stack, supply.listMissingLayers(stack, ids));
-    await this.#deduplicate(`${name} ${build.platform.architecture}`, async () => {
-      if (!isNamedByContent(name)) return read(this.#requireEntry(name, build).layers);
+    await this.#deduplicate(`${name} ${platformImage.platform.architecture}`, async () => {
+      if (!isNamedByContent(name)) return read(this.#requireEntry(name, platformImage).layers);
       const claimedLayers = (await source.inspect(name))?.RootFS?.Layers ?? [];
       const config = await read(claimedLayers.slice(0, limits.image_layers_max));
       return supply.assemble([{ name }], config ?? '', { isTrusted: false });
     });
-    return this.get(name, build);
+    return this.get(name, platformImage);
   }
 
-  #requireEntry(image: string, build: PlatformImage): CatalogEntry {
-    const entry = this.supply.options.catalog.find(image, build);
+  #requireEntry(image: string, platformImage: PlatformImage): CatalogEntry {
+    const entry = this.supply.options.catalog.find(image, platformImage);
     if (entry) return entry;
     throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'the manager does not know its content' });
   }

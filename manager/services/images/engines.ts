@@ -29,21 +29,24 @@ export const requiresWholeCopy = (error: unknown): boolean => WHOLE_COPY_ERRORS.
  * `kind` says whether its source is that cache, a manager or a worker.
  */
 export function createImageEngines(cache: ImageCache, onCopied: TaskContainerAccess['recordImageLoad']): ImageEngines {
-  const { supply } = cache;
+  const { supply: layerTransfer } = cache;
 
   async function send({ image, build, kind, from, to }: ImageCopy, signal: AbortSignal): Promise<void> {
     const name = withTag(image);
-    if (kind === 'cache') return supply.load(to, cache.get(name, build), signal);
-    await supply.withNode(from, signal, async (source) => {
+    if (kind === 'cache') return layerTransfer.load(to, cache.get(name, build), signal);
+    await layerTransfer.withNode(from, signal, async (source) => {
       // A worker's archive is never forwarded as it is, since it could set any tag.
-      if (kind === 'worker') return supply.load(to, await cache.fetchFromWorker(source, name, build), signal);
+      if (kind === 'worker') return layerTransfer.load(to, await cache.fetchFromWorker(source, name, build), signal);
       const layered = await cache.fetchFromManager(source, name, signal).catch((error: unknown) => {
         if (!requiresWholeCopy(error)) throw error;
-        return void supply.options.log.info({ image, reason: getErrorMessage(error) }, 'an image is copied whole');
+        return void layerTransfer.options.log.info(
+          { image, reason: getErrorMessage(error) },
+          'an image is copied whole',
+        );
       });
-      if (layered) await supply.load(to, layered, signal);
+      if (layered) await layerTransfer.load(to, layered, signal);
       else
-        await supply.withNode(to, signal, async (node) =>
+        await layerTransfer.withNode(to, signal, async (node) =>
           node.load(name, await source.save(name, buildExportQuery(build))),
         );
     });
@@ -51,7 +54,7 @@ export function createImageEngines(cache: ImageCache, onCopied: TaskContainerAcc
 
   return {
     inspect: (nodeId, images, signal) =>
-      supply.withNode(nodeId, signal, async (node) => {
+      layerTransfer.withNode(nodeId, signal, async (node) => {
         const findings: ImageFinding[] = [];
         for (const image of images) {
           const inspected = await node.inspect(image);

@@ -74,9 +74,9 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
 
   protected async reconcile(): Promise<void> {
     const { store, engines } = this.options;
-    const nodes = new Set([...store.view.nodes.values()].filter(isReachable));
-    const initialCount = nodes.size;
-    const shouldCopyToAll = this.#shouldCopyToAll && [...nodes].filter(isTrustedManager).length > 1;
+    const reachableNodes = new Set([...store.view.nodes.values()].filter(isReachable));
+    const initialCount = reachableNodes.size;
+    const shouldCopyToAll = this.#shouldCopyToAll && [...reachableNodes].filter(isTrustedManager).length > 1;
     this.#shouldCopyToAll = false;
     const [images, imagesOfDistributor] = [listRevisionImages(store.view), listImageNeeds(store.view)];
     if (images.length > 0) this.enqueueAfter(ONLY_KEY, RECHECK_INTERVAL);
@@ -85,14 +85,14 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
       const isForAll = shouldCopyToAll && !imagesOfDistributor.has(image);
       const isCached = engines.getCached(image).builds.length > 0;
       if (isCached && !isForAll) continue;
-      const findings = await this.#inspectOnNodes(image, nodes, isTrustedManager);
+      const findings = await this.#inspectOnNodes(image, reachableNodes, isTrustedManager);
       if (isCached || [...findings.values()].some(isFound)) {
-        if (isForAll) await this.#copyToManagers(image, findings, nodes);
-      } else if (!(await this.#recoverFromWorkers(image, findings, nodes))) lost.push(image);
+        if (isForAll) await this.#copyToManagers(image, findings, reachableNodes);
+      } else if (!(await this.#recoverFromWorkers(image, findings, reachableNodes))) lost.push(image);
     }
-    if (nodes.size < initialCount) this.#shouldCopyToAll ||= shouldCopyToAll;
+    if (reachableNodes.size < initialCount) this.#shouldCopyToAll ||= shouldCopyToAll;
     // A node that has not responded may have the images that seem lost.
-    await this.#storeLostImages(lost, { isCertain: nodes.size === initialCount });
+    await this.#storeLostImages(lost, { isCertain: reachableNodes.size === initialCount });
   }
 
   async #inspectOnNodes(
@@ -130,9 +130,9 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
     const workersWithImage = [...(await this.#inspectOnNodes(image, nodes, (node) => !isTrustedManager(node)))].filter(
       ([, finding]) => isFound(finding),
     );
-    for (const offer of workersWithImage) {
+    for (const workerFinding of workersWithImage) {
       if (this.options.engines.getCached(image).builds.length > 0) break;
-      await this.#copyToManagers(image, new Map([...managerFindings, offer]), new Set(nodes));
+      await this.#copyToManagers(image, new Map([...managerFindings, workerFinding]), new Set(nodes));
     }
     return workersWithImage.length > 0;
   }

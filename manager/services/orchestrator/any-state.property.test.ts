@@ -12,7 +12,7 @@ import { fitsPlacement } from '../../../model/service/placement.js';
 import { TASK_STATE_ORDER, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
-import { hasOpenNode, isTaskOutdated, isOnLostNode, isUnschedulable, isStranded } from '../../rules/tasks/task.js';
+import { hasAvailableNode, isTaskOutdated, isOnLostNode, isUnschedulable, isStranded } from '../../rules/tasks/task.js';
 import { allocateAll } from '../../testing/allocator.js';
 import { World } from '../../testing/orchestrator.js';
 import { isLeaving } from './relocate.js';
@@ -190,7 +190,7 @@ function checkInOrder(w: World, id: string): void {
   for (const task of w.wanted(id)) {
     if (w.store.view.nodes.get(task.node_id)?.status.state !== 'down') continue;
     assert.ok(
-      isStranded(task, service, w.store.view, () => hasOpenNode(service, w.store.view)),
+      isStranded(task, service, w.store.view, () => hasAvailableNode(service, w.store.view)),
       `${task.id} is left on a node that is down`,
     );
     assert.ok(task.status.unheard || !isAtLeast(task.status.state, 'assigned'), `${task.id} does not say so`);

@@ -36,8 +36,8 @@ export function analyzeCanaries(plan: ReconcilePlan, service: Service): CanaryAn
  * Whether the samples cover the time up to `promotionDueAt`, and do not suggest that the canaries might be worse
  * (`doubtful`). Without an analysis, nothing prevents the promotion.
  */
-export const allowsPromotion = (analysis: CanaryAnalysis | undefined, holdEnd: Millis): boolean =>
-  !analysis || (analysis.kind !== 'doubtful' && analysis.knownUntil >= holdEnd);
+export const allowsPromotion = (analysis: CanaryAnalysis | undefined, promotionDueAt: Millis): boolean =>
+  !analysis || (analysis.kind !== 'doubtful' && analysis.knownUntil >= promotionDueAt);
 
 /**
  * Pauses or rolls back the update, and stops the canaries. Their status keeps `comparisonText` (the compared counts),
@@ -47,9 +47,9 @@ export function abortFailedCanaries(
   plan: ReconcilePlan,
   service: Service,
   canaries: readonly Task[],
-  figures: string,
+  comparisonText: string,
 ): void {
-  const reason = `canaries answered worse than the stable tasks: ${figures}`;
+  const reason = `canaries answered worse than the stable tasks: ${comparisonText}`;
   pauseOrRollBack(plan, service, { because: `because its ${reason}`, reason_code: 'answered_worse' });
   for (const task of canaries)
     if (!plan.isFull) stopTask(plan, task, { err: `the ${reason}`, reason_code: 'answered_worse' });

@@ -57,7 +57,7 @@ export function beginCanaries(plan: ReconcilePlan, service: Service): boolean {
   const { spec, update_status: status } = service;
   const state = status?.state ?? 'none';
   if (!spec.canary || status?.canary || (state !== 'none' && state !== 'updating')) return false;
-  if (!hasChangeToTry(service, plan.view)) return false;
+  if (!hasChangeForCanaries(service, plan.view)) return false;
   const started_at = (!isUpdateDeferred(service) && status?.started_at) || formatRfc3339(plan.now);
   const canary: CanaryStatus = { phase: 'starting', since: formatRfc3339(plan.now) };
   setUpdateStatus(
@@ -72,7 +72,7 @@ export function beginCanaries(plan: ReconcilePlan, service: Service): boolean {
  * Whether the update changes what the tasks run, and there is a stable version to keep. A forced restart or a new
  * placement gives canaries nothing to test.
  */
-function hasChangeToTry(service: Service, view: StoreView): boolean {
+function hasChangeForCanaries(service: Service, view: StoreView): boolean {
   const isOld = (task: Task): boolean =>
     isDesiredToRun(task) && isTaskOutdated(task, service, view) && differsFromSpec(task.spec, service);
   const tasks = [...view.tasks.byService(service.id)];
@@ -110,7 +110,7 @@ export function suspendCanaries(plan: ReconcilePlan, service: Service): boolean 
  * Turns promoted canaries into ordinary tasks, and stops canaries that are obsolete after an abort, a failure or a
  * newer version. Returns whether it changed any task.
  */
-export function settleCanaries(plan: ReconcilePlan, service: Service): boolean {
+export function promoteOrStopCanaryTasks(plan: ReconcilePlan, service: Service): boolean {
   const phase = getCanaryPhase(service);
   for (const task of plan.view.tasks.byService(service.id)) {
     if (!task.canary || !isDesiredToRun(task) || plan.isFull) continue;
@@ -147,7 +147,7 @@ export function reconcileCanaries(plan: ReconcilePlan, service: Service, stable:
   if (status.phase === 'holding' && hasUnhealthyCanary(canaryUpdate.canaries))
     return plan.updateService(withCanaryPhase(service, 'starting', plan.now));
   if (status.phase === 'switched' && hasElapsed(plan, status, getUpdateRules(service).monitor))
-    return retireStable(plan, canaryUpdate);
+    return stopOldVersionTasks(plan, canaryUpdate);
   for (const slot of canaryUpdate.canaries) if (!plan.isFull) reconcileCanarySlot(plan, service, slot);
   if (plan.changes.length > 0) return;
   /** The slots that count against the parallelism of updates and moves. */
@@ -204,11 +204,11 @@ function reconcileCanarySlot(plan: ReconcilePlan, service: Service, slot: TaskSl
   if (slot.tasks.length === 0) {
     const extra_start_time = computeExtraStartTime(plan, [], service);
     plan.createTask(createTask(plan, service, slot.place, { desired_state: 'running', extra_start_time }), plan.waits);
-  } else if (!isGivenUp(plan, service, slot)) fillSlot(plan, service, slot);
+  } else if (!hasExhaustedRestarts(plan, service, slot)) fillSlot(plan, service, slot);
 }
 
 /** Whether the slot's canary has exited, and its restart policy allows no replacement. */
-function isGivenUp({ view, now }: ReconcilePlan, service: Service, { tasks }: TaskSlot): boolean {
+function hasExhaustedRestarts({ view, now }: ReconcilePlan, service: Service, { tasks }: TaskSlot): boolean {
   const updateTasks = tasks.filter((task) => belongsToCanaryUpdate(task, service, view));
   return getSlotState(updateTasks, service, now) === 'finished';
 }
@@ -220,8 +220,8 @@ function isGivenUp({ view, now }: ReconcilePlan, service: Service, { tasks }: Ta
 function findCanaryFailure(plan: ReconcilePlan, { service, canaries }: CanaryUpdate): UpdateFailure | undefined {
   const { failureAction, maxFailureRatio } = getUpdateRules(service);
   // If no canary is left, nothing could ever be promoted.
-  const isHopeless = canaries.every((slot) => isGivenUp(plan, service, slot));
-  if (failureAction === 'continue' && !isHopeless) return undefined;
+  const noCanaryIsLeft = canaries.every((slot) => hasExhaustedRestarts(plan, service, slot));
+  if (failureAction === 'continue' && !noCanaryIsLeft) return undefined;
   const failures = canaries.flatMap((slot) => {
     const updateTasks = slot.tasks.filter((task) => belongsToCanaryUpdate(task, service, plan.view));
     const failed =
@@ -229,7 +229,7 @@ function findCanaryFailure(plan: ReconcilePlan, { service, canaries }: CanaryUpd
       (isAwaitingReadiness(plan, slot) ? undefined : findOverdueTask(plan, slot));
     return (failed ? toUpdateFailure(failed) : findStartTimeout(plan, updateTasks)) ?? [];
   });
-  return isHopeless || failures.length > maxFailureRatio * canaries.length ? failures.at(-1) : undefined;
+  return noCanaryIsLeft || failures.length > maxFailureRatio * canaries.length ? failures.at(-1) : undefined;
 }
 
 /**
@@ -259,18 +259,18 @@ function reconcileWaitForPromotion(
   { service, config, status, canaries }: CanaryUpdate,
   analysis: CanaryAnalysis | undefined,
 ): void {
-  const activeSlots = canaries.filter((slot) => !isGivenUp(plan, service, slot));
+  const activeSlots = canaries.filter((slot) => !hasExhaustedRestarts(plan, service, slot));
   const isServing = (task: Task): boolean => isDesiredToRun(task) && isTaskUp(task) && !isOnLostNode(task, plan.view);
   const allServe = activeSlots.length > 0 && activeSlots.every(({ tasks }) => tasks.some(isServing));
-  const holdTime = nanosToMillis(config.promote_after);
+  const promoteAfterMs = nanosToMillis(config.promote_after);
   const isDue = (): boolean =>
-    hasElapsed(plan, status, holdTime) && allowsPromotion(analysis, parseTime(status.since) + holdTime);
+    hasElapsed(plan, status, promoteAfterMs) && allowsPromotion(analysis, parseTime(status.since) + promoteAfterMs);
   if (status.phase === 'starting') {
     if (allServe && !hasUnhealthyCanary(canaries)) plan.updateService(withCanaryPhase(service, 'holding', plan.now));
   } else if (activeSlots.length === 0) plan.updateService(withCanaryPhase(service, 'starting', plan.now));
-  else if (holdTime > 0 && isDue() && allServe) promoteByTime(plan, service, analysis);
-  else if (service.update_status?.message !== formatHoldMessage(service))
-    setUpdateStatus(plan, service, toProgressMessage(formatHoldMessage(service)));
+  else if (promoteAfterMs > 0 && isDue() && allServe) promoteByTime(plan, service, analysis);
+  else if (service.update_status?.message !== formatAwaitingPromotionMessage(service))
+    setUpdateStatus(plan, service, toProgressMessage(formatAwaitingPromotionMessage(service)));
 }
 
 function promoteByTime(plan: ReconcilePlan, service: Service, analysis: CanaryAnalysis | undefined): void {
@@ -283,7 +283,7 @@ function promoteByTime(plan: ReconcilePlan, service: Service, analysis: CanaryAn
  * Stops the old tasks at the end of the phase `switched`. Each canary first becomes an ordinary task, so that an abort
  * at any moment finds a task in each slot.
  */
-function retireStable(plan: ReconcilePlan, { service, stable, canaries }: CanaryUpdate): void {
+function stopOldVersionTasks(plan: ReconcilePlan, { service, stable, canaries }: CanaryUpdate): void {
   const successors = new Map(canaries.map((slot) => [getSlotNumber(slot), listDesiredTasks([slot])]));
   for (const slot of stable) {
     const next = successors.get(getSlotNumber(slot)) ?? [];
@@ -300,14 +300,14 @@ function retireStable(plan: ReconcilePlan, { service, stable, canaries }: Canary
  * update first goes through the phase `switched`.
  */
 export function toPromoted(service: Service, now: Millis): Service {
-  const switches = service.spec.canary?.tasks === 0 && getCanaryPhase(service) === 'holding';
-  return withCanaryPhase(service, switches ? 'switched' : 'promoted', now);
+  const hasCanaryInEverySlot = service.spec.canary?.tasks === 0 && getCanaryPhase(service) === 'holding';
+  return withCanaryPhase(service, hasCanaryInEverySlot ? 'switched' : 'promoted', now);
 }
 
 export function withCanaryPhase(service: Service, phase: CanaryStatus['phase'], now: Millis): Service {
   const messages = {
     starting: STARTING_MESSAGE,
-    holding: formatHoldMessage(service),
+    holding: formatAwaitingPromotionMessage(service),
     switched: SWITCHED_MESSAGE,
     promoted: IN_PROGRESS_MESSAGE,
   };
@@ -321,7 +321,7 @@ const IN_PROGRESS_MESSAGE = 'update in progress';
 const TOO_FEW_REQUESTS_MESSAGE =
   'the canaries had too few requests to judge their answers, so their health alone has decided';
 
-function formatHoldMessage(service: Service): string {
+function formatAwaitingPromotionMessage(service: Service): string {
   const { canary } = service.spec;
   if (canary?.promote_after)
     return `update holds until its canaries have stayed healthy for ${formatDuration(canary.promote_after)}`;

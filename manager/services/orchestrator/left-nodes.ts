@@ -19,8 +19,8 @@ export function endTasksOfLeftNodes(plan: ReconcilePlan, tasks: Iterable<Task>):
     if (plan.isFull) return;
     const node = view.nodes.get(task.node_id);
     if (!node?.status.has_left || hasTerminated(task) || !isAtLeast(task.status.state, 'assigned')) continue;
-    const until = task.job_iteration === null ? undefined : computeNodeReturnDeadline(node, now);
-    if (until !== undefined) plan.scheduleWakeup(until);
+    const returnDeadline = task.job_iteration === null ? undefined : computeNodeReturnDeadline(node, now);
+    if (returnDeadline !== undefined) plan.scheduleWakeup(returnDeadline);
     else
       plan.changes.push({
         action: 'update',

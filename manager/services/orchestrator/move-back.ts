@@ -37,11 +37,11 @@ export function moveBack(plan: ReconcilePlan, service: Service, { place, tasks }
   const [replacement, another] = tasks.filter(isDesiredToRun);
   if (!replacement || another) return false;
   if (replacement.move_failure !== '') return abandonBlockedReturn(plan, replacement);
-  const origin = findMoveOrigin(tasks, service, view);
-  const node = origin && view.nodes.get(origin.node_id);
+  const movedTask = findMoveOrigin(tasks, service, view);
+  const node = movedTask && view.nodes.get(movedTask.node_id);
   if (!node || getDrainDeadline(node) <= now) return false;
   if (replacement.running_since === '') plan.watchesOwnTasks = true;
-  const move_failure = findMoveFailure(plan, origin, replacement, tasks);
+  const move_failure = findMoveFailure(plan, movedTask, replacement, tasks);
   if (move_failure === undefined) return false;
   /**
    * `ran_well` says that this version has worked in the slot. Quick checks are health checks ahead of their interval,
@@ -60,7 +60,7 @@ export function moveBack(plan: ReconcilePlan, service: Service, { place, tasks }
       move_failure,
     },
   );
-  if (!fitsOnNode(view, task, node.id, origin) || !new VolumePlacement(view, task).allows(node.id)) return false;
+  if (!fitsOnNode(view, task, node.id, movedTask) || !new VolumePlacement(view, task).allows(node.id)) return false;
   plan.setDesiredState(replacement, 'shutdown');
   plan.createTask(task);
   return true;
@@ -89,19 +89,19 @@ export function findMoveOrigin(tasks: readonly Task[], service: Service, view: S
  */
 function findMoveFailure(
   { view, now }: ReconcilePlan,
-  origin: Task,
+  movedTask: Task,
   replacement: Task,
   tasks: readonly Task[],
 ): string | undefined {
-  if (movesWithVolume(origin, view)) return undefined;
+  if (movesWithVolume(movedTask, view)) return undefined;
   if (isPortOverdue(replacement)) return describeTaskFailure(replacement);
   if (exitedOnItsOwn(replacement) && hasCrashed(replacement))
     return replacement.crashes + 1 >= CRASH_LOOP_MIN || !shouldRestart(replacement, tasks, now)
       ? describeTaskFailure(replacement)
       : undefined;
   if (!isPendingUnschedulable(replacement)) return undefined;
-  const wasPlaced = tasks.some(({ replaces, node_id }) => replaces === origin.id && node_id !== '');
-  const reason = getTaskReason(origin.status);
+  const wasPlaced = tasks.some(({ replaces, node_id }) => replaces === movedTask.id && node_id !== '');
+  const reason = getTaskReason(movedTask.status);
   return wasPlaced || reason === 'volume_held' || reason === 'stopped_first' ? replacement.status.err : undefined;
 }
 

@@ -26,7 +26,7 @@ import { hasTerminated } from '../../rules/tasks/task.js';
 import type { EventOf } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { reconcileServiceById } from './reconcile.js';
-import { createZoneChecker } from './time-zone-check.js';
+import { createTimeZoneChecker } from './time-zone-check.js';
 
 /** The first change is decided at once. Those that follow within this time are decided together. */
 export const DEBOUNCE_MS = 10;
@@ -57,7 +57,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   #waiters = new ServiceWaitIndex();
   /** The services that run a task on each node. */
   readonly #globalServices = new Set<string>();
-  readonly #zoneWarning = createZoneChecker(this.options);
+  readonly #checkTimeZone = createTimeZoneChecker(this.options);
 
   override async stop(): Promise<void> {
     await super.stop();
@@ -73,7 +73,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       plan = reconcileServiceById(
         { view, now: clock.now(), newId: () => generateId(random), answers },
         serviceId,
-        this.#zoneWarning,
+        this.#checkTimeZone,
       );
       this.#registerWatches(serviceId, plan);
       return plan.changes;

@@ -21,7 +21,7 @@ export function findDependencyOutage(service: Service, view: StoreView): StartBl
   const isStartingAgain = isResuming(service, view);
   if (isRollingBack(service) && !isStartingAgain) return undefined;
   const policy = service.spec.task_template.restart_policy;
-  const mayGiveUp = policy?.condition === 'none' || (policy?.max_attempts ?? 0) > 0;
+  const hasLimitedRestarts = policy?.condition === 'none' || (policy?.max_attempts ?? 0) > 0;
   const direct = service.spec.depends_on;
   const down = listRunningDependencies(isStartingAgain ? addJobDependencies(direct, view) : direct, view).filter(
     ({ condition, tasks }) => {
@@ -33,7 +33,7 @@ export function findDependencyOutage(service: Service, view: StoreView): StartBl
         )
       )
         return false;
-      return isStartingAgain || mayGiveUp || tasks.some((task) => isLikelyToStart(task, view));
+      return isStartingAgain || hasLimitedRestarts || tasks.some((task) => isLikelyToStart(task, view));
     },
   );
   if (down.length === 0) return undefined;

@@ -31,8 +31,8 @@ export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFi
   /** A slot may be restarted in an earlier version, which has run before. */
   const isEarlier = service.spec_version.index !== view.services.get(service.id)?.spec_version.index;
   if (isEarlier || isRollingBack(service)) return 'from_start';
-  const stopping = stopsFirst ? getUpdateRules(service).parallelism : 0;
-  return plan.countSaferTasks(() => countProvenOldTasks(plan, service)) > stopping ? 'after_trial' : 'from_start';
+  const stopFirstCount = stopsFirst ? getUpdateRules(service).parallelism : 0;
+  return plan.countSaferTasks(() => countProvenOldTasks(plan, service)) > stopFirstCount ? 'after_trial' : 'from_start';
 }
 
 /**

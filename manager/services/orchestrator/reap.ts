@@ -61,7 +61,7 @@ function listNeededTasks(
   remaining: readonly Task[],
   view: StoreView,
 ): Task[] {
-  const listForSide = (canary: boolean): Task[] => {
+  const listForCanaryStatus = (canary: boolean): Task[] => {
     const newest = remaining.findLast((task) => task.canary === canary);
     if (!newest) return [];
     return [
@@ -73,8 +73,8 @@ function listNeededTasks(
   /** The task that was stopped for a move to another node. It is needed to move back if that fails. */
   const origin = findMoveOrigin(remaining, service, view);
   return [
-    ...listForSide(false),
-    ...(keepsStableVersion(service) ? listForSide(true) : []),
+    ...listForCanaryStatus(false),
+    ...(keepsStableVersion(service) ? listForCanaryStatus(true) : []),
     ...(origin ? [origin] : []),
   ];
 }

@@ -7,7 +7,7 @@ import type { StoreMoment, ReconcilePlan, TaskSlot } from '../../rules/tasks/pla
 import { isInPod } from '../../rules/tasks/pods.js';
 import { exitedOnItsOwn, wasStoppedWithService, isOnLostNode } from '../../rules/tasks/task.js';
 import { findLastTaskWithData } from '../../rules/volumes/data-node.js';
-import { rankByData } from '../../rules/volumes/slot-volumes.js';
+import { rankSlotByData } from '../../rules/volumes/slot-volumes.js';
 import { fillSlot, getSlotState, reconcileSlot } from './slot.js';
 
 /**
@@ -90,7 +90,7 @@ function scaleDown(
       slot,
       copy: positionOnNode,
       idle: isRunning(slot) ? 0 : 1,
-      data: rankByData(slot.place.slot, slot.tasks, service, plan.view),
+      data: rankSlotByData(slot.place.slot, slot.tasks, service, plan.view),
     };
   });
   ranked.sort(

@@ -24,7 +24,7 @@ import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
 import { ReconcilePlan, type ReconcileContext, type StartBlocker } from '../../rules/tasks/plan.js';
 import { findStableVersion } from '../../rules/tasks/slot-version.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
-import { beginCanaries, settleCanaries, reconcileCanaries } from './canary.js';
+import { beginCanaries, promoteOrStopCanaryTasks, reconcileCanaries } from './canary.js';
 import { admitNewTasks, hasLeftStateNew, waitsForDependents, findDependencyBlocker } from './dependencies.js';
 import { endTasksOfLeftNodes } from './left-nodes.js';
 import { isResuming } from './outage.js';
@@ -40,7 +40,7 @@ import { reconcileStopped } from './stopped.js';
 import { countTurnsTaken } from './update-progress.js';
 import { setUpdateStartTime, forgetPreviousSpec, reconcileUpdate } from './update.js';
 import { clearEndedWaits } from './voluntary-stop.js';
-import { syncZoneWarning, type GetZoneWarning } from './time-zone-check.js';
+import { syncTimeZoneWarning, type GetTimeZoneWarning } from './time-zone-check.js';
 
 /**
  * Returns a plan with the next changes, which may be only a part. Call it again after each commit, until the plan is
@@ -50,7 +50,7 @@ import { syncZoneWarning, type GetZoneWarning } from './time-zone-check.js';
 export function reconcileServiceById(
   context: ReconcileContext,
   serviceId: string,
-  getTimeZoneWarning: GetZoneWarning = () => '',
+  getTimeZoneWarning: GetTimeZoneWarning = () => '',
 ): ReconcilePlan {
   const { view } = context;
   const service = view.services.get(serviceId);
@@ -61,7 +61,7 @@ export function reconcileServiceById(
     if (!view.tasks.get(serviceId)?.run) markForRemoval(plan, view.tasks.byService(serviceId)); // a one-off task of `swarm run` has no service, and stays
     return plan;
   }
-  if (syncZoneWarning(plan, service, getTimeZoneWarning) || dropPreparedTasks(plan, service)) return plan;
+  if (syncTimeZoneWarning(plan, service, getTimeZoneWarning) || dropPreparedTasks(plan, service)) return plan;
   if (service.stopped) {
     reconcileStopped(plan, service);
     return plan;
@@ -106,7 +106,7 @@ function reconcileLongRunning(plan: ReconcilePlan, service: Service): void {
   if (waitsForDependents(plan, service)) return;
   const hasCanaries = isInCanaryTrial(service);
   if (plan.waits && !hasCanaries && deferUpdate(plan, service, plan.waits)) return;
-  if ((!plan.waits && beginCanaries(plan, service)) || settleCanaries(plan, service)) return;
+  if ((!plan.waits && beginCanaries(plan, service)) || promoteOrStopCanaryTasks(plan, service)) return;
   const slots = isGlobal(service)
     ? reconcileGlobal(plan, service)
     : reconcileReplicated(plan, service, service.spec.mode.replicated?.replicas ?? 1);

@@ -28,7 +28,7 @@ import {
   hasTerminated,
   mayHaveContainer,
   violatesPlacement,
-  hasOpenNode,
+  hasAvailableNode,
   isTaskOutdated,
   isFinished,
   isOnLostNode,
@@ -157,10 +157,10 @@ export function reconcileSlot(plan: ReconcilePlan, storedService: Service, slot:
   const { view } = plan;
   const service = resolveSlotVersion(slot.tasks, storedService, view);
   if (mayReplace && moveBack(plan, service, slot)) return;
-  const desired = slot.tasks.filter(isDesiredToRun);
-  const stranded = findStrandedTasks(plan, service, desired);
-  const stuckStarting = findTasksToReschedule(plan, service, desired);
-  const obsolete = desired.filter(
+  const desiredTasks = slot.tasks.filter(isDesiredToRun);
+  const stranded = findStrandedTasks(plan, service, desiredTasks);
+  const stuckStarting = findTasksToReschedule(plan, service, desiredTasks);
+  const obsolete = desiredTasks.filter(
     (task) =>
       hasTerminated(task) ||
       stuckStarting.includes(task) ||
@@ -177,9 +177,9 @@ export function reconcileSlot(plan: ReconcilePlan, storedService: Service, slot:
   // Wait for the node to return: only then can it be decided which task is kept, and whether an old task still writes
   // to the volume.
   if (stranded.size > 1 || [...stranded.values()].some((strandReason) => 'why' in strandReason)) return;
-  if (continueMove(plan, service, desired)) return;
-  if (desired.length > 1 && keepOneTask(plan, service, desired)) return;
-  for (const task of desired) if (task.desired_state === 'ready') startWhenUnblocked(plan, service, slot, task);
+  if (continueMove(plan, service, desiredTasks)) return;
+  if (desiredTasks.length > 1 && keepOneTask(plan, service, desiredTasks)) return;
+  for (const task of desiredTasks) if (task.desired_state === 'ready') startWhenUnblocked(plan, service, slot, task);
 }
 
 /**
@@ -192,12 +192,16 @@ type StrandReason = { why: TaskError } | { until: Millis | undefined };
  * Returns the slot's desired tasks that stay on nodes that are down. If any desired task is not on a lost node, none is
  * stranded, because that task does or will do the slot's work.
  */
-function findStrandedTasks(plan: ReconcilePlan, service: Service, desired: readonly Task[]): Map<Task, StrandReason> {
+function findStrandedTasks(
+  plan: ReconcilePlan,
+  service: Service,
+  desiredTasks: readonly Task[],
+): Map<Task, StrandReason> {
   const { view } = plan;
   const stranded = new Map<Task, StrandReason>();
-  if (!desired.every((task) => isOnLostNode(task, view))) return stranded;
-  const hasOtherNode = (): boolean => plan.hasOpenNode(() => hasOpenNode(service, view));
-  for (const task of desired) {
+  if (!desiredTasks.every((task) => isOnLostNode(task, view))) return stranded;
+  const hasOtherNode = (): boolean => plan.hasOpenNode(() => hasAvailableNode(service, view));
+  for (const task of desiredTasks) {
     const strandReason = findStrandReason(plan, task, service, hasOtherNode) ?? findPodStrandReason(plan, task);
     if (strandReason) stranded.set(task, strandReason);
   }
@@ -222,7 +226,7 @@ function findPodStrandReason(plan: ReconcilePlan, task: Task): StrandReason | un
   const { view } = plan;
   return listPodPeerTasks(task, view).flatMap((peer) => {
     const service = view.services.get(peer.service_id);
-    return (service && findStrandReason(plan, peer, service, () => hasOpenNode(service, view))) ?? [];
+    return (service && findStrandReason(plan, peer, service, () => hasAvailableNode(service, view))) ?? [];
   })[0];
 }
 
@@ -272,12 +276,12 @@ function replaceTasks(
  * Of several desired tasks, keeps one: a task of the service's current spec, unless that must wait for other services.
  * The old task that serves stops when its successor can take over. Returns false if the caller may start the successor.
  */
-function keepOneTask(plan: ReconcilePlan, service: Service, desired: readonly Task[]): boolean {
+function keepOneTask(plan: ReconcilePlan, service: Service, desiredTasks: readonly Task[]): boolean {
   const { view } = plan;
   const mayStart = (task: Task): boolean => task.status.state !== 'new' || !plan.waits;
-  const upToDate = desired.filter((task) => mayStart(task) && !isTaskOutdated(task, service, view));
-  const successor = must(findMostAdvanced(upToDate.length > 0 ? upToDate : desired), 'a wanted task');
-  const others = desired.filter((task) => task !== successor);
+  const upToDate = desiredTasks.filter((task) => mayStart(task) && !isTaskOutdated(task, service, view));
+  const successor = must(findMostAdvanced(upToDate.length > 0 ? upToDate : desiredTasks), 'a wanted task');
+  const others = desiredTasks.filter((task) => task !== successor);
   const old =
     upToDate.length > 0 ? findMostAdvanced(others.filter((task) => isRunningAsDesired(task, view))) : undefined;
   const idle = others.filter((task) => task !== old); // they do not serve, so nothing is lost

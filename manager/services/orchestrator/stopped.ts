@@ -29,8 +29,8 @@ export function reconcileStopped(plan: ReconcilePlan, service: Service): void {
  * that has completed its work does not run again.
  */
 function clearFailedSlots(plan: ReconcilePlan, service: Service, tasks: readonly Task[]): void {
-  const ordinary = tasks.filter(({ canary }) => !canary);
-  for (const slot of groupBy(ordinary, (task) => task.slot || task.node_id).values()) {
+  const nonCanaryTasks = tasks.filter(({ canary }) => !canary);
+  for (const slot of groupBy(nonCanaryTasks, (task) => task.slot || task.node_id).values()) {
     const hasFailed = slot.findLast((task) => task.desired_state !== 'remove')?.status.state !== 'complete';
     if (hasFailed && getSlotState(slot, service, plan.now) === 'finished') clearSlot(plan, service, slot);
   }

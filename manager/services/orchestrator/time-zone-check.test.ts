@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { silentLog } from '../../../lib/log.js';
 import { zoneFileWith } from '../../../lib/testing/zone-file.js';
 import { World } from '../../testing/orchestrator.js';
-import { createZoneChecker } from './time-zone-check.js';
+import { createTimeZoneChecker } from './time-zone-check.js';
 
 const HOUR = 3_600_000;
 const VIENNA = 'CET-1CEST,M3.5.0,M10.5.0/3';
@@ -18,7 +18,7 @@ async function world(t: TestContext): Promise<{ w: World; install: (rule: string
   mkdirSync(join(folder, 'Europe'));
   const w = new World();
   w.clock.adjust(Date.UTC(2023, 0) - w.clock.now());
-  w.zoneWarning = createZoneChecker({ clock: w.clock, log: silentLog }, folder);
+  w.zoneWarning = createTimeZoneChecker({ clock: w.clock, log: silentLog }, folder);
   return { w, install: (rule) => writeFileSync(join(folder, 'Europe/Vienna'), zoneFileWith(rule)) };
 }
 

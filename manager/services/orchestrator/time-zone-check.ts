@@ -15,7 +15,7 @@ import type { Service } from '../../../proto/types.js';
 import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 
 /** Returns the warning about a time zone, or "" if there is none. */
-export type GetZoneWarning = (zone: string) => string;
+export type GetTimeZoneWarning = (zone: string) => string;
 
 /** A year includes both daylight saving transitions. */
 const LOOKAHEAD: Millis = 366 * DAY;
@@ -25,7 +25,7 @@ const STEP: Millis = 900_000;
 const CHECK_INTERVAL: Millis = HOUR;
 
 /** Keeps the service's `zone_warning` up to date. Returns true if it changes the service. */
-export function syncZoneWarning(plan: ReconcilePlan, service: Service, getWarning: GetZoneWarning): boolean {
+export function syncTimeZoneWarning(plan: ReconcilePlan, service: Service, getWarning: GetTimeZoneWarning): boolean {
   const zones = [service.spec.schedule, service.spec.auto_update].flatMap(
     (schedule) => parseScheduleZone(schedule) ?? [],
   );
@@ -40,14 +40,14 @@ export function syncZoneWarning(plan: ReconcilePlan, service: Service, getWarnin
  * Returns a function that compares Node.js's rules with the files in `folder`. It caches each zone's result for
  * CHECK_INTERVAL, and logs each new warning.
  */
-export function createZoneChecker(
+export function createTimeZoneChecker(
   { clock, log }: { clock: Clock; log: Log },
   folder = '/usr/share/zoneinfo',
-): GetZoneWarning {
+): GetTimeZoneWarning {
   const checked = new Map<string, { at: Millis; warning: string }>();
   const compare = (name: string): string => {
     const nodeJsZone = findTimeZone(name);
-    const hostZone = nodeJsZone && readZone(folder, name, log);
+    const hostZone = nodeJsZone && readHostTimeZone(folder, name, log);
     return hostZone ? describeDifference(name, nodeJsZone, hostZone, clock.now()) : '';
   };
   return (zone) => {
@@ -64,7 +64,7 @@ export function createZoneChecker(
  * Node.js accepts a name in any case, and resolves some names to an old spelling that the host may lack. So both
  * spellings are tried.
  */
-function readZone(folder: string, zone: string, log: Log): TimeZone | undefined {
+function readHostTimeZone(folder: string, zone: string, log: Log): TimeZone | undefined {
   const resolvedName = new Intl.DateTimeFormat('en-US', { timeZone: zone }).resolvedOptions().timeZone;
   for (const name of new Set([zone, resolvedName])) {
     try {

@@ -92,9 +92,12 @@ export function computeSlotProgress(moment: StoreMoment, update: RollingUpdate, 
   // A task that was evicted before it ran does not count as an attempt.
   const isTried = updateTasks.some((task) => isDesiredToRun(task) || exitedOnItsOwn(task));
   const pending = isDue && !isTried;
-  const before = updateTasks[0] && tasks[tasks.indexOf(updateTasks[0]) - 1];
+  const predecessor = updateTasks[0] && tasks[tasks.indexOf(updateTasks[0]) - 1];
   const wasHealthy =
-    before && !isTaskOutdated(before, service, view) && before.running_since !== '' && !hasFailedEarly(before, rules);
+    predecessor &&
+    !isTaskOutdated(predecessor, service, view) &&
+    predecessor.running_since !== '' &&
+    !hasFailedEarly(predecessor, rules);
   const isNew = !pending && tasks.length > 0 && tasks[0] === updateTasks[0];
   const touched = pending || (first !== undefined && !wasHealthy);
   // A task that waits for its restart delay, or for resources on a node, may wait for long, and has not taken a turn.

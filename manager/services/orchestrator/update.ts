@@ -51,7 +51,7 @@ import { pauseOrRollBack, setUpdateStatus, toUpdateFailure } from './update-stat
 import { reportMemberWait, stopVoluntarily } from './voluntary-stop.js';
 
 const IN_PROGRESS: UpdateMessage = { message: 'update in progress', reason_code: 'in_progress' };
-const WATCHING: UpdateMessage = {
+const ONLY_MONITORING: UpdateMessage = {
   message: 'all tasks are updated, and are watched for late failures',
   reason_code: 'watching',
 };
@@ -96,8 +96,8 @@ export function reconcileUpdate(plan: ReconcilePlan, service: Service, slots: re
     if (!isPending) return;
     setUpdateStatus(plan, service, { state: 'updating', started_at: update.since, ...IN_PROGRESS });
   }
-  const culprit = isActive ? findFailureCause(update, slotProgress) : undefined;
-  if (culprit) pauseOrRollBack(plan, service, toUpdateFailure(culprit));
+  const lastFailedTask = isActive ? findFailureCause(update, slotProgress) : undefined;
+  if (lastFailedTask) pauseOrRollBack(plan, service, toUpdateFailure(lastFailedTask));
   else if (isPending) updateNextSlots(plan, update, slotProgress);
   else if (isActive) completeAfterMonitoring(plan, update, slotProgress);
 }
@@ -113,8 +113,8 @@ function beginMonitoring(plan: ReconcilePlan, service: Service, slots: readonly 
   const [started_at = ''] = slots
     .flatMap(({ tasks }) => tasks.filter(isDesiredToRun).map((task) => task.created_at))
     .sort();
-  const watched = { ...service, previous_spec: { ...previous, mode: spec.mode }, update_status: null };
-  setUpdateStatus(plan, watched, { state: 'updating', started_at, ...IN_PROGRESS });
+  const monitored = { ...service, previous_spec: { ...previous, mode: spec.mode }, update_status: null };
+  setUpdateStatus(plan, monitored, { state: 'updating', started_at, ...IN_PROGRESS });
 }
 
 /** Returns the task that failed last, if more tasks have failed than the update allows. */
@@ -150,7 +150,7 @@ function updateNextSlots(
     !isDesiredToRun(task) && task.status.state === 'running' && !isOnLostNode(task, view);
   // If the user lets the update ignore the quorum, a member that cannot start takes no turn. The update would otherwise
   // wait for it forever.
-  const isGivenUp = ({ tasks }: TaskSlot): boolean =>
+  const isSkippedMember = ({ tasks }: TaskSlot): boolean =>
     updateIgnoresQuorum(service) &&
     tasks.filter(isDesiredToRun).every((task) => isUnschedulable(task) || isOnLostNode(task, view));
   const pending: TaskSlot[] = [];
@@ -165,7 +165,7 @@ function updateNextSlots(
     const until =
       dataWaitEnd ?? (settledAt === undefined ? now : computeWaitEnd(settledAt, delay + preparedBatchDelay, now));
     if (until > now) plan.scheduleWakeup(until);
-    if ((underWay || isUnready || until > now) && !isGivenUp(slot)) freeTurns--;
+    if ((underWay || isUnready || until > now) && !isSkippedMember(slot)) freeTurns--;
     if (slot.tasks.some(isStopping)) overlapLeft--;
     if (isPending && dataWaitEnd === undefined) pending.push(slot);
   }
@@ -216,7 +216,7 @@ function completeAfterMonitoring(
 ): void {
   const { service } = update;
   const firstTasks = slotProgress.flatMap(({ first }) => first ?? []);
-  if (!isMonitoringOver(plan, update, slotProgress)) return syncWatchingStatus(plan, service, firstTasks);
+  if (!isMonitoringOver(plan, update, slotProgress)) return syncMonitoringStatus(plan, service, firstTasks);
   const failed = slotProgress.filter((progress) => progress.failed);
   const failureNote = failed.length === 0 ? '' : `, but ${failed.length} of ${firstTasks.length} tasks failed`;
   const { update_status: status } = service;
@@ -268,14 +268,14 @@ function isMonitoringOver(
  * Sets the reason `watching` when all new tasks have passed their early (quick) health checks, and only the monitoring
  * period remains. A deploy need not wait for that period.
  */
-function syncWatchingStatus(plan: ReconcilePlan, service: Service, firstTasks: readonly Task[]): void {
+function syncMonitoringStatus(plan: ReconcilePlan, service: Service, firstTasks: readonly Task[]): void {
   if (isRollingBack(service) || holdsResourcesForRollback(service)) return;
   const hasPassedChecks = (task: Task): boolean =>
     task.status.passed_quick_checks && isRunningAndReady(task) && !task.status.withdrawn;
   const isOnlyMonitoring =
     firstTasks.length > 0 && firstTasks.every(hasPassedChecks) && !hasCustomMonitor(service.spec.update_config);
   if (isOnlyMonitoring !== isUpdateOnlyMonitoring(service))
-    setUpdateStatus(plan, service, isOnlyMonitoring ? WATCHING : IN_PROGRESS);
+    setUpdateStatus(plan, service, isOnlyMonitoring ? ONLY_MONITORING : IN_PROGRESS);
 }
 
 /**

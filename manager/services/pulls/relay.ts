@@ -40,8 +40,11 @@ export class PullRelay extends KeyedLoop<LoopOptions & { sources: ImageSources }
   protected async reconcile(nodeId: string): Promise<void> {
     const { store, sources } = this.options;
     const waiting = [...store.view.tasks.byNode(nodeId)].filter(isAwaitingImage);
-    const versions = groupBy(waiting, ({ service_id, spec }) => `${service_id} ${spec.container_spec.image}`);
-    for (const tasks of versions.values()) {
+    const tasksByServiceAndImage = groupBy(
+      waiting,
+      ({ service_id, spec }) => `${service_id} ${spec.container_spec.image}`,
+    );
+    for (const tasks of tasksByServiceAndImage.values()) {
       const task = tasks.map(({ id }) => store.view.tasks.get(id)).find(isAwaitingImage);
       if (!task) continue;
       if (await this.jobs.run((signal) => sources.copy(task, nodeId, signal)))

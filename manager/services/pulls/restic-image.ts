@@ -14,9 +14,9 @@ type AnyRequest = NodeCallRequest<NodeCallName>;
  * node, the request is changed to use that name.
  */
 export function withResticImage(sources: ImageSources, callNode: CallNode): CallNode {
-  return async (nodeId, name, request, options) => {
+  return async (nodeId, callName, request, options) => {
     const image = readImage(request);
-    if (image === undefined) return callNode(nodeId, name, request, options);
+    if (image === undefined) return callNode(nodeId, callName, request, options);
     const requestedImage = image || DEFAULT_RESTIC_IMAGE;
     // If the image cannot be supplied, the node pulls the tag itself, and reports why that fails.
     const localName =
@@ -24,7 +24,7 @@ export function withResticImage(sources: ImageSources, callNode: CallNode): Call
       requestedImage;
     return callNode(
       nodeId,
-      name,
+      callName,
       localName === requestedImage ? request : { ...request, ...replaceImage(request, localName) },
       options,
     );

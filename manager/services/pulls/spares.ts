@@ -47,11 +47,11 @@ interface Options extends LoopOptions {
   callNode: CallNode;
 }
 
-const isPrivate = ({ spec }: Service): boolean => hasLoginSecret(getTaskLogin(spec.task_template));
-const findCurrentRecord = (service: Service | undefined) =>
+const hasPrivateImage = ({ spec }: Service): boolean => hasLoginSecret(getTaskLogin(spec.task_template));
+const findCurrentPullRecord = (service: Service | undefined) =>
   service && findPullRecord(service, service.spec.task_template);
 const getPullKey = (service: Service): string =>
-  `${findCurrentRecord(service)?.name} ${getTaskLogin(service.spec.task_template)}`;
+  `${findCurrentPullRecord(service)?.name} ${getTaskLogin(service.spec.task_template)}`;
 
 export class SpareImageKeeper extends KeyedLoop<Options> {
   readonly name = 'spare-images';
@@ -78,7 +78,7 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
       this.#cancelRecheckAll = undefined;
       this.enqueueEach(
         store.view.services.values(),
-        (service) => findCurrentRecord(service) && this.enqueue(service.id),
+        (service) => findCurrentPullRecord(service) && this.enqueue(service.id),
       );
     });
   }
@@ -99,7 +99,7 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
       if (!status.container_status || !isPulledByDigest(spec) || this.#servicesWithFoundImage.has(service_id)) return;
       const { services, nodes } = this.options.store.view;
       const [service, node] = [services.get(service_id), nodes.get(node_id)];
-      if (service && node && (isPrivate(service) || isTrustedManager(node))) this.enqueue(service_id);
+      if (service && node && (hasPrivateImage(service) || isTrustedManager(node))) this.enqueue(service_id);
     },
   };
 
@@ -107,12 +107,13 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
     const { store, log } = this.options;
     const service = store.view.services.get(id);
     this.#servicesWithFoundImage.delete(id);
-    if (!service || !findCurrentRecord(service) || (!isPrivate(service) && this.#isVerifiable(service))) return;
+    if (!service || !findCurrentPullRecord(service) || (!hasPrivateImage(service) && this.#isVerifiable(service)))
+      return;
     const nodes = listLikelyHolders(store.view, service);
     if (nodes.length < NODES_WITH_IMAGE_MIN) return;
     const hasSucceeded = await this.jobs
       .runWithTimeout(limits.image_copy_ms, (signal) =>
-        isPrivate(service)
+        hasPrivateImage(service)
           ? this.#ensureSpares(service, nodes, signal)
           : this.#recordPublicConfigs(service, nodes, signal),
       )
@@ -126,7 +127,7 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
       });
     const failures = hasSucceeded ? 0 : (this.#failures.get(id) ?? 0) + 1;
     this.#failures.set(id, failures);
-    if (isPrivate(service)) this.enqueueAfter(id, hasSucceeded ? RECHECK_INTERVAL : computeRetryDelay(failures));
+    if (hasPrivateImage(service)) this.enqueueAfter(id, hasSucceeded ? RECHECK_INTERVAL : computeRetryDelay(failures));
   }
 
   /**

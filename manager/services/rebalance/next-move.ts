@@ -32,26 +32,26 @@ interface Branch {
 export function findNextMove(
   nodes: readonly NodeInfo[],
   spread: SpreadInput,
-  readers = spread.readers,
+  labelGetters = spread.readers,
 ): { from: NodeInfo; to: NodeInfo } | undefined {
-  const branches = splitIntoBranches(nodes, spread, readers);
-  const deeperReaders = readers.slice(1);
+  const branches = splitIntoBranches(nodes, spread, labelGetters);
+  const deeperLabelGetters = labelGetters.slice(1);
   const sourceBranches = [...branches].sort(compareFullestFirst);
   const targetBranches = [...branches].sort(compareEmptiestFirst);
   const targets = new Map<Branch, NodeInfo | undefined>();
   for (const source of sourceBranches) {
-    const from = source.tasks < 2 ? undefined : findSourceNode(source.nodes, spread, deeperReaders);
+    const from = source.tasks < 2 ? undefined : findSourceNode(source.nodes, spread, deeperLabelGetters);
     if (!from) continue;
     for (const target of targetBranches) {
       if (source.tasks - target.tasks < 2) break;
-      if (!targets.has(target)) targets.set(target, findTargetNode(target.nodes, spread, deeperReaders));
+      if (!targets.has(target)) targets.set(target, findTargetNode(target.nodes, spread, deeperLabelGetters));
       const to = targets.get(target);
       if (to) return { from, to };
     }
   }
-  if (readers.length === 0) return undefined;
+  if (labelGetters.length === 0) return undefined;
   for (const branch of sourceBranches) {
-    const move = findNextMove(branch.nodes, spread, deeperReaders);
+    const move = findNextMove(branch.nodes, spread, deeperLabelGetters);
     if (move) return move;
   }
   return undefined;
@@ -61,10 +61,10 @@ export function findNextMove(
 function splitIntoBranches(
   nodes: readonly NodeInfo[],
   { serviceId }: SpreadInput,
-  readers: readonly LabelReader[],
+  labelGetters: readonly LabelReader[],
 ): Branch[] {
-  const [reader] = readers;
-  const byName = groupBy(nodes, (info) => (reader ? reader(info.node) : info.id));
+  const [getLabel] = labelGetters;
+  const byName = groupBy(nodes, (info) => (getLabel ? getLabel(info.node) : info.id));
   return [...byName].map(([name, branchNodes]) => ({
     name,
     nodes: branchNodes,
@@ -75,23 +75,23 @@ function splitIntoBranches(
 function findSourceNode(
   nodes: readonly NodeInfo[],
   spread: SpreadInput,
-  readers: readonly LabelReader[],
+  labelGetters: readonly LabelReader[],
 ): NodeInfo | undefined {
   const [only, ...others] = nodes;
   if (only && others.length === 0) return spread.gives(only) ? only : undefined;
-  const branches = splitIntoBranches(nodes, spread, readers).sort(compareFullestFirst);
-  return findInBranches(branches, (branchNodes) => findSourceNode(branchNodes, spread, readers.slice(1)));
+  const branches = splitIntoBranches(nodes, spread, labelGetters).sort(compareFullestFirst);
+  return findInBranches(branches, (branchNodes) => findSourceNode(branchNodes, spread, labelGetters.slice(1)));
 }
 
 function findTargetNode(
   nodes: readonly NodeInfo[],
   spread: SpreadInput,
-  readers: readonly LabelReader[],
+  labelGetters: readonly LabelReader[],
 ): NodeInfo | undefined {
   const [only, ...others] = nodes;
   if (only && others.length === 0) return spread.takes(only) ? only : undefined;
-  const branches = splitIntoBranches(nodes, spread, readers).sort(compareEmptiestFirst);
-  return findInBranches(branches, (branchNodes) => findTargetNode(branchNodes, spread, readers.slice(1)));
+  const branches = splitIntoBranches(nodes, spread, labelGetters).sort(compareEmptiestFirst);
+  return findInBranches(branches, (branchNodes) => findTargetNode(branchNodes, spread, labelGetters.slice(1)));
 }
 
 function findInBranches(branches: readonly Branch[], find: (nodes: readonly NodeInfo[]) => NodeInfo | undefined) {

@@ -118,15 +118,15 @@ const describeDatabase = ({ name, standby }: Volume, condition: string): string 
 function findReplacementBlocker(view: StoreView, node: Node, { services }: Reboot, now: Millis): string | undefined {
   const runsStably = ({ node_id, running_since }: Task): boolean =>
     node_id === node.id || computeWaitEnd(parseTime(running_since), limits.move_trial_ms, now) <= now;
-  const hasLeft = (id: string): boolean =>
+  const hasMovedOffNode = (id: string): boolean =>
     [...view.tasks.byNode(node.id)].some((task) => task.service_id === id && task.relocation !== null);
-  const unproven = Object.keys(services)
+  const notYetStable = Object.keys(services)
     .flatMap((id) => view.services.get(id) ?? [])
     .find(
       (service) =>
-        !shouldHaveNoTasks(service) && !listServingTasks(view, service).some(runsStably) && hasLeft(service.id),
+        !shouldHaveNoTasks(service) && !listServingTasks(view, service).some(runsStably) && hasMovedOffNode(service.id),
     );
-  return unproven && `${unproven.spec.name} has yet to run well on another node`;
+  return notYetStable && `${notYetStable.spec.name} has yet to run well on another node`;
 }
 
 /** Returns what has not yet recovered to its state before the reboot. */

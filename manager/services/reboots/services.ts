@@ -1,7 +1,7 @@
 /** Determines how the reboot of a node affects the services that have tasks there. Pure. */
 import { capitalize } from '../../../lib/human.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { isManagedName } from '../../../model/dns/names.js';
+import { isManagedDnsName } from '../../../model/dns/names.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
@@ -107,7 +107,7 @@ export function listDnsWarnings(view: StoreView, node: Node): string[] {
   const hosts = new Set(
     [...view.services.values()].flatMap((service) => getServedRoutes(service).map(({ host }) => host)),
   );
-  const unmanagedHosts = [...hosts].filter((host) => !isManagedName(host, view.dnsZones.values())).sort();
+  const unmanagedHosts = [...hosts].filter((host) => !isManagedDnsName(host, view.dnsZones.values())).sort();
   const failing = [...view.dnsZones.values()]
     .filter(({ status }) => status.failure !== '' && status.addresses.length > 0)
     .map(

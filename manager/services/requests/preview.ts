@@ -54,11 +54,11 @@ export function* previewServiceChanges(
     }
     yield;
   }
-  const withServiceName = <T>({ name }: ServiceSpec, check: () => T): T =>
+  const runWithServiceNameInErrors = <T>({ name }: ServiceSpec, check: () => T): T =>
     request.specs.length > 1 ? withServiceContext(name, check) : check();
   const specs = yield* mapInSteps(request.specs, (input) => {
     const requested = withNormalizedHostIps(makeServiceSpec(input));
-    const checked = withServiceName(requested, () => {
+    const checked = runWithServiceNameInErrors(requested, () => {
       const spec = withAllRoutes(requested);
       validateSpecWithoutReferences(spec);
       checkBackupTargets(view, spec);
@@ -78,7 +78,7 @@ export function* previewServiceChanges(
     // A port may move from a service that is updated or removed to another one in the same request.
     const isUnaffected = (other: Service): boolean =>
       !specsByName.has(other.spec.name) && !removed.has(other.spec.name);
-    withServiceName(spec, () => checkPorts(view, { id: '', spec }, isUnaffected));
+    runWithServiceNameInErrors(spec, () => checkPorts(view, { id: '', spec }, isUnaffected));
     const stored = view.services.byName(spec.name);
     const service = { ...makeService({ id: stored?.id ?? spec.name, endpoint: stored?.endpoint ?? null }), spec };
     const others = specs.filter((other) => other !== spec).map((other) => ({ spec: other }));
@@ -93,7 +93,7 @@ export function* previewServiceChanges(
     proposed.push(service);
     yield;
   }
-  yield* checkRouteClaims(view, proposed, removed, withServiceName);
+  yield* checkRouteClaims(view, proposed, removed, runWithServiceNameInErrors);
   checkClusterRoutes(view, { specs, removed: request.remove_services }, now);
   for (const spec of specs)
     checkDependencyCycle(spec, (name) => specsByName.get(name) ?? view.services.byName(name)?.spec);
@@ -115,13 +115,13 @@ function* checkRouteClaims(
   view: StoreView,
   proposed: readonly Service[],
   removed: ReadonlySet<string>,
-  withServiceName: (spec: ServiceSpec, check: () => void) => void,
+  runWithServiceNameInErrors: (spec: ServiceSpec, check: () => void) => void,
 ): PausableWork {
   const { services } = createStoreDraft(view);
   for (const name of removed) services.remove(view.services.byName(name)?.id ?? '');
   for (const service of proposed) services.put(service);
   yield* forEachInSteps(proposed, (service) =>
-    withServiceName(service.spec, () => {
+    runWithServiceNameInErrors(service.spec, () => {
       const conflict = findRouteConflict(service, view.services.get(service.id), services);
       if (conflict) throw conflict;
     }),

@@ -58,11 +58,11 @@ export class ServiceApi {
     const spec = toValidatedSpec(request.spec);
     const id = generateId(this.#random);
     await this.#store.update((view) => {
-      const moment = { view, now: this.#clock.now() };
+      const snapshot = { view, now: this.#clock.now() };
       checkClusterForStandby(view, spec);
       return withRoutesChecked(
-        moment,
-        buildServiceCreation(moment, id, spec, { author, acceptsOlderData: request.accept_older_data }),
+        snapshot,
+        buildServiceCreation(snapshot, id, spec, { author, acceptsOlderData: request.accept_older_data }),
       );
     });
     return this.get(id);
@@ -81,17 +81,17 @@ export class ServiceApi {
       const stored = resolveService(view, id);
       const { current } = assertServiceVersion(stored, request.version);
       if (request.ignore_quorum) return [ignoreQuorum(stored)];
-      const moment = { view, now: this.#clock.now() };
+      const snapshot = { view, now: this.#clock.now() };
       const { to_revision: revisionNumber } = request;
       const attribution = { author, acceptsOlderData: request.accept_older_data };
       if (!requested)
         return revisionNumber
-          ? buildRevisionRollback(moment, stored, revisionNumber, attribution)
-          : buildServiceRollback(moment, stored, attribution);
+          ? buildRevisionRollback(snapshot, stored, revisionNumber, attribution)
+          : buildServiceRollback(snapshot, stored, attribution);
       const desired = withRegistryCredentials(current(requested), stored, request.registry_auth_from);
       checkClusterForStandby(view, desired, stored.spec);
-      const changes = buildServiceUpdate(moment, stored, desired, attribution);
-      return changes.length > 0 ? withRoutesChecked(moment, changes) : markReapplied(stored, request);
+      const changes = buildServiceUpdate(snapshot, stored, desired, attribution);
+      return changes.length > 0 ? withRoutesChecked(snapshot, changes) : markReapplied(stored, request);
     });
     return this.get(id);
   }

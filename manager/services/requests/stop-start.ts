@@ -40,12 +40,12 @@ export async function setStopped(
  * update. Any other changed service starts without an update, and is only monitored. An update could pause, and would
  * then start the old version unasked, perhaps on data that the new version has already upgraded.
  */
-function toStarted(moment: StoreMoment, stored: Service): Service {
+function toStarted(storeAtTime: StoreMoment, stored: Service): Service {
   const service = { ...stored, stopped: false };
-  if (!hasMissedCanaries(service, moment.view)) return service;
+  if (!hasMissedCanaries(service, storeAtTime.view)) return service;
   return withCanaryPhase(
-    { ...service, update_status: createUpdateStatus(moment, 'updating', '') },
+    { ...service, update_status: createUpdateStatus(storeAtTime, 'updating', '') },
     'starting',
-    moment.now,
+    storeAtTime.now,
   );
 }

@@ -70,12 +70,12 @@ export async function setVariables(
   const result = applyVariableSettings(store.view, request, { random, author });
   if (request.dry_run) return describeVariables(result);
   const batches = splitIntoBatches(request.set);
-  for (const set of batches) {
+  for (const batch of batches) {
     await store.update((view) => {
-      const next = applyVariableSettings(view, { ...request, set }, { random, author });
+      const next = applyVariableSettings(view, { ...request, set: batch }, { random, author });
       // The env file is marked as imported only with the last batch, so deploys keep reading it until all its variables
       // are stored.
-      const { importedFiles } = set === batches.at(-1) ? next : readStackVariables(view, stack);
+      const { importedFiles } = batch === batches.at(-1) ? next : readStackVariables(view, stack);
       return buildVariableStoreWrites(view, stack, { ...next, importedFiles });
     });
   }

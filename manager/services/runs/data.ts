@@ -94,10 +94,10 @@ function findReferenceTask(tasks: readonly Task[], view: StoreView): Task | unde
 }
 
 /** Returns the names of the services and runs that may write to a mount of the run, now or after a restart. */
-export function listOtherWriters(mount: Mount, run: Task, runService: Service, view: StoreView): string[] {
+export function listOtherWriters(mount: Mount, runTask: Task, runService: Service, view: StoreView): string[] {
   const mayStart = (service: Service): boolean =>
     !service.stopped && !isJobService(service) && service.spec.mode.replicated?.replicas !== 0;
-  const name = mount.type === 'volume' ? resolveStableVolumeName(mount.source, run) : undefined;
+  const name = mount.type === 'volume' ? resolveStableVolumeName(mount.source, runTask) : undefined;
   const tasks =
     name === undefined
       ? [...view.tasks.byService(runService.id)]

@@ -17,7 +17,7 @@ import { resolveRunOrigin } from '../../rules/tasks/run-origin.js';
 import { validateSpecWithoutReferences } from '../../rules/validate/service-spec.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { toEndedRun } from './decide.js';
-import { createRun, buildRunSpec, type NewRun } from './task.js';
+import { createOneOffTask, buildOneOffServiceSpec, type NewRun } from './task.js';
 
 interface Options {
   store: Store;
@@ -35,8 +35,8 @@ export async function prepareRun({ store, clock, random }: Options, request: Pre
   let created: NewRun | undefined;
   await store.update((view) => {
     const origin = resolveRunOrigin(view, request.ref);
-    validateSpecWithoutReferences(buildRunSpec(origin.service.spec, request));
-    created = createRun({ view, now: clock.now(), newId: () => id }, origin, request);
+    validateSpecWithoutReferences(buildOneOffServiceSpec(origin.service.spec, request));
+    created = createOneOffTask({ view, now: clock.now(), newId: () => id }, origin, request);
     checkRunAllowed(view, created.task);
     checkRunLimit(view, origin.service);
     return [{ action: 'create', kind: 'task', object: created.task }];

@@ -31,7 +31,7 @@ export interface NewRun {
 }
 
 /** Throws RUN_WITHOUT_DATA and RUN_WITHOUT_NETWORK. */
-export function createRun(context: ReconcileContext, origin: RunOrigin, request: PrepareRunRequest): NewRun {
+export function createOneOffTask(context: ReconcileContext, origin: RunOrigin, request: PrepareRunRequest): NewRun {
   const { view, now } = context;
   const service = resolveServingVersion(
     origin.task ? [origin.task] : [...view.tasks.byService(origin.service.id)],
@@ -39,7 +39,7 @@ export function createRun(context: ReconcileContext, origin: RunOrigin, request:
     view,
   );
   const placement = request.volumes === 'volumes_none' ? ANY_NODE : findRunPlacement({ ...origin, service }, view);
-  const spec = buildRunSpec(service.spec, request);
+  const spec = buildOneOffServiceSpec(service.spec, request);
   const baseTask = createTask(context, { ...service, spec, job_status: null }, placement, { desired_state: 'ready' });
 
   const { mounts } = baseTask.spec.container_spec;
@@ -62,7 +62,7 @@ export function createRun(context: ReconcileContext, origin: RunOrigin, request:
     run: { service_id: service.id, renewed_at: formatRfc3339(now), exclusive, end_reason: '' },
   };
   return {
-    task: joinPod(task, service.spec, view),
+    task: joinNetworkNamespace(task, service.spec, view),
     read_only: readOnlyMounts.map(({ target }) => target),
     writers: [...new Set(readOnlyMounts.flatMap((mount) => writers.get(mount) ?? []))].sort(),
     is_earlier_version: !isSameTaskTemplate(service.spec.task_template, origin.service.spec.task_template),
@@ -73,7 +73,7 @@ export function createRun(context: ReconcileContext, origin: RunOrigin, request:
  * If the service shares the network namespace of another service, its run does too, so that its traffic takes the same
  * network route.
  */
-function joinPod(task: Task, spec: ServiceSpec, view: StoreView): Task {
+function joinNetworkNamespace(task: Task, spec: ServiceSpec, view: StoreView): Task {
   if (task.spec.network_owner === '') return task;
   const owner = findOwnerTask(task, spec, view);
   if (!owner) throw swarmError('RUN_WITHOUT_NETWORK', { name: spec.name, owner: task.spec.network_owner });
@@ -81,7 +81,7 @@ function joinPod(task: Task, spec: ServiceSpec, view: StoreView): Task {
 }
 
 /** Returns the specification of a hypothetical service whose task is the run. It has no ports and no routes. */
-export function buildRunSpec(
+export function buildOneOffServiceSpec(
   { name, labels, task_template: template }: ServiceSpec,
   request: PrepareRunRequest,
 ): ServiceSpec {

@@ -32,11 +32,11 @@ export function* previewDrain(
   view: StoreView,
   node: Node,
   now: Millis,
-  drainTime: Millis = Infinity,
+  timeToDeadline: Millis = Infinity,
 ): PausableWork<DrainPreview> {
-  const draft = createStoreDraft(view);
-  draft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
-  const state = yield* ClusterState.load(draft, { now: () => now });
+  const storeDraft = createStoreDraft(view);
+  storeDraft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
+  const schedulerState = yield* ClusterState.load(storeDraft, { now: () => now });
   // A database's standby is omitted, since the leader replaces it separately.
   const live = [...view.tasks.byNode(node.id)].filter((task) => isLive(task) && !isStandby(task.service_labels));
   const successors = new Map<Task, Task>();
@@ -55,10 +55,10 @@ export function* previewDrain(
       { service, succession: { restarted: leaving, stopped: [], leaving, coming: newTasks, created: newTasks.length } },
     ];
   });
-  for (const task of successors.keys()) state.resetTask(task.id, undefined);
-  for (const task of successors.values()) state.resetTask(task.id, task);
-  yield* addDraftVolumes(draft, changes);
-  const decisions = yield* scheduleForPreview(state, now);
+  for (const task of successors.keys()) schedulerState.resetTask(task.id, undefined);
+  for (const task of successors.values()) schedulerState.resetTask(task.id, task);
+  yield* addDraftVolumes(storeDraft, changes);
+  const decisions = yield* scheduleForPreview(schedulerState, now);
   /** Slot 0 is that of a global service's tasks, which simply stop. */
   const predictFate = (task: Task): Partial<DrainedTask> => {
     const owner = view.tasks.get(task.owner_task?.id ?? '');
@@ -74,7 +74,7 @@ export function* previewDrain(
     downtimes: predictDrainDowntimes(
       view,
       node,
-      drainTime,
+      timeToDeadline,
       groupBy(live, (task) => predictFate(task).fate ?? 'moves'),
     ),
   };
@@ -103,12 +103,19 @@ type TasksByFate = ReadonlyMap<DrainedTask['fate'], readonly Task[]>;
  * Predicts which services are unavailable for some time. If `timeToDeadline` is Infinity, tasks that cannot move keep
  * running.
  */
-function predictDrainDowntimes(view: StoreView, node: Node, drainTime: Millis, tasks: TasksByFate): ServiceDowntime[] {
+function predictDrainDowntimes(
+  view: StoreView,
+  node: Node,
+  timeToDeadline: Millis,
+  tasks: TasksByFate,
+): ServiceDowntime[] {
   const ids = new Set([...tasks.values()].flat().map(({ service_id }) => service_id));
   const services = [...ids].flatMap((id) => view.services.get(id) ?? []);
   return addPodMemberDowntimes(
     view,
-    services.flatMap((service) => predictForService(view, service, getNodeName(node), drainTime, tasks).slice(0, 1)),
+    services.flatMap((service) =>
+      predictForService(view, service, getNodeName(node), timeToDeadline, tasks).slice(0, 1),
+    ),
   );
 }
 
@@ -117,17 +124,17 @@ function predictForService(
   view: StoreView,
   service: Service,
   node: string,
-  drainTime: Millis,
+  timeToDeadline: Millis,
   tasks: TasksByFate,
 ): ServiceDowntime[] {
   const select = (...fates: DrainedTask['fate'][]): Task[] => fates.flatMap((fate) => tasks.get(fate) ?? []);
   const findServiceTask = (fate: DrainedTask['fate']): Task | undefined =>
     select(fate).find(({ service_id }) => service_id === service.id);
   // A deadline this short passes before any move has finished.
-  const interrupted = drainTime < limits.move_trial_ms ? select('moves') : [];
-  const overdue = drainTime === Infinity ? [] : [...select('no_place', 'awaits_volume'), ...interrupted];
+  const interrupted = timeToDeadline < limits.move_trial_ms ? select('moves') : [];
+  const overdue = timeToDeadline === Infinity ? [] : [...select('no_place', 'awaits_volume'), ...interrupted];
   /** Why the tasks that are stopped at the deadline could not move. */
-  const code = findServiceTask('awaits_volume')
+  const reasonCode = findServiceTask('awaits_volume')
     ? 'data_on_node'
     : findServiceTask('no_place')
       ? 'no_other_node'
@@ -136,7 +143,7 @@ function predictForService(
   const volumeName = (taskMovingWithVolume && listVolumesUsedByTask(taskMovingWithVolume, view)[0]?.name) ?? '';
   return [
     ...predictDowntime(view, service, 'drain', select('stops'), { node }),
-    ...predictDowntime(view, service, 'drain', overdue, { node, exclusion: { code }, isAtDeadline: true }),
+    ...predictDowntime(view, service, 'drain', overdue, { node, exclusion: { code: reasonCode }, isAtDeadline: true }),
     ...predictDowntime(view, service, 'volume_move', select('follows_volume'), {
       exclusion: { code: 'volume_move', subject: volumeName },
     }),

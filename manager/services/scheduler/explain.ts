@@ -124,7 +124,7 @@ function summarizeTask(
       return joinSentences(
         describeRunning(task, onNode),
         ...listPlacementNotes(task, node),
-        volumePlacement.volumes.length > 0 ? '' : describeLeftData(view, task),
+        volumePlacement.volumes.length > 0 ? '' : describeDataLeftBehind(view, task),
       );
     default:
       return joinSentences(
@@ -214,7 +214,7 @@ const NODE_IDENTITY_KEYS = new Set(['node.id', 'node.hostname', 'node.ip']);
  * Explains where the slot's data is, if the task had to leave the node that has it. The task's current volume is then
  * empty, or has older data. Used only for volumes of which the managers have no record.
  */
-function describeLeftData(view: StoreView, task: Task): string {
+function describeDataLeftBehind(view: StoreView, task: Task): string {
   const service = view.services.get(task.service_id);
   if (!service || listLocalVolumes(task.spec).length === 0) return '';
   const dataNode = view.nodes.get(task.data_node_id || findPreviousDataNode(view, task, service));

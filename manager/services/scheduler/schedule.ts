@@ -22,7 +22,7 @@ import { findPodRequirement } from '../../rules/placement/pod-requirement.js';
 import { VolumePlacement, type VolumeWrite } from '../../rules/placement/volume-placement.js';
 import { findTaskPullRecord } from '../../rules/tasks/pulled-image.js';
 import { hasUncheckedPaths, findHostPathPlacement } from '../../rules/volumes/host-path-placement.js';
-import { explainPathWait } from '../../rules/volumes/host-path-waits.js';
+import { explainHostPathWait } from '../../rules/volumes/host-path-waits.js';
 import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
 import type { ClusterState, PendingTaskGroup } from './cluster-state.js';
 import { HoldReservations } from './hold-reservations.js';
@@ -295,7 +295,7 @@ class SchedulingPass {
       ...this.#listRejections(id, task, requirements),
       ...placement.listRejections(id),
     ];
-    return mounting.flatMap((podTask) => explainPathWait(podTask, this.#draft, listOtherRejections) ?? [])[0];
+    return mounting.flatMap((podTask) => explainHostPathWait(podTask, this.#draft, listOtherRejections) ?? [])[0];
   }
 
   /** Whether the group's tasks own pods whose members' requirements are not known yet. */

@@ -11,7 +11,7 @@ import { send, serve, type ResponderInfo } from './serve.js';
 
 const POLL_MS = 500;
 
-const options = readChoiceLabels(process.env);
+const choiceLabels = readChoiceLabels(process.env);
 const database = openDatabase();
 /** Open responses to /events. */
 const subscribers = new Set<ServerResponse>();
@@ -23,8 +23,8 @@ async function handle(request: IncomingMessage, response: ServerResponse, info: 
   if (request.url !== '/' && request.url !== '/api')
     return send(response, 404, 'text/plain', 'There is nothing here.\n');
   const counts = await countVotes(database);
-  if (request.url === '/') return send(response, 200, 'text/html', renderResultPage(options, counts, info));
-  const body = { options, counts, total: counts.a + counts.b, ...info };
+  if (request.url === '/') return send(response, 200, 'text/html', renderResultPage(choiceLabels, counts, info));
+  const body = { options: choiceLabels, counts, total: counts.a + counts.b, ...info };
   send(response, 200, 'application/json', `${JSON.stringify(body)}\n`);
 }
 

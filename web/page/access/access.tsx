@@ -57,7 +57,7 @@ const END_LABEL_PHRASES = {
 };
 
 const COLUMNS: readonly DataTableColumn<AccessEntry>[] = [
-  { header: 'Name', cell: (holder) => <HolderName {...holder} /> },
+  { header: 'Name', cell: (accessEntry) => <UserName {...accessEntry} /> },
   { header: 'Role', class: 'access-role', cell: ({ role }) => <Tag>{role}</Tag> },
   {
     header: 'Signed in',
@@ -85,7 +85,7 @@ const COLUMNS: readonly DataTableColumn<AccessEntry>[] = [
   },
 ];
 
-function HolderName({ name, stacks, state, invitedBy, isOwn }: AccessEntry) {
+function UserName({ name, stacks, state, invitedBy, isOwn }: AccessEntry) {
   const origin = state === 'local' ? 'at this swarm ui' : invitedBy && `invited by ${invitedBy}`;
   const details = [
     isOwn && 'this browser',

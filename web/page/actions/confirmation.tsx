@@ -10,7 +10,7 @@ import { Button, LinkButton } from '../ui/button.js';
 import { ToneIcon } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 
-interface Confirmation {
+interface ResultToast {
   /** Only a `good` toast is dismissed automatically. */
   tone: 'good' | 'warn' | 'bad';
   text: string;
@@ -18,7 +18,7 @@ interface Confirmation {
   href: string;
 }
 
-export const confirmation = signal<Confirmation | undefined>(undefined);
+export const confirmation = signal<ResultToast | undefined>(undefined);
 
 const AUTO_DISMISS_MS: Millis = 10_000;
 
@@ -29,12 +29,12 @@ export function Confirmations() {
   // Screen readers announce new content only in a live region that already exists, so always render the region.
   return (
     <div class="action-confirmations" role="status">
-      {shown && <ConfirmationView shown={shown} />}
+      {shown && <ResultToastView shown={shown} />}
     </div>
   );
 }
 
-function ConfirmationView({ shown }: { shown: Confirmation }) {
+function ResultToastView({ shown }: { shown: ResultToast }) {
   const { tone, text, href } = shown;
   const [isHoveredOrFocused, setHoveredOrFocused] = useState(false);
   useEffect(

@@ -13,7 +13,7 @@ import { FilterInput, matchesFilter, DataTable, type DataTableColumn } from '../
 import { RelativeTime, CopyableCommand } from '../ui/text.js';
 import { formatCount } from '../ui/format.js';
 import { OperationHistory, RestoreTestStatus } from '../volumes/operations.js';
-import { RunningSetOperations } from './operations.js';
+import { RunningBackupSetOperations } from './operations.js';
 import { StoredSets } from './stored.js';
 
 export function BackupSetsView() {
@@ -22,7 +22,7 @@ export function BackupSetsView() {
   const { underWay = [], history = [] } = status.data ?? {};
   return (
     <View title="Backup sets" actions={<FilterInput label="Filter stacks" />}>
-      <RunningSetOperations operations={underWay} />
+      <RunningBackupSetOperations operations={underWay} />
       <Card isFlush>
         <WithResponse response={status}>
           {({ stacks }) => (stacks.length > 0 ? <StackTable stacks={stacks} /> : <NoBackupSets />)}

@@ -13,7 +13,7 @@ import { OperationProgress } from '../volumes/operations.js';
 const formatOperationSubject = ({ kind, stack, source }: BackupSetOperation): string =>
   kind === 'test' ? `of ${source}` : stack === source ? stack : `${source} as ${stack}`;
 
-export const RunningSetOperations = ({ operations }: { operations: readonly BackupSetOperation[] }) => (
+export const RunningBackupSetOperations = ({ operations }: { operations: readonly BackupSetOperation[] }) => (
   <>
     {operations.map((operation) => (
       <OperationProgress key={operation.id} operation={operation} subject={formatOperationSubject(operation)}>

@@ -15,9 +15,9 @@ import { OperationHistory, RestoreTestStatus } from '../volumes/operations.js';
 import { StoredSets } from './stored.js';
 
 export function StackBackups({ stack, status }: { stack: string; status: CallState<BackupSetsStatus> }) {
-  const { stacks: [protectedStack] = [], underWay = [], history = [] } = status.data ?? {};
-  const actions = protectedStack && !underWay.some((operation) => operation.stack === stack) && (
-    <BackupActions {...protectedStack} />
+  const { stacks: [backedUpStack] = [], underWay = [], history = [] } = status.data ?? {};
+  const actions = backedUpStack && !underWay.some((operation) => operation.stack === stack) && (
+    <BackupActions {...backedUpStack} />
   );
   const lastStored = history.find(
     ({ kind, state }) => kind === 'backup' && (state === 'succeeded' || state === 'suspect'),
@@ -28,8 +28,8 @@ export function StackBackups({ stack, status }: { stack: string; status: CallSta
         <Card title="Backups" aside={actions}>
           <WithResponse response={status} lines={5}>
             {() =>
-              protectedStack ? (
-                <BackupPolicyDetails {...protectedStack} />
+              backedUpStack ? (
+                <BackupPolicyDetails {...backedUpStack} />
               ) : (
                 <p class="soft">No service of this stack is backed up now.</p>
               )
@@ -53,7 +53,7 @@ const BackupActions = ({ name: stack, suspectAt }: ProtectedStack) => (
 );
 
 function BackupPolicyDetails({ policy, lastGood, suspectAt, testedAt, hasFailedTest }: ProtectedStack) {
-  const lastGoodSet = lastGood && (
+  const lastGoodBackupSet = lastGood && (
     <>
       <RelativeTime time={lastGood.time} />, {formatSize(lastGood.bytes)}, <code>{lastGood.id}</code>
     </>
@@ -61,7 +61,7 @@ function BackupPolicyDetails({ policy, lastGood, suspectAt, testedAt, hasFailedT
   return (
     <DescriptionList
       items={[
-        ['Last good set', lastGoodSet ?? 'None yet'],
+        ['Last good set', lastGoodBackupSet ?? 'None yet'],
         ['Suspect set', suspectAt && <RelativeTime time={suspectAt} />],
         ['Next', policy.nextAt && <RelativeTime time={policy.nextAt} />],
         ['Schedule', policy.schedule ? <code>{policy.schedule}</code> : 'On request'],

@@ -1,6 +1,6 @@
 /**
  * One resource usage chart on a time axis, with a legend that shows the values at the cursor. Events from the cluster's
- * history, such as deploys, appear on it as marks. Marks that would overlap are merged into a `MarkCluster`.
+ * history, such as deploys, appear on it as marks. Marks that would overlap are merged into a `MarkGroup`.
  */
 import './chart.css';
 import { useSignal } from '@preact/signals';
@@ -10,7 +10,7 @@ import type { UsageChart, UsageChartSet, ChartValues } from '../../protocol/time
 import { formatClockMinutes, formatPeriod } from '../story/times.js';
 import { toCssPercent, AxisTrack, useWidth, type TimeAxis } from './axis.js';
 import { MarkTip } from './mark-tip.js';
-import { clusterMarks, findClusterAtPointer, type MarkCluster, type TimelineMark } from './marks.js';
+import { groupOverlappingMarks, findMarkGroupAtPointer, type MarkGroup, type TimelineMark } from './marks.js';
 import { toFraction } from './period.js';
 import { Plot } from './plot.js';
 import { formatAmount, describeChart } from './scale.js';
@@ -24,7 +24,7 @@ interface ChartProps {
 }
 
 /** Ordered so that consecutive colours differ most. */
-const COLOURS = [1, 4, 2, 5, 6, 3].map((number) => `series-${number}`);
+const SERIES_COLOURS = [1, 4, 2, 5, 6, 3].map((number) => `series-${number}`);
 /**
  * The newest data point lags by at most this long. An older point is not shown as the value at the end of the range.
  */
@@ -34,8 +34,8 @@ const DATA_DELAY_MAX_MS: Millis = 180_000;
 function assignColours({ charts }: UsageChartSet, { lines }: UsageChart): string[] {
   const firstChartNames = charts[0]?.lines.map(({ name }) => name) ?? [];
   const reusedIndexes = lines.map(({ name }) => firstChartNames.indexOf(name));
-  const freeIndexes = [...COLOURS.keys()].filter((colour) => !reusedIndexes.includes(colour));
-  return reusedIndexes.map((colour) => COLOURS[colour >= 0 ? colour : (freeIndexes.shift() ?? 0)] ?? 'series-1');
+  const freeIndexes = [...SERIES_COLOURS.keys()].filter((colour) => !reusedIndexes.includes(colour));
+  return reusedIndexes.map((colour) => SERIES_COLOURS[colour >= 0 ? colour : (freeIndexes.shift() ?? 0)] ?? 'series-1');
 }
 
 export function ChartView({ axis, chartSet, chart, marks }: ChartProps) {
@@ -52,7 +52,12 @@ export function ChartView({ axis, chartSet, chart, marks }: ChartProps) {
       <Legend axis={axis} chartSet={chartSet} chart={chart} colours={colours} />
       <div ref={element} class="chart-area">
         <Plot chart={chart} times={times} colours={colours} period={period} />
-        <ChartOverlay axis={axis} chartSet={chartSet} chart={chart} clusters={clusterMarks(marks, period, width)} />
+        <ChartOverlay
+          axis={axis}
+          chartSet={chartSet}
+          chart={chart}
+          clusters={groupOverlappingMarks(marks, period, width)}
+        />
       </div>
     </figure>
   );
@@ -114,10 +119,10 @@ function Legend({ axis, chartSet, chart, colours }: Omit<ChartProps, 'marks'> & 
  * Handles pointer and keyboard input. For keyboards and screen readers, the overlay is a slider whose value is the
  * cursor.
  */
-function ChartOverlay({ axis, chartSet, chart, clusters }: Omit<ChartProps, 'marks'> & { clusters: MarkCluster[] }) {
+function ChartOverlay({ axis, chartSet, chart, clusters }: Omit<ChartProps, 'marks'> & { clusters: MarkGroup[] }) {
   const { period, cursor } = axis;
   /** Undefined while the user does not point at the chart. Otherwise has the marks under the pointer, if any. */
-  const hovered = useSignal<{ cluster: MarkCluster | undefined } | undefined>(undefined);
+  const hovered = useSignal<{ cluster: MarkGroup | undefined } | undefined>(undefined);
   const { time, means } = readValuesAtCursor(axis, chartSet, chart);
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLDivElement>): void => {
     const at = cursor.value ?? period.to;
@@ -145,7 +150,7 @@ function ChartOverlay({ axis, chartSet, chart, clusters }: Omit<ChartProps, 'mar
         ', ',
       )}
       onKeyDown={onKeyDown}
-      onPoint={(position) => (hovered.value = position && { cluster: findClusterAtPointer(clusters, position) })}
+      onPoint={(position) => (hovered.value = position && { cluster: findMarkGroupAtPointer(clusters, position) })}
     >
       {clusters.map((markCluster) => (
         <i

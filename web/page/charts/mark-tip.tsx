@@ -1,16 +1,16 @@
 import { formatPeriod } from '../story/times.js';
 import { EventSummary } from '../story/event-summary.js';
 import { AxisTooltip, type TimeAxis } from './axis.js';
-import type { MarkCluster } from './marks.js';
+import type { MarkGroup } from './marks.js';
 import { toFraction } from './period.js';
 
 const SHOWN_EVENTS_MAX = 3;
 
 /**
- * The tooltip for a group (`MarkCluster`) of overlapping markers on a chart's time axis. Each marker stands for an
- * event (`happening`) from the swarm's history, such as a deploy, and the tooltip lists these events.
+ * The tooltip for a group (`MarkGroup`) of overlapping markers on a chart's time axis. Each marker stands for an event
+ * (`happening`) from the swarm's history, such as a deploy, and the tooltip lists these events.
  */
-export const MarkTip = ({ axis, cluster: { from, to, marks } }: { axis: TimeAxis; cluster: MarkCluster }) => (
+export const MarkTip = ({ axis, cluster: { from, to, marks } }: { axis: TimeAxis; cluster: MarkGroup }) => (
   <AxisTooltip fraction={toFraction(axis.period, axis.cursor.value ?? from)}>
     <span class="soft">{formatPeriod(from, to)}</span>
     {marks.slice(0, SHOWN_EVENTS_MAX).map(({ id, happening: event }) => (

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { TimelineEvent } from '../../protocol/timeline.js';
-import { clusterMarks, buildMarks, findClusterAtPointer } from './marks.js';
+import { groupOverlappingMarks, buildMarks, findMarkGroupAtPointer } from './marks.js';
 
 const at = (id: string, time: number, more: Partial<TimelineEvent> = {}): TimelineEvent =>
   ({ id, time, until: time, kind: 'changes', tone: 'plain', parts: [], ...more }) as TimelineEvent;
@@ -28,13 +28,13 @@ test('marks: a beginning lasts until its end, and the failures of a deploy lead 
 
 test('marks: their number depends on the width, and a failure is the first of its cluster', () => {
   const many = Array.from({ length: 1000 }, (_, time) => at(String(time), time, time === 3 ? { tone: 'bad' } : {}));
-  const clusters = clusterMarks(buildMarks(many), { from: 0, to: 1000 }, 120);
+  const clusters = groupOverlappingMarks(buildMarks(many), { from: 0, to: 1000 }, 120);
   assert.deepEqual([clusters.length, clusters[0]?.marks[0].id, clusters[0]?.marks[1]?.id], [10, '3', '99']);
 });
 
 test('marks: a short one can be pointed at within a long one', () => {
   const marks = buildMarks([at('short', 500), at('long', -100, { until: 800 })]);
-  const clusters = clusterMarks(marks, { from: 0, to: 1000 }, 1000);
-  const idAt = (time: number) => findClusterAtPointer(clusters, { at: time, pixel: 1 })?.marks[0].id;
+  const clusters = groupOverlappingMarks(marks, { from: 0, to: 1000 }, 1000);
+  const idAt = (time: number) => findMarkGroupAtPointer(clusters, { at: time, pixel: 1 })?.marks[0].id;
   assert.deepEqual([505, 600, 900].map(idAt), ['short', 'long', undefined]);
 });

@@ -43,7 +43,7 @@ export function buildMarks(events: readonly TimelineEvent[]): TimelineMark[] {
 }
 
 /** Marks that would overlap on the screen. */
-export interface MarkCluster extends AxisPeriod {
+export interface MarkGroup extends AxisPeriod {
   /** Failures first, then the newest. */
   marks: [TimelineMark, ...TimelineMark[]];
 }
@@ -54,36 +54,36 @@ const MARK_PIXELS = 12;
  * Groups the marks that begin within a few pixels of each other, so the number of groups is bounded by the width. A
  * long mark does not absorb the marks that begin during it.
  */
-export function clusterMarks(marks: readonly TimelineMark[], period: AxisPeriod, width: number): MarkCluster[] {
+export function groupOverlappingMarks(marks: readonly TimelineMark[], period: AxisPeriod, width: number): MarkGroup[] {
   const minDistance = (MARK_PIXELS * (period.to - period.from)) / Math.max(1, width);
-  const clusters: MarkCluster[] = [];
+  const groups: MarkGroup[] = [];
   // The displayed period advances in steps, so the newest marks may be slightly past its end.
   const visibleMarks = marks.filter(({ from, to }) => to >= period.from && from <= period.to + minDistance);
   for (const mark of visibleMarks.sort((a, b) => a.from - b.from)) {
     const [from, to] = [Math.max(mark.from, period.from), Math.max(mark.from, Math.min(mark.to, period.to))];
-    const last = clusters.at(-1);
+    const last = groups.at(-1);
     if (last && from - last.from < minDistance) {
       last.marks.push(mark);
       last.to = Math.max(last.to, to);
-    } else clusters.push({ from, to, marks: [mark] });
+    } else groups.push({ from, to, marks: [mark] });
   }
   const isBad = ({ happening }: TimelineMark): number => Number(happening.tone === 'bad');
-  for (const { marks: members } of clusters) members.sort((a, b) => isBad(b) - isBad(a) || b.from - a.from);
-  return clusters;
+  for (const { marks: members } of groups) members.sort((a, b) => isBad(b) - isBad(a) || b.from - a.from);
+  return groups;
 }
 
 /**
  * Returns the group that begins under the pointer, or else a group that spans the pointer's time. `at` is that time,
  * and `pixel` is the duration that one pixel stands for.
  */
-export function findClusterAtPointer(
-  clusters: readonly MarkCluster[],
+export function findMarkGroupAtPointer(
+  groups: readonly MarkGroup[],
   { at, pixel }: { at: Millis; pixel: Millis },
-): MarkCluster | undefined {
-  const distance = ({ from }: MarkCluster): number => Math.abs(from - at);
-  const [closest] = clusters.toSorted((a, b) => distance(a) - distance(b));
+): MarkGroup | undefined {
+  const distance = ({ from }: MarkGroup): number => Math.abs(from - at);
+  const [closest] = groups.toSorted((a, b) => distance(a) - distance(b));
   if (closest && distance(closest) <= MARK_PIXELS * pixel) return closest;
-  return clusters.findLast(({ from, to }) => from <= at && at <= to);
+  return groups.findLast(({ from, to }) => from <= at && at <= to);
 }
 
 /** Returns the marks of one kind, each reduced to its start time. */

@@ -20,9 +20,9 @@ export function UsageCard({ kind, name }: { kind: 'service' | 'stack' | 'node'; 
   const range = getRangeFromUrl() ?? DEFAULT_RANGE;
   const axis = useTimeAxis(range);
   const { chartSet, isBusy, failure } = useCharts({ kind, name, ...range });
-  const markedKind = kind === 'node' ? 'nodes' : 'changes';
-  const { data: timeline } = useTimeline({ subject: name, kind: markedKind, ...range, most: MARKS_MAX });
-  const marks = useMemo(() => listStartMarks(buildMarks(timeline?.events ?? []), markedKind), [timeline]);
+  const eventKind = kind === 'node' ? 'nodes' : 'changes';
+  const { data: timeline } = useTimeline({ subject: name, kind: eventKind, ...range, most: MARKS_MAX });
+  const marks = useMemo(() => listStartMarks(buildMarks(timeline?.events ?? []), eventKind), [timeline]);
   const isEmpty = !isBusy && chartSet.charts.every(({ lines }) => lines.length === 0);
   return (
     <Card title="Usage" aside={<RangeControls axis={axis} />}>

@@ -23,11 +23,11 @@ export function createPickedFolder(files: readonly File[]): LocalFolder {
 
 async function readDroppedFolder(folder: FileSystemDirectoryEntry): Promise<LocalFolder> {
   const reader = folder.createReader();
-  const top: string[] = [];
+  const topLevelNames: string[] = [];
   for (;;) {
     const entries = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
     if (entries.length === 0) break;
-    top.push(...entries.filter(({ isFile }) => isFile).map(({ name }) => name));
+    topLevelNames.push(...entries.filter(({ isFile }) => isFile).map(({ name }) => name));
   }
   const find = (path: string): Promise<File | undefined> =>
     new Promise((resolve) => {
@@ -37,7 +37,7 @@ async function readDroppedFolder(folder: FileSystemDirectoryEntry): Promise<Loca
       if (/^(\/|\.\.\/)/.test(path)) return resolveMissing();
       folder.getFile(path, {}, (entry) => (entry as FileSystemFileEntry).file(resolve, resolveMissing), resolveMissing);
     });
-  return { name: folder.name, top, find };
+  return { name: folder.name, top: topLevelNames, find };
 }
 
 /** Must be called synchronously in the drop event's handler. Afterwards, the browser empties `items`. */

@@ -106,7 +106,7 @@ export function DeployDialog(props: DeployDialogProps) {
         </div>
       )}
       {hasBegun ? (
-        <DeployRun lines={lines.value} stored={result} />
+        <SubmittedDeployView lines={lines.value} stored={result} />
       ) : planError !== undefined ? (
         <div role="alert">
           <Notice tone="bad">
@@ -126,7 +126,13 @@ export function DeployDialog(props: DeployDialogProps) {
  * `stored` is set once the cluster has stored all changes. Its `revision` numbers the stack's new version, and is 0 if
  * the cluster has recorded none.
  */
-function DeployRun({ lines, stored }: { lines: readonly DeployProgressLine[]; stored: SubmittedDeploy | undefined }) {
+function SubmittedDeployView({
+  lines,
+  stored,
+}: {
+  lines: readonly DeployProgressLine[];
+  stored: SubmittedDeploy | undefined;
+}) {
   const steps = lines.filter(({ kind }) => kind === 'step').map(({ text }) => text);
   return (
     <>

@@ -55,14 +55,18 @@ function SourceLog({ source }: { source: LogSource }) {
   // An empty search text applies without the debounce, so a link from a match to its context sends only one request.
   const debouncedInput = { ...input, text: input.text && debouncedText };
   const key = JSON.stringify([debouncedInput, reloadCount]);
-  const { reader, at, problem } = useMemo(() => {
+  const {
+    reader: logReader,
+    at,
+    problem,
+  } = useMemo(() => {
     const parsed = parseLogInput(source, debouncedInput, getServerTime());
     return { ...parsed, reader: new LogViewReader(server, parsed.query) };
   }, [key]);
-  useEffect(() => reader.start(at), [reader]);
+  useEffect(() => logReader.start(at), [logReader]);
   const lastSubject = useRef<LogSubject | undefined>(undefined);
-  const subject = (lastSubject.current = reader.subject.value ?? lastSubject.current);
-  const failure = reader.failure.value;
+  const subject = (lastSubject.current = logReader.subject.value ?? lastSubject.current);
+  const failure = logReader.failure.value;
   const reload = (): void => {
     setDebouncedText(input.text);
     setReloadCount(reloadCount + 1);
@@ -85,9 +89,9 @@ function SourceLog({ source }: { source: LogSource }) {
       ) : (
         <>
           {problem && <Notice tone="warn">{problem}. The time range in the URL is ignored.</Notice>}
-          <Notices key={key} reader={reader} onRetry={reload} />
+          <Notices key={key} reader={logReader} onRetry={reload} />
           <LogPanel
-            reader={reader}
+            reader={logReader}
             readerKey={key}
             at={at}
             isSearchPending={debouncedInput.text !== input.text}

@@ -109,7 +109,7 @@ const AttachedServices = ({ users }: Pick<NetworkDetail, 'users'>) => (
 );
 
 /** A holder is anything that has an IP address in the network. */
-const HOLDER_KIND_LABELS: Record<NetworkAddressHolder['kind'], string> = {
+const ADDRESS_OWNER_LABELS: Record<NetworkAddressHolder['kind'], string> = {
   task: 'Task',
   service: 'Service',
   container: 'Container',
@@ -118,16 +118,16 @@ const HOLDER_KIND_LABELS: Record<NetworkAddressHolder['kind'], string> = {
   range: 'For standalone containers',
 };
 
-function HolderName({ kind, id, name }: NetworkAddressHolder) {
+function AddressOwnerName({ kind, id, name }: NetworkAddressHolder) {
   if (kind === 'task') return <a href={urls.map({ task: id })}>{name}</a>;
   if (kind === 'service') return <a href={urls.service(name)}>{name}</a>;
-  return kind === 'container' ? <bdi>{name}</bdi> : <span class="soft narrow-only">{HOLDER_KIND_LABELS[kind]}</span>;
+  return kind === 'container' ? <bdi>{name}</bdi> : <span class="soft narrow-only">{ADDRESS_OWNER_LABELS[kind]}</span>;
 }
 
-const HOLDER_COLUMNS: DataTableColumn<NetworkAddressHolder>[] = [
+const ADDRESS_COLUMNS: DataTableColumn<NetworkAddressHolder>[] = [
   { header: 'Address', cell: ({ addresses }) => <AddressList addresses={addresses} /> },
-  { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => HOLDER_KIND_LABELS[kind] },
-  { header: 'Name', cell: (holder) => <HolderName {...holder} /> },
+  { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => ADDRESS_OWNER_LABELS[kind] },
+  { header: 'Name', cell: (holder) => <AddressOwnerName {...holder} /> },
   { header: 'Node', cell: ({ node }) => node && <a href={urls.node(node)}>{node}</a> },
 ];
 
@@ -142,7 +142,7 @@ function AddressTable({ holders }: Pick<NetworkDetail, 'holders'>) {
       ) : (
         <DataTable
           label="Addresses"
-          columns={HOLDER_COLUMNS}
+          columns={ADDRESS_COLUMNS}
           rows={rows}
           getKey={({ id, addresses }) => `${id} ${addresses.join()}`}
         />

@@ -25,12 +25,12 @@ export function NodeTasks({ node }: { node: NodeSummary }) {
   const { data, failure } = useServerCall('node.tasks.use', node.isUp ? { id: node.id } : null);
   const isLoading = node.isUp && !data && !failure;
   const usageByTask = new Map(data?.map((usage) => [usage.id, usage]));
-  const order = SORT_OPTIONS.find(([value]) => value === getQueryParam('sort'))?.[0] ?? '';
+  const sortKey = SORT_OPTIONS.find(([value]) => value === getQueryParam('sort'))?.[0] ?? '';
   /**
    * With the sort key "" (by name), all values are equal, which keeps the order of `sortTasks`. Tasks without a
    * measurement come last.
    */
-  const getSortValue = ({ id }: TaskSummary): number => (order === '' ? 0 : (usageByTask.get(id)?.[order] ?? -1));
+  const getSortValue = ({ id }: TaskSummary): number => (sortKey === '' ? 0 : (usageByTask.get(id)?.[sortKey] ?? -1));
   const rows = sortTasks(listNodeTasks(node.id)).sort((a, b) => getSortValue(b) - getSortValue(a));
   const createUsageColumn = (
     header: string,
@@ -38,7 +38,7 @@ export function NodeTasks({ node }: { node: NodeSummary }) {
     format: (amount: number) => string,
   ): DataTableColumn<TaskSummary> => ({
     header,
-    class: measure === (order || 'memory') ? 'number node-figure' : 'number node-figure wide-only',
+    class: measure === (sortKey || 'memory') ? 'number node-figure' : 'number node-figure wide-only',
     cell: ({ id }) => {
       const amount = usageByTask.get(id)?.[measure];
       if (isLoading) return <span aria-busy="true" />;
@@ -58,7 +58,7 @@ export function NodeTasks({ node }: { node: NodeSummary }) {
         rows.length > 1 && (
           <SegmentedControl
             label="Order"
-            value={order}
+            value={sortKey}
             options={SORT_OPTIONS}
             onChange={(sort) => setQueryParams({ sort })}
           />

@@ -52,7 +52,7 @@ function CanaryCard({
   trial: Trial;
   isInServiceView: boolean;
 }) {
-  const versions = stable &&
+  const statsRows = stable &&
     canary &&
     stable.requests + canary.requests > 0 && [
       { ...canary, name: 'Canary' },
@@ -66,14 +66,14 @@ function CanaryCard({
   return (
     <Card title={`Canaries of ${service}`} aside={!isInServiceView && link}>
       <div class="trial">
-        {versions && (
-          <DataTable label="Canary and stable version" columns={COLUMNS} rows={versions} getKey={({ name }) => name} />
+        {statsRows && (
+          <DataTable label="Canary and stable version" columns={COLUMNS} rows={statsRows} getKey={({ name }) => name} />
         )}
         <div class="column tight">
           <p class="soft small">
             {!canary
               ? 'This service has no route, so its requests are not counted.'
-              : versions
+              : statsRows
                 ? `The figures cover the last ${formatShortDuration(canary.seconds * 1000)}.`
                 : 'No requests are counted yet.'}
             {abort?.stack && ` An abort rolls back all of stack ${abort.stack}.`}

@@ -8,7 +8,7 @@ import type { ServiceSummary } from '../../protocol/picture.js';
 import { ActionButton } from '../actions/action-button.js';
 import { urls } from '../router.js';
 import { StackBackups } from '../backup-sets/stack-backups.js';
-import { RunningSetOperations } from '../backup-sets/operations.js';
+import { RunningBackupSetOperations } from '../backup-sets/operations.js';
 import { UsageCard } from '../charts/usage.js';
 import { useServerCall } from '../link/calls.js';
 import { isLoaded, services } from '../link/cluster.js';
@@ -69,7 +69,7 @@ export function StackView({ name }: { name: string }) {
       actions={<Actions name={name} members={members} hasEarlierRevision={revisions.length > 1} />}
     >
       <ProblemCards groups={listStackProblemGroups(name, members)} />
-      <RunningSetOperations operations={backups.data?.underWay ?? []} />
+      <RunningBackupSetOperations operations={backups.data?.underWay ?? []} />
       {lastRevision?.isUnderWay ? (
         <Card>
           <DeployProgress stack={name} revision={lastRevision.number} />

@@ -43,10 +43,10 @@ export function ServiceTiersCard({ stack }: { stack: string }) {
             <EmptyState title="This stack has no services at present" />
           ) : (
             <ol class="stacks-tiers" data-across={fitsSideBySide(tiers) || undefined}>
-              {tiers.map((members, index) => (
+              {tiers.map((stackServices, index) => (
                 <li key={index}>
                   {tiers.length > 1 && <h3>{index === 0 ? 'First' : 'Then'}</h3>}
-                  <Tier members={members} stack={stack} networks={networks} hovered={hovered} />
+                  <Tier members={stackServices} stack={stack} networks={networks} hovered={hovered} />
                 </li>
               ))}
             </ol>
@@ -61,17 +61,17 @@ export function ServiceTiersCard({ stack }: { stack: string }) {
 const fitsSideBySide = (tiers: readonly StackMemberSummary[][]): boolean =>
   tiers.length > 1 && tiers.length <= SIDE_BY_SIDE_MAX && tiers.every(({ length }) => length <= SIDE_BY_SIDE_MAX);
 
-function Tier({ members, ...tierContext }: TierContext & { members: readonly StackMemberSummary[] }) {
+function Tier({ members: stackServices, ...tierContext }: TierContext & { members: readonly StackMemberSummary[] }) {
   const [maxShown, setMaxShown] = useState(SERVICES_PER_PAGE);
   return (
     <ul class="stacks-tier">
-      {members.slice(0, maxShown).map((member) => (
-        <ServiceTile key={member.name} member={member} {...tierContext} />
+      {stackServices.slice(0, maxShown).map((stackService) => (
+        <ServiceTile key={stackService.name} member={stackService} {...tierContext} />
       ))}
-      {members.length > maxShown && (
+      {stackServices.length > maxShown && (
         <li class="stacks-more">
           <Button variant="quiet" onClick={() => setMaxShown(maxShown + SERVICES_PER_PAGE)}>
-            Show more of the remaining {members.length - maxShown}
+            Show more of the remaining {stackServices.length - maxShown}
           </Button>
         </li>
       )}
@@ -83,12 +83,12 @@ function Tier({ members, ...tierContext }: TierContext & { members: readonly Sta
  * Shows one service. A volume links to its view only if the managers have a record of it (`isTracked`).
  * `engineNetworks`, such as "host", are local to an engine and never have a view to link to.
  */
-function ServiceTile({ member, stack, networks, hovered }: TierContext & { member: StackMemberSummary }) {
-  const service = findServiceByName(member.name);
+function ServiceTile({ member: stackService, stack, networks, hovered }: TierContext & { member: StackMemberSummary }) {
+  const service = findServiceByName(stackService.name);
   if (!service) return null;
   const status = getServiceStatus(service);
   const shortenName = (name: string): string => stripStackPrefix(stack, name);
-  const [handleEnter, handleLeave] = [() => (hovered.value = member), () => (hovered.value = undefined)];
+  const [handleEnter, handleLeave] = [() => (hovered.value = stackService), () => (hovered.value = undefined)];
   const toNetworkItems = (id: string): TileItem[] => {
     const name = networks.get(id);
     return name === undefined ? [] : [{ text: shortenName(name), href: urls.network(name) }];
@@ -97,15 +97,15 @@ function ServiceTile({ member, stack, networks, hovered }: TierContext & { membe
     <li
       class="stacks-tile"
       data-tone={status.tone}
-      data-needed={hovered.value?.waitsFor.some((dependency) => dependency.service === member.name) || undefined}
+      data-needed={hovered.value?.waitsFor.some((dependency) => dependency.service === stackService.name) || undefined}
       onPointerEnter={handleEnter}
       onPointerLeave={handleLeave}
       onFocusIn={handleEnter}
       onFocusOut={handleLeave}
     >
       <div class="stacks-tile-head">
-        <a class="name clip" href={urls.service(member.name)} title={member.name}>
-          {shortenName(member.name)}
+        <a class="name clip" href={urls.service(stackService.name)} title={stackService.name}>
+          {shortenName(stackService.name)}
         </a>
         <StatusBadge {...status} />
       </div>
@@ -119,7 +119,7 @@ function ServiceTile({ member, stack, networks, hovered }: TierContext & { membe
         <TileItemList
           icon={CornerLeftUp}
           title="Waits for"
-          items={member.waitsFor.map((dependency) => ({
+          items={stackService.waitsFor.map((dependency) => ({
             text: shortenName(dependency.service) + CONDITION_SUFFIXES[dependency.condition],
             href: urls.service(dependency.service),
           }))}
@@ -128,12 +128,15 @@ function ServiceTile({ member, stack, networks, hovered }: TierContext & { membe
         <TileItemList
           icon={Network}
           title="Networks"
-          items={[...member.networks.flatMap(toNetworkItems), ...member.engineNetworks.map((text) => ({ text }))]}
+          items={[
+            ...stackService.networks.flatMap(toNetworkItems),
+            ...stackService.engineNetworks.map((text) => ({ text })),
+          ]}
         />
         <TileItemList
           icon={HardDrive}
           title="Volumes"
-          items={member.volumes.map(({ name, isTracked }) => ({
+          items={stackService.volumes.map(({ name, isTracked }) => ({
             text: shortenName(name),
             ...(isTracked && { href: urls.volume(name) }),
           }))}
@@ -141,12 +144,12 @@ function ServiceTile({ member, stack, networks, hovered }: TierContext & { membe
         <TileItemList
           icon={KeyRound}
           title="Secrets"
-          items={member.secrets.map((name) => ({ text: shortenName(name) }))}
+          items={stackService.secrets.map((name) => ({ text: shortenName(name) }))}
         />
         <TileItemList
           icon={FileCog}
           title="Configs"
-          items={member.configs.map((name) => ({ text: shortenName(name) }))}
+          items={stackService.configs.map((name) => ({ text: shortenName(name) }))}
         />
       </dl>
     </li>

@@ -52,11 +52,11 @@ export function EventsByDay({ timeline: { events, cutAt }, axis, subject, kind, 
   const hiddenCount = inRange.length - shown.length;
   return (
     <div ref={element}>
-      {[...groupBy(shown, ({ time }) => new Date(time).setHours(0, 0, 0, 0))].map(([day, members]) => (
+      {[...groupBy(shown, ({ time }) => new Date(time).setHours(0, 0, 0, 0))].map(([day, dayEvents]) => (
         <section key={day} class="timeline-day">
           <h2>{formatDayHeading(day)}</h2>
           <ul class="story">
-            {members.map((event) => (
+            {dayEvents.map((event) => (
               <MemoizedRow key={event.id} event={event} selection={selection} />
             ))}
           </ul>

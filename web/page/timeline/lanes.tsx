@@ -1,8 +1,8 @@
 /**
  * The lanes of the Timeline view (the cluster's event history): one row of marks on the time axis for each kind of
  * event. Each mark stands for an event (`happening`), and knows the ids of its `rows` in the event list below. Marks
- * that would overlap are merged into a `MarkCluster`. Keyboard and screen reader users get the same information from
- * that list.
+ * that would overlap are merged into a `MarkGroup`. Keyboard and screen reader users get the same information from that
+ * list.
  */
 import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
@@ -10,7 +10,7 @@ import type { Millis } from '../../../lib/clock.js';
 import type { TimelineEntryKind } from '../../../model/timeline/kinds.js';
 import { computeTrackStyle, AxisTicks, AxisTrack, useWidth, type TimeAxis } from '../charts/axis.js';
 import { MarkTip } from '../charts/mark-tip.js';
-import { clusterMarks, findClusterAtPointer, type MarkCluster, type TimelineMark } from '../charts/marks.js';
+import { groupOverlappingMarks, findMarkGroupAtPointer, type MarkGroup, type TimelineMark } from '../charts/marks.js';
 import type { AxisPeriod } from '../charts/period.js';
 import { getEventTone } from '../story/tone.js';
 import { compareByUrgency } from '../ui/object-status.js';
@@ -74,15 +74,15 @@ function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
   const { period } = axis;
   const clusters = useMemo(
     () =>
-      clusterMarks(
+      groupOverlappingMarks(
         marks.filter(({ happening }) => happening.kind === kind),
         period,
         width,
       ),
     [marks, period, width],
   );
-  const hoveredMarkCluster = useSignal<MarkCluster | undefined>(undefined);
-  const setHoveredCluster = (cluster: MarkCluster | undefined): void => {
+  const hoveredMarkCluster = useSignal<MarkGroup | undefined>(undefined);
+  const setHoveredCluster = (cluster: MarkGroup | undefined): void => {
     if (cluster === hoveredMarkCluster.value) return;
     hoveredMarkCluster.value = cluster;
     selection.hovered.value = cluster?.marks.flatMap(({ rows }) => rows) ?? [];
@@ -91,9 +91,9 @@ function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
   return (
     <AxisTrack
       axis={axis}
-      onPoint={(position) => setHoveredCluster(position && findClusterAtPointer(clusters, position))}
+      onPoint={(position) => setHoveredCluster(position && findMarkGroupAtPointer(clusters, position))}
       onPick={(position) => {
-        const [row] = findClusterAtPointer(clusters, position)?.marks[0].rows ?? [];
+        const [row] = findMarkGroupAtPointer(clusters, position)?.marks[0].rows ?? [];
         if (row === undefined) return;
         hoveredMarkCluster.value = undefined;
         selection.reveal(row);

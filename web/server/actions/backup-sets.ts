@@ -33,7 +33,7 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
       if (!policy)
         throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: 'it is not deployed with a top-level x-backup' });
       const downtimes = await awaitDowntimes(cluster.previewStackBackup({ stack, accept }, call));
-      const set = createChange('create', 'backup set of', stack, {
+      const backupSet = createChange('create', 'backup set of', stack, {
         effects: [
           {
             kind: 'move',
@@ -47,7 +47,7 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
       });
       return {
         plan: createPlan(formatSwarmCommand('stack', 'backup', ...(accept ? ['--accept'] : []), stack), policy.target, {
-          changes: [set],
+          changes: [backupSet],
           warnings: [
             ...downtimes.map(describeDowntime),
             ...(accept ? ['this set counts as good however much the data has shrunk, so older sets may expire'] : []),
@@ -76,9 +76,13 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
         cluster.restoreStack({ ...request, dry_run: true }, call),
         mirror.waitUntilLoaded(call.signal),
       ]);
-      const set = must(preview.set, 'the set of a plan');
+      const backupSet = must(preview.set, 'the set of a plan');
       return {
-        plan: buildRestorePlan(request, { ...preview, set }, listMirroredStackServices(preview.stack, mirror.state)),
+        plan: buildRestorePlan(
+          request,
+          { ...preview, set: backupSet },
+          listMirroredStackServices(preview.stack, mirror.state),
+        ),
         async run() {
           const { operation_id } = await cluster.restoreStack({ ...request, replace: preview.replaces }, call);
           // No operation was started: the restore would now replace something that appeared after the plan, and the
@@ -86,7 +90,7 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
           if (operation_id === '') throw swarmError('PAGE_PLAN_CHANGED', {});
           return {
             text: request.test
-              ? `the restore of ${set.stack} is being tested`
+              ? `the restore of ${backupSet.stack} is being tested`
               : `stack ${preview.stack} is being restored`,
           };
         },

@@ -57,9 +57,9 @@ async function prepareAction(action: WebUiAction, context: WebUiCallContext): Pr
   return getActionHandler(action.kind).prepare(action, context);
 }
 
-async function runAction(action: WebUiAction, basis: string, context: WebUiCallContext): Promise<ActionResult> {
+async function runAction(action: WebUiAction, planStateHash: string, context: WebUiCallContext): Promise<ActionResult> {
   const prepared = await prepareAction(action, withoutCancellation(context));
-  checkBasis(prepared.plan, basis);
+  checkBasis(prepared.plan, planStateHash);
   return prepared.run();
 }
 

@@ -46,12 +46,12 @@ export function buildRestorePlan(
   const unchanged = steps.filter(({ action }) => action === 'keep').map(({ kind, name }) => `${kind} ${name}`);
   // The steps' details are left out of the hash that detects an outdated plan: they name nodes, and the choice of nodes
   // varies with their load.
-  const basisInputs = [
+  const planHashInputs = [
     steps.map(({ action, kind, name }) => [action, kind, name]),
     warnings,
     existingServices.map(({ id, spec_version }) => [id, spec_version.index]),
   ];
-  return createPlan(formatRestoreCommand(request), basisInputs, {
+  return createPlan(formatRestoreCommand(request), planHashInputs, {
     changes: steps
       .filter(({ action }) => action !== 'keep')
       .map(({ action, kind, name, detail }) =>

@@ -90,9 +90,9 @@ async function prepareDeploy(
   request: UploadDeployRequest,
   context: WebUiCallContext,
 ): Promise<{ plan: ActionPlan; planned: PlannedDeploy }> {
-  const { checked, ready } = await readWithStoredVariables(request.upload, context);
-  const { name: stack, nameProblem, remarks } = checked;
-  if (!ready)
+  const { checked: checkResult, ready: deployInput } = await readWithStoredVariables(request.upload, context);
+  const { name: stack, nameProblem, remarks } = checkResult;
+  if (!deployInput)
     throw new SwarmError(
       'STACK_FILE_INVALID',
       remarks.find(({ severity }) => severity === 'error')?.text ?? nameProblem,
@@ -102,15 +102,15 @@ async function prepareDeploy(
     context,
     {
       stack,
-      wanted: ready.specs,
-      localValues: ready.localValues,
+      wanted: deployInput.specs,
+      localValues: deployInput.localValues,
       prune: request.prune,
       resolveImage: 'always',
       credentials: () => Promise.resolve(''),
     },
     (progress) => warnings.push(...formatDeployProgress(progress).map(({ text }) => text)),
   );
-  const plan = await buildStackPlan(context, planned, formatDeployCommand(request, stack, ready.env));
+  const plan = await buildStackPlan(context, planned, formatDeployCommand(request, stack, deployInput.env));
   return { planned, plan: { ...plan, warnings: [...warnings, ...plan.warnings] } };
 }
 

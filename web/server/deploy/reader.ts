@@ -14,13 +14,13 @@ import type { UploadReadResult, UploadToRead } from './read-upload.js';
 import type { ReaderResponse } from './main.js';
 
 /** scripts/bundle.ts puts the program at the same relative path. */
-const PROGRAM = join(STATIC_FOLDER, '../server/deploy/main.js');
+const PARSER_PROGRAM = join(STATIC_FOLDER, '../server/deploy/main.js');
 
-interface ReaderLimits {
+interface ParserLimits {
   ms: Millis;
   mib: number;
 }
-const DEFAULT_LIMITS: ReaderLimits = { ms: limits.page_reading_ms, mib: limits.page_reading_mib };
+const DEFAULT_LIMITS: ParserLimits = { ms: limits.page_reading_ms, mib: limits.page_reading_mib };
 
 /** Only one child process runs at a time, so that all tabs together use at most one CPU. */
 const mutex = new Mutex();
@@ -30,17 +30,17 @@ export const readUploadIsolated = (
   upload: UploadToRead,
   clock: Clock,
   signal: AbortSignal,
-  readerLimits = DEFAULT_LIMITS,
-): Promise<UploadReadResult> => mutex.run(() => runReaderProcess(upload, clock, signal, readerLimits));
+  parserLimits = DEFAULT_LIMITS,
+): Promise<UploadReadResult> => mutex.run(() => runParserProcess(upload, clock, signal, parserLimits));
 
-async function runReaderProcess(
+async function runParserProcess(
   upload: UploadToRead,
   clock: Clock,
   signal: AbortSignal,
-  { ms, mib }: ReaderLimits,
+  { ms, mib }: ParserLimits,
 ): Promise<UploadReadResult> {
   signal.throwIfAborted();
-  const child = fork(PROGRAM, {
+  const child = fork(PARSER_PROGRAM, {
     cwd: '/',
     env: {},
     execArgv: [`--max-old-space-size=${mib}`],

@@ -17,7 +17,7 @@ const REMOVED_MAX = 200;
 
 const positionSchema = v.pipe(v.string(), v.maxLength(800), v.regex(POSITION_PATTERN));
 /** One end of a time range: a timestamp, or "" for no limit. */
-const boundSchema = v.union([v.literal(''), v.pipe(v.string(), v.length(30), v.regex(POSITION_PATTERN))]);
+const timeBoundSchema = v.union([v.literal(''), v.pipe(v.string(), v.length(30), v.regex(POSITION_PATTERN))]);
 
 /**
  * `of` selects the tasks' output, only their stderr, or the reverse proxy's request log. The search pattern is
@@ -28,8 +28,8 @@ const logQuerySchema = v.object({
   of: v.picklist(['output', 'stderr', 'requests']),
   pattern: v.string(),
   ignoresCase: v.boolean(),
-  since: boundSchema,
-  until: boundSchema,
+  since: timeBoundSchema,
+  until: timeBoundSchema,
 });
 
 export const logHandlers: CallHandlerMap<LogCalls> = {

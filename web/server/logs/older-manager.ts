@@ -22,8 +22,8 @@ export async function searchEngines(
   query: LogQuery,
   { cluster, call, mirror }: WebUiCallContext,
 ): Promise<Pick<SearchLogsResponse, 'lines' | 'notes'>> {
-  const { source, of, pattern, ignoresCase, since } = query;
-  if (of === 'requests' || parseLiteralPattern(pattern) === undefined) throw swarmError('PAGE_SEARCH_TOO_NEW', {});
+  const { source, of: logKind, pattern, ignoresCase, since } = query;
+  if (logKind === 'requests' || parseLiteralPattern(pattern) === undefined) throw swarmError('PAGE_SEARCH_TOO_NEW', {});
   const [literal, timeRange] = [new RegExp(pattern, ignoresCase ? 'i' : ''), parseLogTimeRange(query)];
   const tail = computeTail(source, mirror.state);
   const lines: LogLine[] = [];
@@ -45,7 +45,7 @@ export async function searchEngines(
   };
   await cluster
     .serviceLogs(
-      { ...toLogsTarget(source), options: { follow: false, tail, since, stdout: of !== 'stderr', stderr: true } },
+      { ...toLogsTarget(source), options: { follow: false, tail, since, stdout: logKind !== 'stderr', stderr: true } },
       call,
       { write: (message) => write(message as Partial<ServiceLogsResponse>), onDrain: (listener) => listener() },
     )

@@ -41,11 +41,11 @@ export async function searchLogs(
   context: WebUiCallContext,
   onResponse: (response: Partial<SearchLogsResponse>) => boolean,
 ): Promise<SearchMetadata> {
-  const { source, of, pattern, ignoresCase, since, until } = query;
+  const { source, of: logKind, pattern, ignoresCase, since, until } = query;
   const { kind, name } = source;
   const { cluster, call } = context;
   const scope = { stack: { stack: name }, service: { service_names: [name] }, task: { task_ids: [name] } }[kind];
-  const streams = { stdout: of !== 'stderr', stderr: true, requests: of === 'requests' };
+  const streams = { stdout: logKind !== 'stderr', stderr: true, requests: logKind === 'requests' };
   const metadata: SearchMetadata = { origins: new Map(), gaps: [], notices: [] };
   const stop = new AbortController();
   const write = (response: Partial<SearchLogsResponse>): boolean => {

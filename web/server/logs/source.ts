@@ -86,14 +86,14 @@ export function describeLogSubject(query: LogQuery, state: MirrorState, origins 
     kind: 'service',
     name: state.tasks.get(name)?.service_name ?? origin?.service_name ?? '',
   } as const;
-  const owner = kind === 'task' ? taskService : query.source;
-  const specs = listSourceServices(owner, state).map(({ spec }) => spec);
-  const routes = kind === 'task' ? [] : listSourceServices(owner, state).flatMap(getServedRoutes);
-  const isRemoved = specs.length === 0 && owner.name !== '';
+  const serviceOrStack = kind === 'task' ? taskService : query.source;
+  const specs = listSourceServices(serviceOrStack, state).map(({ spec }) => spec);
+  const routes = kind === 'task' ? [] : listSourceServices(serviceOrStack, state).flatMap(getServedRoutes);
+  const isRemoved = specs.length === 0 && serviceOrStack.name !== '';
   const mayHaveRequests = kind !== 'task' && (isRemoved || routes.some((route) => route.log_requests));
   return {
     title: kind === 'task' ? describeLogTask(name, query, state, origins).name : name,
-    service: kind === 'stack' ? '' : owner.name,
+    service: kind === 'stack' ? '' : serviceOrStack.name,
     stack: kind === 'stack' ? name : (specs[0]?.labels[STACK_LABEL] ?? origin?.stack ?? ''),
     isRemoved,
     requests: mayHaveRequests ? 'on' : routes.length > 0 ? 'off' : 'none',

@@ -1,7 +1,7 @@
 /** Reads entries of the cluster's event history (the timeline) from the manager, for the web UI. */
 import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { MOMENT_FORMS, parsePointInTime } from '../../../lib/moment.js';
+import { POINT_IN_TIME_FORMS, parsePointInTime } from '../../../lib/moment.js';
 import { maskTimelineEntry } from '../../../model/access/passwords.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
@@ -16,7 +16,7 @@ export type TimelineReadQuery = Partial<TimelineRequest>;
 export function parseTimeField(field: string, value: string, clock: Clock): string {
   if (value === '') return '';
   const at = parsePointInTime(value, clock.now());
-  if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: MOMENT_FORMS });
+  if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: POINT_IN_TIME_FORMS });
   return formatRfc3339(at);
 }
 

@@ -25,7 +25,7 @@ export function toTimelineEvent({ entry, parts }: TimelineItem): TimelineEvent {
   const differences = type.endsWith('.created')
     ? []
     : entry.differences.map(({ key, old = null, new: next = null }) => ({ key, old, new: next }));
-  const edge = findEdge(entry);
+  const edge = findConditionEdge(entry);
   const event: TimelineEvent = {
     id: key,
     kind: type === 'gap' ? 'gap' : getEntryKind(type),
@@ -83,7 +83,7 @@ function summarizeDifferences(differences: readonly SettingDifference[]): string
 }
 
 /** The entry types that begin or end a lasting condition, such as a node being down. */
-const EDGE_BY_TYPE: ReadonlyMap<string, readonly [state: string, is: 'begin' | 'end']> = new Map([
+const CONDITION_EDGE_BY_TYPE: ReadonlyMap<string, readonly [state: string, is: 'begin' | 'end']> = new Map([
   ['node.down', ['down', 'begin']],
   ['node.back', ['down', 'end']],
   ['node.removed', ['down', 'end']],
@@ -95,7 +95,7 @@ const EDGE_BY_TYPE: ReadonlyMap<string, readonly [state: string, is: 'begin' | '
  * Returns which condition (`of`) the entry begins or ends. A node that has left the cluster on purpose (the entry's
  * `facts` have `left`) begins none.
  */
-function findEdge({ type, subject, facts }: TimelineEntry): TimelineEvent['edge'] {
-  const [state, is] = EDGE_BY_TYPE.get(type) ?? [];
+function findConditionEdge({ type, subject, facts }: TimelineEntry): TimelineEvent['edge'] {
+  const [state, is] = CONDITION_EDGE_BY_TYPE.get(type) ?? [];
   return is && !facts['left'] ? { of: `${state}/${subject?.id ?? ''}`, is } : undefined;
 }

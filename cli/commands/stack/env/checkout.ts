@@ -23,7 +23,7 @@ import { createClusterContext } from '../../../cluster-client.js';
 import { collectValues } from '../../../flags/define.js';
 import { createLoadInput, type StackFileFlags } from '../load.js';
 
-export const addCheckoutOption = (command: Command): Command =>
+export const addComposeFileOption = (command: Command): Command =>
   command.option(
     '-c, --compose-file <path>',
     'Stack file that shows where the variables are used (default: as for a deploy, if there is one)',
@@ -31,7 +31,11 @@ export const addCheckoutOption = (command: Command): Command =>
   );
 
 /** Returns undefined if there are no stack files. */
-export async function readCheckout(io: Io, stack: string, options: StackFileFlags): Promise<LoadInput | undefined> {
+export async function readLocalStackFiles(
+  io: Io,
+  stack: string,
+  options: StackFileFlags,
+): Promise<LoadInput | undefined> {
   try {
     return (await createLoadInput({ ...io, err: () => undefined }, options, { name: stack, toBuild: true })).input;
   } catch (error) {

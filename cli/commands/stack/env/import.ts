@@ -3,8 +3,8 @@
  * need the file.
  *
  * A stored variable is either sealed (only tasks get its value) or plain (it can be used anywhere in a stack file).
- * With the visibility 'as_before', an existing variable stays sealed or plain, and a new one is sealed. `readCheckout`
- * reads the local stack files, which show where a variable must be plain.
+ * With the visibility 'as_before', an existing variable stays sealed or plain, and a new one is sealed.
+ * `readLocalStackFiles` reads the local stack files, which show where a variable must be plain.
  */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../../lib/errors.js';
@@ -20,11 +20,11 @@ import type { AddCommand } from '../../shared.js';
 import type { StackFileFlags } from '../load.js';
 import { addChangeOptions, changeVariables, type VariableChangeFlags } from './change.js';
 import {
-  addCheckoutOption,
+  addComposeFileOption,
   resolveEnvFileName,
   unsealWhereRequired,
   reviewImportedVariables,
-  readCheckout,
+  readLocalStackFiles,
 } from './checkout.js';
 
 type Options = VariableChangeFlags &
@@ -38,7 +38,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--plain <name>', 'Do not seal this variable, so that any key of the stack file can use it', collectValues)
     .option('--replace', 'Also change sealed or running values that differ from the file')
     .option('--raw', 'Take values as they are written, with quotes, "$" and "#"');
-  addChangeOptions(addCheckoutOption(command), app).addHelpText(
+  addChangeOptions(addComposeFileOption(command), app).addHelpText(
     'after',
     `
 From then on, deploys of this stack do not read that file, and need none. Other stored variables stay.
@@ -68,9 +68,9 @@ Examples:
             `${path}:${line}: ${key} is built from ${formatShortList(sources)} only now, and will not follow a change. To let it follow, write the expression in the stack file`,
         ),
       );
-      const checkout = await readCheckout(io, stack, options);
-      const imported_file = parseEnvFilePath(options.as ?? resolveEnvFileName(resolve(io.cwd, path), checkout));
-      const set = [...variables].map(([key, value]): VariableSetting => ({
+      const localStackFiles = await readLocalStackFiles(io, stack, options);
+      const imported_file = parseEnvFilePath(options.as ?? resolveEnvFileName(resolve(io.cwd, path), localStackFiles));
+      const variableSettings = [...variables].map(([key, value]): VariableSetting => ({
         name: formatVariableName(imported_file, key),
         value,
         generate: false,
@@ -78,9 +78,9 @@ Examples:
         // COMPOSE_* variables configure the command, not a task, so they cannot be sealed.
         visibility: plain.includes(key) || key.startsWith('COMPOSE_') ? 'plain' : 'as_before',
       }));
-      const request = { stack, set, remove: [], imported_file, mayReplace: options.replace };
-      const reviewed = await reviewImportedVariables(app, checkout, request, text);
-      return changeVariables(app, await unsealWhereRequired(app, checkout, reviewed), options);
+      const request = { stack, set: variableSettings, remove: [], imported_file, mayReplace: options.replace };
+      const reviewed = await reviewImportedVariables(app, localStackFiles, request, text);
+      return changeVariables(app, await unsealWhereRequired(app, localStackFiles, reviewed), options);
     }),
   );
 };

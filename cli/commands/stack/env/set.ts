@@ -13,7 +13,7 @@ import type { AddCommand } from '../../shared.js';
 import type { StackFileFlags } from '../load.js';
 import { parseAssignment } from './assignment.js';
 import { addChangeOptions, changeVariables, type VariableChangeFlags } from './change.js';
-import { addCheckoutOption, unsealWhereRequired, readCheckout } from './checkout.js';
+import { addComposeFileOption, unsealWhereRequired, readLocalStackFiles } from './checkout.js';
 
 type Options = VariableChangeFlags & StackFileFlags & { generate?: boolean; plain?: boolean; sealed?: boolean };
 
@@ -24,7 +24,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addOption(new Option('--generate', 'Give each NAME a random password, unless it has a value').conflicts('plain'))
     .addOption(new Option('--plain', 'Do not seal the values, so that any key of the stack file can use them'))
     .addOption(new Option('--sealed', 'Seal the values of variables that were plain').conflicts('plain'));
-  addChangeOptions(addCheckoutOption(command), app).addHelpText(
+  addChangeOptions(addComposeFileOption(command), app).addHelpText(
     'after',
     `
 Restarts the services that use the variables, as a new revision. That needs no checkout and no build.
@@ -52,7 +52,7 @@ Examples:
       };
       return changeVariables(
         app,
-        await unsealWhereRequired(app, await readCheckout(app.io, stack, options), request),
+        await unsealWhereRequired(app, await readLocalStackFiles(app.io, stack, options), request),
         options,
       );
     }),

@@ -46,7 +46,7 @@ export class NodeNetworkCursor {
   #index = 0;
   #resumePosition: NetworkPosition | undefined;
   /** Whether the node's groups and networks may have changed, and must be computed again. */
-  #isStale = true;
+  #isScopeStale = true;
   /** Whether the agent has been sent its current scope. */
   #isScopeSent = false;
 
@@ -80,7 +80,7 @@ export class NodeNetworkCursor {
     this.#resumePosition = position;
   }
   markStale(): void {
-    this.#isStale = true;
+    this.#isScopeStale = true;
   }
 
   /** Returns what the agent must receive, and counts it as sent. */
@@ -88,7 +88,9 @@ export class NodeNetworkCursor {
     const projection = this.#projection;
     const resumes = this.#tryResume();
     const previousGroups = this.#groups;
-    const { first, last, replaces } = this.#isStale ? this.#refreshScope() : { first: [], last: [], replaces: false };
+    const { first, last, replaces } = this.#isScopeStale
+      ? this.#refreshScope()
+      : { first: [], last: [], replaces: false };
     const fields: EncodedChanges = { removals: [], updates: first, packer: this.packer, replaces };
     for (const group of previousGroups)
       if (!this.#groups.has(group)) projection.findLog(group)?.addRemovals(fields, this.#index);
@@ -129,7 +131,7 @@ export class NodeNetworkCursor {
    * removals, which are sent after them (`last`), and whether either `replaces` a network that the agent has.
    */
   #refreshScope(): { first: Uint8Array[]; last: Uint8Array[]; replaces: boolean } {
-    this.#isStale = false;
+    this.#isScopeStale = false;
     const networks = this.#projection.computeNodeNetworks(this.#nodeId);
     const updated = [...networks.values()].filter((network) => !isSameMessage(network, this.#networks.get(network.id)));
     const removed = [...this.#networks.keys()].filter((id) => !networks.has(id));

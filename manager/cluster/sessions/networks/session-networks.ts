@@ -118,7 +118,7 @@ export class NetworkDistributor {
   prepareFullSet(session: SessionOutbox, tasks: readonly Task[]): Task[] {
     this.#awaitingFullSet.delete(session);
     this.#started.add(session);
-    const withdrawals = tasks.filter(needsWithdrawal).map((task) => this.#holdStopOrder(session, task));
+    const withdrawals = tasks.filter(needsWithdrawal).map((task) => this.#delayTaskStop(session, task));
     this.#withdrawals.begin(withdrawals, this.projection.index);
     return tasks.map((task) => (needsWithdrawal(task) ? { ...task, desired_state: 'running' } : task));
   }
@@ -218,14 +218,14 @@ export class NetworkDistributor {
     if (event.action !== 'update' || !isReadyAndDesired(event.old)) return undefined;
     this.#startLinger(task);
     const session = this.#options.findSession(task.node_id);
-    return session?.isStarted ? this.#holdStopOrder(session, task) : undefined;
+    return session?.isStarted ? this.#delayTaskStop(session, task) : undefined;
   }
   #startLinger(task: Task): void {
     const { view, clock } = this.#options;
     const linger = computeLingerTime(task, view);
     if (linger > 0) this.#lingerDeadlines.set(task.id, clock.monotonic() + linger);
   }
-  #holdStopOrder(session: SessionOutbox, task: Task): EndpointWithdrawal {
+  #delayTaskStop(session: SessionOutbox, task: Task): EndpointWithdrawal {
     const { view, clock, scheduleFlush } = this.#options;
     session.hold(task.id);
     const onWithdrawn = (): void => {

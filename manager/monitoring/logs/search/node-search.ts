@@ -57,7 +57,7 @@ function createResponseValidator(
   view: StoreView,
   node_id: string,
   search: ValidatedLogSearch,
-): (response: SearchLogsResponse) => PartialSearchResponse {
+): (responseRule: SearchLogsResponse) => PartialSearchResponse {
   const { scope, filter, spans } = search;
   const { since, until } = parseLogTimeRange(filter);
   const node = formatNodeName(view, node_id);
@@ -93,7 +93,7 @@ function createResponseValidator(
     until: timestampRule,
     cause: is.anything,
   });
-  const response = is.fields<SearchLogsResponse>({
+  const responseRule = is.fields<SearchLogsResponse>({
     origins: is.list((origin, field) => originFields(origin, field) ?? isRequestedTask(origin, field), Infinity),
     lines: is.list(lineRule, spans > 0 ? 0 : Infinity),
     gaps: is.list(gapRule, Infinity),
@@ -103,9 +103,9 @@ function createResponseValidator(
   });
 
   return (received) => {
-    const fault = response(received, '');
-    if (fault) {
-      const detail = `its answer is wrong: ${fault.field} must be ${fault.expected}`;
+    const violation = responseRule(received, '');
+    if (violation) {
+      const detail = `its answer is wrong: ${violation.field} must be ${violation.expected}`;
       throw swarmError('NODE_CALL_BROKEN', { node, detail });
     }
     const withNodeId = <Item>(items: Item[]): Item[] => items.map((item) => ({ ...item, node_id }));

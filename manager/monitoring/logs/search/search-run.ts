@@ -50,7 +50,7 @@ export class LogSearchRun {
   readonly #dependencies: LogSearchDependencies;
   readonly #search: ValidatedLogSearch;
   /** The client that has requested the search, and receives its responses. */
-  readonly #reader: LogReader<SearchLogsResponse>;
+  readonly #client: LogReader<SearchLogsResponse>;
   /** The targets that are being read, by the controller that aborts each. */
   readonly #openTargets = new Map<AbortController, SearchTarget>();
   /**
@@ -60,10 +60,10 @@ export class LogSearchRun {
   /** Failures are reported once, since all tasks of a node fail for the same reason. */
   readonly #reportedFailures = new Set<string>();
 
-  constructor(source: LogSearchDependencies, search: ValidatedLogSearch, reader: LogReader<SearchLogsResponse>) {
+  constructor(source: LogSearchDependencies, search: ValidatedLogSearch, client: LogReader<SearchLogsResponse>) {
     this.#dependencies = source;
     this.#search = search;
-    this.#reader = reader;
+    this.#client = client;
     this.#counts = new Array<number>(search.spans).fill(0);
   }
 
@@ -139,7 +139,7 @@ export class LogSearchRun {
       const selected = (task_limit > 0 ? part.filter(isWithinTaskLimit) : part).slice(0, remaining);
       for (const lines of splitIntoBatches(selected)) await this.#sendResponse({ lines });
       remaining -= selected.length;
-      if (remaining === 0 || this.#reader.signal.aborted) return;
+      if (remaining === 0 || this.#client.signal.aborted) return;
     }
   }
 
@@ -150,9 +150,9 @@ export class LogSearchRun {
   async *#readTarget(target: SearchTarget): AsyncGenerator<LogLine[]> {
     const { store, clock } = this.#dependencies;
     const { id: nodeId } = target.node;
-    const release = this.#reader.connections?.acquire();
+    const release = this.#client.connections?.acquire();
     const stop = new AbortController();
-    const signal = AbortSignal.any([this.#reader.signal, stop.signal]);
+    const signal = AbortSignal.any([this.#client.signal, stop.signal]);
     setMaxListeners(0, signal);
     this.#openTargets.set(stop, target);
     const dropPurged = this.#createPurgeFilter();
@@ -181,7 +181,7 @@ export class LogSearchRun {
       stop.signal.throwIfAborted();
     } catch (error) {
       if (hasCode(error, 'LOG_PATTERN_SLOW')) throw error;
-      if (!this.#reader.signal.aborted) await this.#reportMissing(target, stop.signal.reason ?? error);
+      if (!this.#client.signal.aborted) await this.#reportMissing(target, stop.signal.reason ?? error);
     } finally {
       cancel();
       stop.abort();
@@ -235,7 +235,7 @@ export class LogSearchRun {
   }
 
   async #sendResponse(response: PartialSearchResponse): Promise<void> {
-    if (!isEmpty(response)) await this.#reader.send({ ...EMPTY_RESPONSE, ...response });
+    if (!isEmpty(response)) await this.#client.send({ ...EMPTY_RESPONSE, ...response });
   }
 }
 

@@ -149,10 +149,13 @@ export class UsageArchive {
    * same fraction.
    */
   async #trim({ fine, coarse }: ArchiveIndex): Promise<void> {
-    const [stored, room] = [fine.bytes + coarse.bytes, this.#store.db.room()];
-    const share = room < 0 && stored > 0 ? Math.max(stored + room, limits.history_kept_bytes) / stored : undefined;
+    const [stored, spareBytes] = [fine.bytes + coarse.bytes, this.#store.db.room()];
+    const keptFraction =
+      spareBytes < 0 && stored > 0 ? Math.max(stored + spareBytes, limits.history_kept_bytes) / stored : undefined;
     for (const tierStore of [fine, coarse])
-      await tierStore.trim(Math.min(tierStore.tier.bytesMax, share === undefined ? Infinity : tierStore.bytes * share));
+      await tierStore.trim(
+        Math.min(tierStore.tier.bytesMax, keptFraction === undefined ? Infinity : tierStore.bytes * keptFraction),
+      );
   }
 }
 

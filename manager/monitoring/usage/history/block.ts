@@ -187,20 +187,20 @@ const joinLines = (texts: readonly string[]): string =>
   texts.map((text) => (text.includes('\n') ? text.replaceAll('\n', ' ') : text)).join('\n');
 
 /** Adds the minutes that `inner` covers to those that `range` covers. */
-export function mergeCoverage(place: UsagePlace, inner: UsagePlace): void {
-  const offset = (inner.start - place.start) / place.step;
+export function mergeCoverage(range: UsagePlace, inner: UsagePlace): void {
+  const offset = (inner.start - range.start) / range.step;
   inner.covered.forEach(
-    (minutes, i) => (place.covered[offset + i] = Math.max(place.covered[offset + i] ?? 0, minutes)),
+    (minutes, i) => (range.covered[offset + i] = Math.max(range.covered[offset + i] ?? 0, minutes)),
   );
 }
 
 /** Returns the same time range and coverage in longer steps. */
-export function downsampleRange(place: UsagePlace, step: Millis): UsagePlace {
-  const ratio = step / place.step;
-  const minutes = Array.from({ length: place.covered.length / ratio }, (_, i) =>
-    place.covered.subarray(i * ratio, (i + 1) * ratio).reduce((sum, each) => sum + each, 0),
+export function downsampleRange(range: UsagePlace, step: Millis): UsagePlace {
+  const ratio = step / range.step;
+  const minutes = Array.from({ length: range.covered.length / ratio }, (_, i) =>
+    range.covered.subarray(i * ratio, (i + 1) * ratio).reduce((sum, each) => sum + each, 0),
   );
-  return { start: place.start, step, covered: Buffer.from(minutes) };
+  return { start: range.start, step, covered: Buffer.from(minutes) };
 }
 
 /** Copies the bytes, since they may begin at an odd address. */

@@ -3,7 +3,7 @@
  * servers have them.
  */
 import { createHash } from 'node:crypto';
-import { mayUseZone, findDnsZone } from '../../../../model/dns/names.js';
+import { mayUseDnsZone, findDnsZone } from '../../../../model/dns/names.js';
 import { isWildcard } from '../../../../model/route/hosts.js';
 import type { DnsProof } from '../../../../proto/gen/swarm/v1/DnsProof.js';
 import type { SiteCertificate } from '../../../../proto/types.js';
@@ -12,7 +12,7 @@ import { DnsFailure, buildTxtRecord, type DnsConnector, type RecordChange } from
 import { computeShortDigest } from '../../outbound/digest.js';
 import type { AuthoritativeResolver } from './name-servers.js';
 
-const ALIASES_MAX = 8;
+const CNAME_HOPS_MAX = 8;
 
 /**
  * The DNS name for the TXT record, or why there is none (`obstacle`). `digest` changes whenever that name or the
@@ -41,14 +41,15 @@ export class DnsChallengeSolver {
    * Finds the DNS name at which the swarm can answer a challenge for a host, following CNAMEs. The name must be in a
    * DNS zone for which the swarm has a provider's credential. If the swarm has no DNS zone, no query is made.
    *
-   * Users with the restricted role `deploy` may only use the hosts that the zone's settings allow them (`mayUseZone`).
-   * That is not checked for a host whose current certificate was already obtained by a DNS challenge.
+   * Users with the restricted role `deploy` may only use the hosts that the zone's settings allow them
+   * (`mayUseDnsZone`). That is not checked for a host whose current certificate was already obtained by a DNS
+   * challenge.
    */
   async findLocation({ host, issued }: SiteCertificate, signal: AbortSignal): Promise<ChallengeLocation> {
     const { dnsZones, services } = this.#options.store.view;
     const base = isWildcard(host) ? host.slice(2) : host;
     const challengeName = `_acme-challenge.${base}`;
-    const aliasTarget = dnsZones.size === 0 ? challengeName : await this.#followAliases(challengeName, signal);
+    const aliasTarget = dnsZones.size === 0 ? challengeName : await this.#followCnames(challengeName, signal);
     // If the CNAME leads out of the swarm's zones, use the challenge's own name. The CNAME may be a wildcard, which
     // stops applying as soon as that name has a record of its own.
     const name = findDnsZone(aliasTarget, dnsZones.values()) ? aliasTarget : challengeName;
@@ -61,7 +62,7 @@ export class DnsChallengeSolver {
       return {
         obstacle: `a wildcard needs a DNS credential for ${base}, or your own certificate: see "swarm dns add -h"`,
       };
-    if (!issued?.by_dns && !mayUseZone(host, zone, services))
+    if (!issued?.by_dns && !mayUseDnsZone(host, zone, services))
       return { obstacle: `the role deploy may not have this name: see --allow-deploy-add in "swarm dns update -h"` };
     const { provider, server, secret, ca_certificate } = zone.spec.access;
     return { name, digest: computeShortDigest([name, provider, server, secret, ca_certificate]) };
@@ -85,10 +86,10 @@ export class DnsChallengeSolver {
     return answers.flatMap(({ server, texts }) => (texts.includes(value) ? [] : server)).sort();
   }
 
-  async #followAliases(first: string, signal: AbortSignal): Promise<string> {
+  async #followCnames(first: string, signal: AbortSignal): Promise<string> {
     const servers = await this.#options.nameServers();
     let name = first;
-    for (let count = 0; count < ALIASES_MAX; count++) {
+    for (let count = 0; count < CNAME_HOPS_MAX; count++) {
       const answers = await servers.queryAll(name, signal);
       const alias =
         answers.length === 0 ? await servers.guessAlias(name) : answers.find((answer) => answer.alias)?.alias;

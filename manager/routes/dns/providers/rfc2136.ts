@@ -150,9 +150,10 @@ export function toDnsRecord({ name, type, ttl, data, dataAt }: WireRecord, messa
 }
 
 /** Encodes one record of an update. The class IN adds the record, and NONE deletes it (RFC 2136, section 2.5). */
-function encodeUpdate(record: DnsRecord, kind: 'IN' | 'NONE', ttl = record.ttl): Buffer {
+function encodeUpdate(record: DnsRecord, recordClass: 'IN' | 'NONE', ttl = record.ttl): Buffer {
   const { name, type, value } = record;
-  const encode = (code: number, data: Buffer): Buffer => encodeRecord(name, code, RECORD_CLASSES[kind], ttl, data);
+  const encode = (code: number, data: Buffer): Buffer =>
+    encodeRecord(name, code, RECORD_CLASSES[recordClass], ttl, data);
   if (type === 'TXT')
     return encode(
       RECORD_TYPES.TXT,

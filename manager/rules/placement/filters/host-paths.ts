@@ -5,10 +5,10 @@ import { formatNodeCount, type PlacementRequirement } from './filter.js';
  * A filter of the scheduler: requires a node that has the host paths that the task bind-mounts, and the data in them.
  * manager/data/host-paths collects that information from the nodes.
  */
-export const requireHostPaths = (paths: HostPathPlacement): PlacementRequirement => ({
-  key: paths.key,
+export const requireHostPaths = (hostPaths: HostPathPlacement): PlacementRequirement => ({
+  key: hostPaths.key,
   dependsOnNodeOnly: true,
-  fits: ({ node }) => paths.allows(node),
-  listRejections: ({ node }) => paths.listRejections(node).map(describePathRejection),
+  fits: ({ node }) => hostPaths.allows(node),
+  listRejections: ({ node }) => hostPaths.listRejections(node).map(describePathRejection),
   explain: (count) => `bind source path or its data missing on ${formatNodeCount(count)}`,
 });
