@@ -206,7 +206,7 @@ test('route records: a task that is prepared for a later batch of an update is n
   const { w, n1 } = await world();
   for (const [index, task] of w.wanted('web').entries()) {
     const change = index === 0 ? { prepared_ahead: true } : { status: { ...task.status, reason_code: 'no_node' } };
-    await w.write({ action: 'update', kind: 'task', object: { ...task, ...change } as typeof task });
+    await w.write({ action: 'update', kind: 'task', object: { ...task, ...change } });
   }
   assert.equal(n1().routes.get('web')?.expects_task, false);
 });
