@@ -36,7 +36,7 @@ import { PodCoordinator } from './task/pod.js';
 import type { TaskPreparer } from './task/prepare.js';
 import { removeTaskContainer, type RemovalHooks } from './task/removal.js';
 import { chooseReportDelay } from './task/report-delay.js';
-import { hasToWaitFor } from './task/succession.js';
+import { mustAwaitTask } from './task/succession.js';
 import { TaskRunner } from './task/task.js';
 import type { RunningTask } from './usage/sampler.js';
 
@@ -330,7 +330,7 @@ export class TaskWorker {
    */
   #findBlockingContainer(task: Task): string {
     for (const other of this.#listRunners()) {
-      if (other.isLingering && hasToWaitFor(task, other.task, other.status.state))
+      if (other.isLingering && mustAwaitTask(task, other.task, other.status.state))
         return formatContainerName(other.task);
     }
     return '';

@@ -15,7 +15,7 @@ type Mount = ContainerSpec['mounts'][number];
  * - A container still uses the volume of a service that was removed and created again.
  * - A database server is still stopping, which the managers do not know because they were restored from a backup.
  */
-export function hasToWaitFor(task: Task, previous: Task, previousState: Task['status']['state']): boolean {
+export function mustAwaitTask(task: Task, previous: Task, previousState: Task['status']['state']): boolean {
   if (task.id === previous.id) return false;
   /**
    * 'server' and 'copy' both mean that two instances of a database or other stateful program would use the same data
