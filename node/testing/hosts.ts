@@ -9,13 +9,15 @@ import type { Client } from '@grpc/grpc-js';
 import { FakeEngine } from '../../agent/testing/fake-engine.js';
 import { must } from '../../lib/assert.js';
 import { SystemClock, type Millis } from '../../lib/clock.js';
-import { getErrorMessage } from '../../lib/errors.js';
+import { getErrorMessage, hasCode } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { freePort } from '../../lib/testing/free-port.js';
 import { StretchedClock } from '../../lib/testing/stretched-clock.js';
 import type { WebUiSettings } from '../../model/access/web-ui-flags.js';
 import type { BackupResponse } from '../../proto/gen/swarm/v1/BackupResponse.js';
+import type { JoinRequestInput } from '../../proto/gen/swarm/v1/JoinRequest.js';
+import type { JoinResponse } from '../../proto/gen/swarm/v1/JoinResponse.js';
 import type { RestoreResponse } from '../../proto/gen/swarm/v1/RestoreResponse.js';
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { Control, LocalNode } from '../../proto/load.js';
@@ -124,7 +126,23 @@ export class Host {
     const { root_ca } = await unary(manager.control, 'GetCluster', {});
     const token = must(root_ca, 'the root')[`${role}_join_token`];
     const addrs = { listen_addr: this.addr, advertise_addr: this.addr };
-    return unary(this.local, 'Join', { remote_addr: manager.addr, token, ...addrs });
+    return this.join({ remote_addr: manager.addr, token, ...addrs });
+  }
+  /**
+   * Joins a cluster. On a busy machine, that can take longer than the daemon waits before it answers. This then does what
+   * the daemon's error advises, and watches the status until the node has its role.
+   */
+  async join(request: JoinRequestInput): Promise<Pick<JoinResponse, 'node_id' | 'role'>> {
+    try {
+      return await unary(this.local, 'Join', request);
+    } catch (error) {
+      if (!hasCode(error, 'JOIN_PENDING') && !hasCode(error, 'MANAGER_PENDING')) throw error;
+    }
+    await until('the node has the role of its token', async () => {
+      const { state, role, manager } = await this.status();
+      return state === 'active' && (role === 'worker' || manager?.voter === true);
+    });
+    return this.status();
   }
   status() {
     return unary(this.local, 'GetStatus', {});
