@@ -2,9 +2,9 @@
  * The agent runs one node's tasks. This file wires its components together. The session receives assignments from a
  * manager, the worker reconciles them with the engine's containers, and the reporter sends task statuses back.
  *
- * A "withdrawal" takes this node's tasks out of all nodes' load balancing, before its host or engine stops. "Tunnels"
- * are connections that the node opens so that a manager can reach its containers and volumes. "Shortcomings" are unmet
- * host requirements. The journal records which services have had writable directories here.
+ * Before the host or the engine stops, the agent "withdraws" this node's tasks: it takes them out of all nodes' load
+ * balancing. "Tunnels" are connections that the node opens so that a manager can reach its containers and volumes. The
+ * `owner` is the part of the daemon that runs this agent, and receives the managers' updates about this node.
  */
 import { Backoff } from '../lib/backoff.js';
 import { must } from '../lib/assert.js';
@@ -66,13 +66,16 @@ export class Agent {
   readonly #options: AgentOptions;
   readonly #taskFiles: TaskFileStore;
   readonly #tunnels: AgentTunnels | undefined;
+  /** Copies the tasks' logs to this node's disk, where they outlive the containers. */
   readonly #logKeeper: LogKeeper | undefined;
   readonly #stopController = new AbortController();
   #state: AgentState | undefined;
   #worker: TaskWorker | undefined;
   #networks: NodeNetworkController | undefined;
   readonly #imageGc: ImageGarbageCollector;
+  /** Records which services have run on this node with a writable volume or folder. */
   readonly #journal: WriteJournal;
+  /** The reverse proxy for the services' HTTP routes. */
   #proxy: Proxy | undefined;
   #sessions: SessionClient | undefined;
   #withdrawal: TaskWithdrawer | undefined;
@@ -112,6 +115,9 @@ export class Agent {
   /**
    * Resolves when the agent's state has been loaded from disk. The agent connects to the engine and the managers in the
    * background.
+   *
+   * Among the options, `allowed` lists the extra privileges that tasks may have (`swarmd --allow`). `apiAt` and
+   * `pageAt` are the addresses at which this host serves the Docker API and the web UI.
    */
   async start(): Promise<void> {
     const { nodeId, engine, clock, random, log, stateDir, transport, managers, bootId } = this.#options;
@@ -128,6 +134,11 @@ export class Agent {
     const dataPath = new DataPathFinder({ resolve: this.#options.dataPath, clock, log });
     const hasAddress = await dataPath.refresh();
     const engineNames = new EngineNameResolver({ engine, clock, log });
+    /**
+     * Runs this node's overlay networks. `besides` resolves the DNS names that only the engine knows. `onAbility` fires
+     * when the node's ability to run overlay networks may have changed. `onPaths` and `onAvoided` fire when probes
+     * change the known health of the network paths to other nodes, and so the remote tasks that this node avoids.
+     */
     const networks = new NodeNetworkController({
       nodeId,
       engine,
@@ -173,11 +184,19 @@ export class Agent {
     // If the administrator has moved the engine's socket, something else may be at the usual path.
     const dockerApi = isDefaultDockerSocket(engine.addr.replace('unix://', '')) ? this.#options.dockerApi : undefined;
     const volumes = { volumes: this.#tunnels?.volumeWork, driverOptions: () => this.#tunnels?.driverOptions };
+    /**
+     * What tasks need for their files. `projectMounts` provides the files that a deploy has uploaded from a Compose
+     * project. `chownClone` gives the data of a new PostgreSQL replica to the container's user.
+     */
     const files = {
       folder: this.#taskFiles,
       projectMounts: this.#tunnels?.projectMounts,
       chownClone: this.#tunnels?.chownClone,
     };
+    /**
+     * Refuses to start a task that would get outdated data, or whose data directory is in use by a server that the
+     * managers do not know.
+     */
     const checkDirectories = async (task: Task): Promise<void> => {
       checkNoNewerWrites(task, this.#journal.records);
       await checkNoForeignServer(task, engine, (id) => this.#isTaskContainer(id));
@@ -195,6 +214,7 @@ export class Agent {
     });
     const reporter = new StatusReporter({ clock });
     const runtime = new RuntimeMonitor({ engine, clock, log, onChange: () => this.#sendDescription() });
+    /** `keptVolumes` retains anonymous volumes with data for a while after their container is removed. */
     const worker: TaskWorker = new TaskWorker(
       {
         engine,
@@ -223,6 +243,7 @@ export class Agent {
       log,
       containerId: (taskId, signal) => worker.waitForContainerId(taskId, signal),
     });
+    /** `onCopied` is called if a manager reports that this machine is a clone of a node that is already connected. */
     const sessions = new SessionClient({
       transport: {
         open: (addr) => transport.open(addr),
@@ -290,6 +311,7 @@ export class Agent {
     const { signal } = this.#stopController;
     let isEngineUp = false;
     const findShortcomings = this.#options.shortcomings;
+    /** Watches for "shortcomings": requirements that this host does not meet. */
     const shortcomings =
       findShortcomings &&
       new ShortcomingMonitor({ findShortcomings, onChange: () => this.#sendDescription(), clock, log });
@@ -332,7 +354,8 @@ export class Agent {
         runtime,
         beforeUp: (newInfo) => this.#prepareEngine(newInfo),
         onUp: (newInfo, containers) => {
-          // The engine may have fixed a problem of this host, or the problem may have been that the engine was down.
+          // Check the host's requirements again: the engine may have fixed a problem, or the problem may have been that
+          // the engine was down.
           if (engineInfo || shortcomings?.lines.length) shortcomings?.recheck();
           isEngineUp = true;
           onInfo(newInfo);
@@ -459,7 +482,7 @@ export class Agent {
     // `live-restore`.
     const keepsContainers = await this.#options.engine.info().then(
       ({ liveRestore }) => liveRestore,
-      () => false, // if unknown, withdraw: that ends when the engine is back
+      () => false, // if unknown, withdraw the tasks until the engine is back
     );
     await (keepsContainers ? this.#sessions?.announceEngineRestart() : this.#withdrawal?.run());
   }

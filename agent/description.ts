@@ -54,17 +54,20 @@ export interface LocalNodeInfo {
   dataPathMtu?: number;
   /** Which other nodes this node can reach over the overlay networks, according to its probes. */
   paths?: PathStatus | undefined;
-  /** Which services have run on this node with which writable volumes and folders. */
+  /**
+   * Which services have run on this node with which writable volumes and host folders, and so may have left data here.
+   */
   writeRecords?: readonly WriteRecord[];
 }
 
 /**
- * `tunnels` tells the managers that this node opens connections on request, as for `exec`. `feature_level` is a number
- * that tells them which options this version supports.
+ * Returns the node's description. `tunnels` tells the managers that this node opens connections on request, as for
+ * `exec`. `feature_level` is a number that tells them which options this version supports.
  */
 export function describeNode(info: EngineInfo, local: LocalNodeInfo): NodeDescription {
   const { networks, encryption } = local.problems;
-  // Encryption is optional, so its problem counts as a shortcoming only on a host that has had a WireGuard key.
+  // Network encryption is optional, so an encryption error is reported as a shortcoming only if this node has a
+  // WireGuard key.
   const encryptionShortcomings = local.wireguardKey !== '' && encryption !== '' ? [`wireguard: ${encryption}`] : [];
   return makeNodeDescription({
     hostname: info.hostname,

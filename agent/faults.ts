@@ -94,9 +94,9 @@ export const createRetryingFault = (code: FaultCode, text: string): FaultKind =>
 });
 
 /**
- * Returns the kind of fault for a missing optional component of the host. Networks still work without it, so it causes
- * no alert. The fault's text says what does not work. `packaging` describes the packages of the host's Linux
- * distribution, for the advice.
+ * Returns the kind of fault for a missing optional component of the host. Overlay networks still work without it, so it
+ * causes no alert. The fault's text (`loss`) says what does not work. `OPTIONAL_PARTS` lists these components, such as
+ * kernel modules. `packaging` describes the packages of the host's Linux distribution, for the advice.
  */
 export const createDegradedFault = (
   part: OptionalPartName,

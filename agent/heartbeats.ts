@@ -39,9 +39,11 @@ export class HeartbeatPacer {
     this.#unansweredIntervals = 0;
   }
   /**
-   * Call this after each interval. Returns whether to send a heartbeat. Managers that report a delay get fewer
-   * heartbeats, but enough that they do not mark the node as down. An unanswered heartbeat is repeated only rarely,
-   * which shows whether the manager's host still acknowledges packets.
+   * Call this after each interval. Returns whether to send a heartbeat.
+   *
+   * If the managers report a delay, up to two heartbeats in a row are skipped. That lowers their load, and is not
+   * enough for them to mark the node as down. While a heartbeat is unanswered, it is repeated only every
+   * `SILENT_INTERVALS` intervals. The repeat shows whether the manager's host still acknowledges packets.
    */
   tick(): boolean {
     if (this.#unansweredIntervals > 0) return this.#unansweredIntervals++ % SILENT_INTERVALS === 0;

@@ -1,6 +1,6 @@
 /**
- * Sends the log lines of this node's containers to managers of earlier versions. Current managers read logs from the
- * engine, through agent/server/node-server.ts.
+ * Sends the log lines of this node's containers to managers that run an earlier version of swarm-ts. Current managers
+ * read logs from the engine, through agent/server/node-server.ts.
  *
  * Each subscription of a manager gets one stream of lines (a "publication"). Each task's lines are sent in order, and
  * are read from the engine no faster than the manager accepts them. No lines are stored.
@@ -22,6 +22,7 @@ export interface LogPublisherOptions {
   containerId: (taskId: string, signal: AbortSignal) => Promise<string | undefined>;
 }
 
+/** `tail: -1` selects all lines. */
 const DEFAULT_QUERY: EngineLogQuery = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
 
 export class LogPublisher {
@@ -61,6 +62,10 @@ export class LogPublisher {
     const send = (fields: LogPublicationInput) => sink.send({ subscription_id: request.subscription_id, ...fields });
     const { follow, tail, since, stdout, stderr } = request.options ?? DEFAULT_QUERY;
     const query = { follow, tail, since, stdout, stderr };
+    /**
+     * Only a followed log waits for the container to be created. Otherwise an already aborted signal ends the wait at
+     * once.
+     */
     const container = await containerId(taskId, follow ? signal : AbortSignal.abort());
     const source = readLogBatches(engine, container, query, signal);
     for await (const batch of source) {

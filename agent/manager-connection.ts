@@ -2,7 +2,7 @@
  * One connection from this node's agent to a manager, from the first packet to the end of its session. A session begins
  * when the manager accepts this node with a "welcome" message. If the manager takes too long, the connection is
  * reported as slow, and the agent may try another manager meanwhile. A slow connection is closed only if the manager's
- * host does not answer, or if the manager has sent nothing for a further PEER_SILENCE_MAX.
+ * host does not answer, or if the manager has sent nothing for the further duration PEER_SILENCE_MAX.
  */
 import { alignToTick } from '../lib/timer-alignment.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../lib/clock.js';
@@ -40,7 +40,9 @@ const HOST_CHECK_INTERVAL: Millis = 2_000;
 
 export class ManagerConnection {
   readonly addr: string;
+  /** The network connection, which carries the session's stream of messages. */
   readonly link: ManagerLink;
+  /** Decides when to send a heartbeat, and detects that the manager has stopped answering them. */
   readonly heartbeats = new HeartbeatPacer();
   readonly #attempt: ConnectionAttempt;
   readonly #clock: Clock;
@@ -51,8 +53,8 @@ export class ManagerConnection {
   #connectedAfter: Millis | undefined;
   #welcomedAt: Millis | undefined;
   /**
-   * Set while the manager takes too long. `isReported` means that its host has answered since, and `onSlow` has been
-   * called.
+   * Set while the manager's response is overdue. `isReported` means that the manager's host has since passed a
+   * reachability check, and `onSlow` has been called.
    */
   #overdue: { since: Millis; detail: string; isReported: boolean } | undefined;
   /** Cancels the timeout of the current phase, or the timer of the next heartbeat. */
@@ -114,7 +116,7 @@ export class ManagerConnection {
     this.#events.onConnected();
   }
   #receive(message: ManagerMessage): void {
-    // Ignore heartbeats before the welcome: the manager sends them only to check this host.
+    // Ignore heartbeats before the welcome message: the manager sends them only to check that this host is reachable.
     if (this.#phase === 'ended' || (this.#phase !== 'welcomed' && message.heartbeat)) return;
     const wasSlow = this.isSlow;
     this.#clearOverdue();

@@ -30,8 +30,8 @@ const CONNECT_TIMEOUT: Millis = 1_000;
  */
 const CONNECT_TIMEOUT_MAX: Millis = 8_000;
 /**
- * The next connection may take this many times as long as the last connection did. On a busy machine, an abandoned
- * handshake is wasted work.
+ * The connect timeout is at least this many times the duration of the last connect. A shorter timeout would make a busy
+ * machine abandon handshakes, which wastes its work.
  */
 const LAST_CONNECT_FACTOR = 3;
 /**
@@ -54,8 +54,8 @@ const HANDSHAKE_FACTOR = 4;
 const WELCOME_TIMEOUT: Millis = 20_000;
 /**
  * The handshake and welcome timeouts in a large cluster, in multiples of `returnWithin` (the time over which agents
- * spread their reconnections): 15 s and two minutes with 1,000 nodes. The other managers are probably busy with the
- * handshakes of many agents too.
+ * spread their reconnections). With 1,000 nodes, the timeouts are 15 s and two minutes. They are so long because the
+ * other managers are probably busy with the handshakes of many agents too.
  */
 const LARGE_CLUSTER_FACTORS = { handshake: 6, welcome: 48 };
 
@@ -86,8 +86,8 @@ export class ManagerPicker {
   /** The connect timeout that managers have asked for. It applies only if it is longer than the default. */
   requestedConnectTimeout: Millis = 0;
   /**
-   * Set by the managers of a large cluster. An agent that loses its manager waits for a random time between half of
-   * this value and all of it.
+   * The time over which agents spread their reconnections. The managers of a large cluster set it; 0 means no delay. An
+   * agent that loses its manager waits for a random time between half of this value and all of it.
    */
   returnWithin: Millis = 0;
   readonly #backoff: Backoff;

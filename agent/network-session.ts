@@ -3,7 +3,7 @@
  * reverse proxy, acknowledges them once they are applied, and responds to diagnostic checks. It also reports standalone
  * containers (`docker run --network`), and the removed tasks to which the proxy still has open requests.
  *
- * If a change cannot be applied, the manager is sent the error. It is sent again after each failed retry, for as long
+ * If a change cannot be applied, the error is sent to the manager, and sent again after each failed retry for as long
  * as the session lasts.
  */
 import type { Clock, Millis } from '../lib/clock.js';
@@ -28,11 +28,20 @@ const RETRY_DELAY_MIN: Millis = 1_000;
 
 export interface SessionNetworks {
   update(changes: NetworkChanges, kind: 'full' | 'increment'): void;
-  /** Resolves when all endpoint changes up to this call are applied, or have failed. */
+  /**
+   * Resolves when all endpoint changes up to this call are applied, or have failed. In the result, `err` is "" on
+   * success, and `isStopped` means that the node's networking has shut down.
+   */
   waitUntilApplied(): Promise<NetworkApplyResult>;
-  /** Returns the applied state, as the facts that `swarm network verify` compares (model/network/facts.ts). */
+  /**
+   * Returns the applied network state as a list of "facts": single entries, which `swarm network verify` compares with
+   * the expected ones.
+   */
   readAppliedFacts(): Promise<NetworkFact[]>;
-  /** Tests this node's connectivity to other nodes, and knows the tasks that it cannot reach (`avoidedTasks`). */
+  /**
+   * Tests the network paths from this node to other nodes, and knows the tasks that this node cannot reach
+   * (`avoidedTasks`).
+   */
   readonly paths: Pick<PathController, 'test' | 'avoidedTasks'>;
   /** Finds programs of the host that listen on these ports. */
   findListeners(ports: readonly string[]): Promise<PortListener[]>;

@@ -35,7 +35,7 @@ export interface AgentOptions {
   databases?: DatabaseFactory;
   /**
    * Returns the storage for the journal that records which services have written to which host directories:
-   * `createJournalFile(…)`. Undefined: the journal is kept only in memory.
+   * `createJournalFile(…)`. `engineFolder` is the engine's data root. Undefined: the journal is kept only in memory.
    */
   journalStorage?: (engineFolder: string) => JournalStorage;
   /** Folder for the files of tasks' secrets and configs. A tmpfs is mounted there unless it is already on a tmpfs. */
@@ -96,7 +96,8 @@ export interface AgentOptions {
   /** Creates the reverse proxy that serves HTTP routes. Undefined: the node serves no routes. */
   proxy?: CreateProxy | undefined;
   /**
-   * The node that runs the agent. It receives the managers' updates about this node. Undefined: the agent runs alone.
+   * The part of the daemon that has started the agent. It receives the managers' updates about this node. Undefined:
+   * the agent runs alone.
    */
   owner?: AgentOwner;
 }

@@ -34,10 +34,14 @@ export interface SessionHandlers {
    * manager's last assignments.
    */
   onNetworkCheck(check: NetworkCheck, sequence: number, reply: SessionSender): void;
+  /** Called with the rules that say whose logs this node archives on its disk. */
   onLogRules(rules: LogRules): void;
   onLogRequest(request: LogRequest, link: ManagerLink): void;
   onLogCancel(subscriptionId: string): void;
-  /** Called when a manager needs a connection to this node. */
+  /**
+   * Called when a manager asks this node to open a connection (a "tunnel") to it, through which the manager reaches the
+   * node's engine, as for `swarm exec`.
+   */
   onTunnelRequest(request: TunnelRequest): void;
   /**
    * Called when a manager reports that this machine is a clone of a node that is already connected. Repeated with each
@@ -47,8 +51,8 @@ export interface SessionHandlers {
   /** Called when a session has begun, and again when it continues under a leader that knows nothing of it yet. */
   onSessionStarted(welcome: Welcome): void;
   /**
-   * Called when the managers confirm that all nodes have stopped routing to this node's tasks (the response to
-   * `withdrawal_request`).
+   * Called when the managers confirm that no node sends new connections to this node's tasks any more. The agent asks
+   * for that with a `withdrawal_request`, before its tasks stop.
    */
   onWithdrawalAck(): void;
   /** Called when a session has ended, and with it the manager's requests for logs. */
@@ -111,7 +115,10 @@ export class SessionReceiver {
   }
 }
 
-/** Joins the messages into which a full set of assignments was split. */
+/**
+ * Joins the messages into which a full set of assignments was split. `project_versions` identifies the versions of the
+ * local files that were uploaded with the stacks.
+ */
 function joinParts(parts: readonly Assignments[]): Assignments {
   const last = must(parts.at(-1), 'a message');
   if (parts.length === 1) return last;

@@ -4,8 +4,8 @@
  * description.
  *
  * There is at most one session at a time, and at most one further connection attempt to each manager. A session ends if
- * a message is missing from its numbered sequence. If a manager is slow, its connection stays open until another
- * manager has accepted the agent.
+ * a message is missing from its numbered sequence. If a manager is slow to answer, the agent tries another one. The
+ * slow connection stays open until another manager has accepted the agent.
  *
  * While no manager answers, the agent keeps trying (manager-picker.ts), and the tasks keep running. While the engine is
  * unreachable there is no session: this node cannot run anything then, and the managers must see it as down.
@@ -95,7 +95,8 @@ export class SessionClient {
   }
 
   /**
-   * Reports that this node's daemon restarts, and that its containers keep running. Call it before `run` is aborted.
+   * Reports that this node's daemon restarts, and that its containers keep running. `returns` tells the managers that
+   * the node will be back soon. Call it before `run` is aborted.
    */
   announceRestart(): Promise<void> {
     return this.#announce({ why: 'its daemon was stopped', returns: true });
@@ -134,8 +135,8 @@ export class SessionClient {
 
   /**
    * Why this node has no session. "" if it has a session, or has not tried all managers yet. With a manager on this
-   * host, only an unreachable engine is reported: that manager itself reports a missing leader, and it starts to answer
-   * only a moment after the agent's first attempt.
+   * host, only an unreachable engine is reported. That manager reports a missing leader itself. Also, it starts to
+   * answer shortly after the agent's first attempt, so the failure of that attempt would be a false alarm.
    */
   getDisconnectReason(hasLocalManager: boolean): string {
     if (!this.#description) return ENGINE_DOWN_REASON;
@@ -197,6 +198,10 @@ export class SessionClient {
     if (isDead) this.#startProbing();
   }
 
+  /**
+   * Connects to a manager, and sends the hello. `network_position` says which network updates this node already has,
+   * and `unpacks_records` says that it understands their packed encoding.
+   */
   #connect(attempt: ConnectionAttempt, description: NodeDescription): void {
     const { transport, clock } = this.#options;
     const connection: ManagerConnection = new ManagerConnection(transport.open(attempt.addr), attempt, clock, {
@@ -237,6 +242,10 @@ export class SessionClient {
     this.#session = connection;
     this.#options.log.info({ manager: connection.addr }, 'session begun');
   }
+  /**
+   * Records why a connection has failed, and schedules the next attempt. `lasted` is 0 if the connection never became a
+   * session. NODE_COPIED means that this machine is a clone of a node that is already connected.
+   */
   #handleFailure(outcome: ConnectionOutcome, logMessage: string): void {
     const { clock, log, handlers } = this.#options;
     const { addr, reason, lasted } = outcome;

@@ -29,7 +29,7 @@ export type FindShortcomings = () => Promise<readonly HostShortcoming[]>;
 
 export interface ShortcomingMonitorOptions {
   findShortcomings: FindShortcomings;
-  /** Called when `lines` or `faults` have changed. Both are empty at first. */
+  /** Called when the monitor's `lines` or `faults` have changed. Both are empty at first. */
   onChange: () => void;
   clock: Clock;
   log: Log;
@@ -48,9 +48,11 @@ export class ShortcomingMonitor {
     this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
 
+  /** One line of text for each shortcoming. */
   get lines(): readonly string[] {
     return this.#lines;
   }
+  /** The shortcomings that raise an alert. A fault is included only when a later check has confirmed it. */
   get faults(): readonly KnownNodeFault[] {
     return this.#faults.confirmed;
   }

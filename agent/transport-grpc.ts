@@ -13,7 +13,10 @@ import type { LiveIdentity } from '../proto/rpc/identity.js';
 import type { TcpConnection } from '../proto/rpc/tcp-connection.js';
 import type { ManagerLink, LogSink, SessionEvents, SessionStream, AgentTransport } from './transport.js';
 
-/** `getDaemonStart` identifies the current run of this daemon. It is called for each session. */
+/**
+ * `getDaemonStart` returns the incarnation of this daemon, which tells one start of its process from another. It is
+ * called for each session.
+ */
 export function createGrpcTransport(identity: LiveIdentity, getDaemonStart?: () => DaemonIncarnation): AgentTransport {
   const open = (addr: string): ManagerLink =>
     new GrpcLink(addr, (options) => connect(Dispatcher, { addr, identity }, options), getDaemonStart?.());
@@ -59,8 +62,9 @@ export class GrpcLink implements ManagerLink {
   #onAccepted: (() => void) | undefined;
 
   /**
-   * `addr` is only used in messages. `daemonStart` tells the manager which run of this daemon is calling. Closing the
-   * link also closes the client. gRPC keepalive pings are sent `seldom`, since the agent monitors the manager itself.
+   * `addr` is only used in messages. `daemonStart` tells the manager which start of this daemon's process is calling.
+   * Closing the link also closes the client. gRPC keepalive pings are sent `seldom`, since the agent monitors the
+   * manager itself.
    */
   constructor(addr: string, createClient: (options: ConnectOptions) => Client, daemonStart?: DaemonIncarnation) {
     this.#metadata = daemonStart ? incarnationToMetadata(daemonStart) : new Metadata();

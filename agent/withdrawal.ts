@@ -31,6 +31,10 @@ export interface TaskWithdrawerOptions {
 
 export class TaskWithdrawer {
   readonly #options: TaskWithdrawerOptions;
+  /**
+   * The current session with a manager, if there is one. `confirms` is whether the leader's version can confirm
+   * withdrawals.
+   */
   #session: { confirms: boolean; ended: AbortController } | undefined;
   #running: Promise<void> | undefined;
   #onConfirmed: () => void = () => undefined;
@@ -42,6 +46,7 @@ export class TaskWithdrawer {
   handleSessionStarted({ confirms_withdrawals }: Pick<Welcome, 'confirms_withdrawals'>): void {
     this.#session = { confirms: confirms_withdrawals, ended: new AbortController() };
   }
+  /** Called when the leader confirms that all nodes have applied the withdrawal. */
   handleAck(): void {
     this.#onConfirmed();
   }
@@ -52,7 +57,7 @@ export class TaskWithdrawer {
 
   /**
    * Resolves when no node sends new connections to the tasks, or when that cannot be confirmed. Concurrent callers
-   * share one run.
+   * share one withdrawal.
    */
   run(): Promise<void> {
     this.#running ??= this.#withdraw().finally(() => (this.#running = undefined));

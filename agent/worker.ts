@@ -47,7 +47,7 @@ export interface TaskWorkerOptions extends RemovalHooks {
   countCores?: () => number;
   /** Pulls images. Defaults to `engine`. */
   puller?: ImagePuller;
-  /** Secrets and configs that managers have sent. The preparer reads them. */
+  /** Secrets and configs that managers have sent. `preparer` reads them when it prepares a task's container. */
   store: DependencyStore;
   preparer: TaskPreparer;
   probes: ContainerProbes;
@@ -88,6 +88,7 @@ export class TaskWorker {
   readonly #images: ImageCoordinator;
   readonly #startLimiter: ConcurrencyLimiter;
   readonly #checkLimiter: ConcurrencyLimiter;
+  /** Coordinates the tasks that share a network namespace, like the containers of a Kubernetes pod. */
   readonly #pods = new PodCoordinator(() => this.#listRunners());
   readonly #entries = new Map<string, TaskEntry>();
   /** Runners of tasks that are no longer assigned, until their containers are removed. */
@@ -236,8 +237,8 @@ export class TaskWorker {
     const { state } = this.#options;
     const entry = this.#entries.get(task.id);
     if (!entry) {
-      // The managers set `unheard` when they lose contact with the node. It is no part of the task's own status, so it
-      // is cleared here.
+      // The managers set the flag `unheard` when they lose contact with the node. The flag is no part of the task's own
+      // status, so it is cleared here.
       const status = task.status.unheard ? { ...task.status, unheard: false, ...NO_ERROR } : task.status;
       const newEntry: TaskEntry = { task, status, isConfirmed: true, runner: undefined };
       this.#entries.set(task.id, newEntry);
@@ -308,7 +309,10 @@ export class TaskWorker {
       journal,
     };
     const { task, status, isConfirmed } = entry;
-    /** The managers have lost contact with the node, and need the task's status even if it has not changed. */
+    /**
+     * `unheard` means that the managers have lost contact with the node. They then await the task's status, even if it
+     * has not changed.
+     */
     const isAwaited = task.status.unheard;
     const runnerInit = { task, status, isConfirmed, isAwaited, containerId: this.#listedContainers?.get(task.id) };
     logs?.updateTask({ ...task, status });

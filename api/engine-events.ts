@@ -1,6 +1,7 @@
 /**
- * Streams the events of this host's engine. Events about the bridge that backs an overlay network are rewritten to name
- * the cluster's network. Clients that send the same request share one stream from the engine.
+ * Streams the events of this host's engine. The engine knows each overlay network only as a local bridge network, so
+ * events about such a bridge are rewritten to name the overlay. Clients that send the same request share one stream
+ * from the engine.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Cancel } from '../lib/clock.js';

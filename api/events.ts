@@ -104,8 +104,8 @@ export class EventFeed {
   }
 
   /**
-   * Returns the ids of the containers in which users recently started this action through any manager, the latest
-   * first.
+   * Returns the ids of the containers in which users recently started this audited action (such as an exec) through any
+   * manager, the latest first.
    */
   listAuditedContainers(action: string): string[] {
     const audited = this.#recent.filter(({ event }) => event.Type === TASK_TYPE && event.Action === action);

@@ -21,7 +21,7 @@ import type { OverlayTranslator } from '../engine/overlays.js';
 export interface ApiBackend {
   /** Returns the cluster's API. Throws an error with the reason if this host cannot serve it. */
   cluster: () => ClusterApi;
-  /** Like `cluster`, but only for reads, which some workers serve too. */
+  /** Like `cluster`, but returns only the read methods of the API. Some worker nodes serve those too. */
   reads: () => ClusterReads;
   host: HostApi;
   /**

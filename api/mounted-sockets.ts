@@ -4,8 +4,8 @@
  * written. A mount of the file goes stale when swarmd restarts and recreates the socket, so the current socket is
  * mounted over it.
  *
- * Owns: the mounts of these sockets in running containers. Watches: the engine, for containers that start. Writes:
- * starts containers that the engine could not start at boot, since swarmd had not created the sockets' folder yet.
+ * The class does this for all running containers, and for each container that starts later. It also starts the
+ * containers that the engine could not start at boot, since swarmd had not created the sockets' folder yet.
  */
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';

@@ -1,9 +1,10 @@
 /**
  * Routes each Docker API request to the node that answers it, in four steps: find the node, authorize, audit, forward.
  * The first three are in routing/. A request for another node goes through a tunnel, a connection from this manager to
- * that node's engine. `subject` is the container, exec instance or volume that a request accesses. A "holder" is an
- * authenticated user with their role. A "restricted" one has a role below `admin`, gets redacted responses, and is
- * confined to the tasks and images that the role allows.
+ * that node's engine. `subject` is the container, exec instance or volume that a request accesses. A "holder" is a user
+ * who holds a client certificate or a sign-in, with their role. A "restricted" one has a role below `admin`, gets
+ * redacted responses, and is confined to the tasks and images that the role allows. `isReader` marks a caller on the
+ * read-only socket.
  *
  * Owns: the tunnels to other nodes, and the node of each exec instance that was created through this host. Never:
  * forwards a request before it is authorized and audited.
@@ -133,8 +134,8 @@ export class NodeRouter {
       await enforceConfinement(destination, { holder: restrictedUser, endpoint, cluster: this.#cluster, engine, call });
     }
     if (!subject) return destination;
-    // On a worker, `containers` is undefined: it does not know which containers have `exec=off`, and only finds exec
-    // instances of its own engine.
+    // A worker cannot look up the cluster's containers (`containers` is undefined), so it cannot check `exec=off`. It
+    // lets the request pass, since it only finds exec instances of its own engine.
     if (subject.kind === 'exec' && !this.#engines.containers) return destination;
     const { containers } = this.#cluster();
     await enforceExecPolicy(subject, { containers, engine: this.#engines.getProxy(tunnel).client, call });
@@ -185,8 +186,8 @@ export class NodeRouter {
 }
 
 /**
- * Reports the node as an active manager, whatever its role is, since the client can use the swarm's API through this
- * connection.
+ * Returns the status with which responses such as `/info` describe another node. It reports the node as an active
+ * manager, whatever its role is, since the client can use the swarm's API through this connection.
  */
 function toManagerStatus({ id, status }: Node): LocalStatusInput {
   const advertise_addr = status?.addr ? formatAddr({ host: status.addr, port: 0 }) : '';

@@ -22,8 +22,9 @@ const REQUEST_PATTERNS = (Object.keys(DOCKER_REQUEST_ROLES) as DockerRequest[]).
 }));
 
 /**
- * Returns the request's key in the table of roles, if the user's role allows the request. A request whose `ps_args`
- * could show the environment variables of processes always needs `admin`. Throws ACCESS_REFUSED.
+ * Returns the request's key in the table of roles, if the user's role allows the request. A `GrantHolder` is an
+ * authenticated user, with a name and a role. A request whose `ps_args` could show the environment variables of
+ * processes always needs `admin`. Throws ACCESS_REFUSED.
  */
 export function authorizeEndpoint(user: GrantHolder, method: string, { path, query }: RequestTarget): DockerRequest {
   const requestLine = `${method} ${path}`;
@@ -34,8 +35,8 @@ export function authorizeEndpoint(user: GrantHolder, method: string, { path, que
 }
 
 /**
- * Throws ACCESS_REFUSED if the caller is a user whose role is below `admin`. Route handlers call this before they pass
- * a request on to the engine.
+ * Throws ACCESS_REFUSED if the caller is a user whose role is below `admin` (a "restricted holder"). Route handlers
+ * call this before they pass a request on to the engine.
  */
 export function requireAdmin({ caller }: ClusterCall, action: string): void {
   const user = findRestrictedHolder(caller);

@@ -90,8 +90,10 @@ const UPGRADE_RESPONSE = 'HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrad
 
 export class DockerApi {
   readonly #backend: ApiBackend;
+  /** Sends each request to the node that has the container, image or volume in question. */
   readonly #router: NodeRouter;
   readonly #localServers: { server: Server; connections: ConnectionLimiter }[] = [];
+  /** Mounts the API's socket again in running containers that still have the socket of an earlier swarmd process. */
   readonly #remounter: SocketRemounter;
   readonly #serveControl: DockerApiOptions['serveControl'];
   #tlsListener: TlsListener | undefined;
@@ -229,6 +231,10 @@ export class DockerApi {
       );
   }
 
+  /**
+   * `lastNewest` is the newest API version that the engine was last known to support. `redact`, if set, removes from a
+   * response what the caller may not see.
+   */
   async #handleRequest(
     request: IncomingMessage,
     response: ServerResponse,
@@ -310,8 +316,8 @@ export class DockerApi {
 }
 
 /**
- * The return type is explicit, since we compile against the types of the oldest supported Node.js, which lack
- * `shouldUpgradeCallback`.
+ * Returns the options of a listener's HTTP server. The return type is explicit, since we compile against the types of
+ * the oldest supported Node.js, which lack `shouldUpgradeCallback`.
  */
 const buildServerOptions = (
   policy: ListenerPolicy,
@@ -338,7 +344,8 @@ function isProtocolSwitch({ method = '', url = '/', headers }: IncomingMessage):
 /**
  * Guards against CSRF: rejects requests from web pages of other sites, to which the browser adds its user's
  * certificate. Same-origin requests are allowed, since admin panels forward the requests of their own pages unchanged.
- * Over plain HTTP, browsers only send an Origin header, which proves nothing here. Throws WEB_PAGE_REFUSED.
+ * Over plain HTTP, browsers omit Sec-Fetch-Site. The Origin header alone does not prove that a request is cross-site,
+ * so such requests pass. Throws WEB_PAGE_REFUSED.
  */
 function rejectCrossSiteRequest({ headers }: IncomingMessage): void {
   const { origin, 'sec-fetch-site': site = 'none', upgrade = '' } = headers;

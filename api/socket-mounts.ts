@@ -49,6 +49,7 @@ export function rewriteSocketMounts(hostConfig: HostConfigMounts, socket: string
   ];
   const { links, folders } = planSocketAccess({ isReadOnly, mounts }, socket);
   if (folders.length === 0) return undefined;
+  /** Whether the mount at this target stays. A mount is dropped if a symlink takes its place. */
   const isKept = (target: string): boolean => !links.some(({ path }) => path === target);
   // After a reboot, the engine may start the container before swarmd has created its folder. With `Binds`, unlike
   // `Mounts`, the engine creates the missing folder.

@@ -54,7 +54,9 @@ export class TlsAuthenticator {
     if (!certificate) throw swarmError('CERTIFICATE_MISSING', { method: 'this API' });
     const name = readCommonName(certificate);
     // `authorized` means that the API's root CA itself has signed the certificate. Only older versions, which had no
-    // roles, issued such certificates, so they count as `admin`. All others are looked up in the store.
+    // roles, issued such certificates, so they count as `admin`. They have no grant, so the id is empty. All other
+    // certificates are looked up in the cluster store. `stacks` and `shared` (objects outside those stacks) limit only
+    // the role `deploy`.
     if (socket.authorized) return { id: '', name, role: 'admin', stacks: [], shared: [] };
     const expiresAt = parseTime(certificate.validTo);
     if (expiresAt <= this.#options.clock.now()) throw this.#reportExpired(name, expiresAt);

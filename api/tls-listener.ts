@@ -103,14 +103,18 @@ export class TlsListener {
     this.#server = server;
   }
 
-  /** Rejects with the reason if the client has no access. */
+  /**
+   * Returns the user or machine to which the client's certificate grants access. Rejects with the reason if the client
+   * has no access.
+   */
   authenticate(socket: TLSSocket): Promise<GrantHolder> {
     return this.#authenticator.authenticate(socket);
   }
 
   /**
-   * Authenticates a new connection. If its certificate is invalid, the connection stays open, under the limit for
-   * `pending` connections, so that its first request can be answered with the reason.
+   * Authenticates a new connection. Connections have two limits: `pending` for those that are not authenticated yet,
+   * and `admitted` for the others. If the certificate is invalid, the connection stays open as a pending one, so that
+   * its first request can be answered with the reason.
    */
   #accept(socket: TLSSocket): void {
     if (getPeerChain(socket).length === 0) return void socket.destroy();

@@ -84,8 +84,8 @@ export interface Io {
   /** Command that starts swarmd, without its flags. */
   swarmd: readonly [string, ...string[]];
   /**
-   * Command that starts a temporary, isolated manager. `swarm migrate save` imports its file there, to test that a real
-   * import would work.
+   * Command that starts a temporary, isolated manager. `swarm migrate save` imports the saved objects of a Docker Swarm
+   * into that manager, to test that a real import would work.
    */
   trialManager: readonly [string, ...string[]];
   /** Checks whether this host has what a node needs. */
@@ -150,7 +150,8 @@ export class App {
     return (this.#cluster ??= clusterClient(connectControl(this.endpoint, this.io)));
   }
   /**
-   * Client of the daemon's node API. "Local" is from the daemon's point of view: the daemon may run on another host.
+   * Client of the API for the daemon's own node (its status, joining, leaving). "Local" is from the daemon's point of
+   * view: the daemon may run on another host than this command.
    */
   get local(): LocalNodeClient {
     return (this.#local ??= this.#clientModule.connectNode(this.endpoint, this.io));

@@ -75,8 +75,8 @@ export async function callUnary<C extends Client, M extends UnaryMethod<C>>(
 }
 
 /**
- * Looks up in the table of RPC methods what the method does to the stored state. A method that is not listed counts as
- * 'acts', which is never repeated.
+ * Looks up in the table of RPC methods (`policy`) what the method does to the stored state. A method that is not listed
+ * counts as 'acts', which is never repeated.
  */
 function getMethodEffect<C extends Client>(client: C, method: keyof C): CallEffect {
   const { path } = client[method] as { path: string }; // grpc-js puts the path on each client method

@@ -79,6 +79,7 @@ export interface ClusterClient extends UnaryMethods, Pick<ClusterMethods, Uncapi
  * try several of their addresses.
  */
 const EXTERNAL_CALL = { timeoutMs: 60_000 };
+/** For calls that wait for the API of the provider that hosts a DNS zone. */
 const DNS_PROVIDER_CALL = {
   ...EXTERNAL_CALL,
   notice: 'Waiting for the provider of the zone.',
@@ -93,6 +94,7 @@ const FILESET_REPLICATION_CALL = {
   isIdempotent: true,
   notice: 'Waiting until the managers have the project files.',
 };
+/** For calls that send a test message through an alert channel, such as a webhook. */
 const TEST_MESSAGE_CALL = {
   timeoutMs: 3 * limits.channel_attempt_ms,
   notice: 'Waiting for the receiver to take the test message.',
@@ -132,9 +134,9 @@ const DEFAULT_CALL_OPTIONS: { [Method in ClusterMethod]?: OptionsFactory<Method>
 };
 
 /**
- * Functions that fill in default values, by message type. An older manager omits the fields that it does not know.
- * Nodes, services and tasks are left out: managers have always sent all their fields, and filling them in would take
- * half the time of a short command.
+ * Functions that fill in default values, by message type. A `Grant` is a user's certificate or sign-in, and a `Silence`
+ * mutes alerts. An older manager omits the fields that it does not know. Nodes, services and tasks are left out:
+ * managers have always sent all their fields, and filling them in would take half the time of a short command.
  */
 const DEFAULT_FILLERS: Partial<Record<string, (message: object) => object>> = {
   AlertChannel: makeAlertChannel,

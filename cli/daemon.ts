@@ -56,7 +56,7 @@ export interface DaemonStartOptions extends WebUiFlags {
   /** Address at which to serve metrics for Prometheus. */
   metrics?: string;
   /**
-   * The opt-ins (`--allow`): what tasks may do on this host beyond a plain container. A daemon that is already running
+   * The values of `--allow`: what tasks may do on this host beyond a plain container. A daemon that is already running
    * keeps its own setting.
    */
   allow: readonly string[];
@@ -160,8 +160,8 @@ export const canRestartDaemon = (io: Io, host: string): boolean =>
 
 /**
  * Replaces the daemon at `host` with the installed version, and returns once the new daemon responds. The flags stay
- * the same, except for `changed`. `lastLaunch` says how to start a background daemon that has already exited. Throws
- * NO_SERVICE, DAEMON_FAILED.
+ * the same, except for the flags in `changed`, which get new values. `lastLaunch` says how to start a background daemon
+ * that has already exited. Throws NO_SERVICE, DAEMON_FAILED.
  */
 export async function restartDaemon(
   io: DaemonIo,

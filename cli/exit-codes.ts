@@ -22,6 +22,10 @@ export const exitCodes = {
   interrupted: 130,
 } as const;
 
+/**
+ * Returns the exit code for an error that ends a command. RUN_FAILED means that a one-off command in a container did
+ * not start, or ended without an exit code.
+ */
 export function getErrorExitCode(error: unknown): ExitCode {
   if (hasCode(error, 'CONNECTION_LOST') || hasCode(error, 'RUN_FAILED')) return exitCodes.broken;
   return hasCode(error, 'CANCELLED') ? exitCodes.interrupted : exitCodes.failed;

@@ -61,7 +61,7 @@ function readConfig(io: CredentialSources, server: string, path: string): Json {
     if (isMissingFile(error)) return {};
     throw swarmError('REGISTRY_CREDENTIALS', { server, path, detail: getErrorMessage(error) }, { cause: error });
   }
-  return text.trim() === '' ? {} : parseConfig(text, server, path); // touch(1) leaves an empty file
+  return text.trim() === '' ? {} : parseConfig(text, server, path); // an empty file is valid
 }
 
 function parseConfig(text: string, server: string, path: string): Json {

@@ -5,8 +5,8 @@ import type { Service, ServiceSpec } from '../proto/types.js';
 import { encodeOlderDataConsent, type OlderDataConsent } from './consent.js';
 
 /**
- * An update in progress writes its status to the service from time to time, which causes version conflicts. A few
- * attempts are enough to win that race.
+ * A rolling update in progress writes its status to the service from time to time, which causes version conflicts. A
+ * few attempts are enough to win that race.
  */
 const ATTEMPTS_MAX = 5;
 

@@ -10,7 +10,10 @@ import type { ServiceDowntime } from '../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { FolderConversion } from '../proto/gen/swarm/v1/FolderConversion.js';
 import type { ObjectKind, PlanStep } from '../stackfiles/plan/operations.js';
 
-/** The methods of `ClusterApi` that a deploy calls. */
+/**
+ * The methods of `ClusterApi` that a deploy calls. A "fileset" is an uploaded archive of the local files that a service
+ * mounts. A "backup set" is a backup of a whole stack.
+ */
 export type DeployMethod =
   | WarningRuleMethod
   | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets'}`

@@ -59,6 +59,10 @@ export async function followRevision(
   const { stack, number, created_at, timeout } = initialRevision;
   let state: DeployState = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
   const warningCollector = new WaitWarningCollector();
+  /**
+   * Decides how far the services' tasks have converged. It is rebuilt when the services change. With `endsEarly`, it
+   * does not wait longer for tasks that have passed their first, accelerated health checks.
+   */
   let cachedChecker: { key: string; judge: ConvergenceChecker } | undefined;
   /**
    * Runs when the watched state changes. Returns how many milliseconds the state must last for the wait to end, or
@@ -96,7 +100,8 @@ export async function followRevision(
   };
   const onDisconnect = (obstacle: TransientErrorKind): void => report({ type: 'reconnecting', obstacle });
   // How long to keep waiting while the cluster is unreachable. This client needs its own limit, since without a leader
-  // nobody enforces the revision's time limit. A `timeout` of 0 means no limit.
+  // nobody enforces the revision's time limit. That limit is either the default deadline for making progress, or the
+  // user's `timeout`, where 0 means no limit.
   const outageMs = hasProgressDeadline(initialRevision)
     ? limits.deploy_progress_ms
     : nanosToMillis(timeout) || Infinity;

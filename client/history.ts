@@ -56,8 +56,8 @@ export function getRevisionByNumber(revisions: readonly StackRevision[], stack: 
 }
 
 /**
- * Returns the secrets and configs (`payloads`) and the images that stored revisions refer to. A manager with an older
- * swarmd keeps no revisions, so the result is empty there.
+ * Returns the secrets and configs (`payloads`) and the images that stored revisions refer to, and that a rollback would
+ * therefore need. A manager with an older swarmd keeps no revisions, so the result is empty there.
  */
 export async function fetchRevisionNeeds({ cluster, call }: DeployContext<'getRevisionNeeds'>): Promise<RevisionNeeds> {
   try {

@@ -16,7 +16,7 @@ export interface ServiceRollback {
   number: number | undefined;
   /** The specification that the service would get. */
   target: ServiceSpec;
-  /** Whether the service already has the version of that revision. */
+  /** Whether the rollback would change nothing, because the service already runs the version of that revision. */
   isNeedless: boolean;
   /** Warnings about the volume and backup policies, which a rollback does not restore. */
   warnings: string[];
@@ -24,7 +24,7 @@ export interface ServiceRollback {
 
 /**
  * Returns the service's revisions. If the cluster keeps no revisions, returns an empty list, but throws if the user has
- * asked for a revision `number`: an older swarmd would ignore the number, and undo the last change instead.
+ * asked for a particular revision: an older swarmd would ignore the number, and undo the last change instead.
  */
 export async function fetchRollbackHistory(
   { cluster, call }: ClusterAccess<'listServiceRevisions'>,
@@ -51,9 +51,9 @@ export function planServiceRollback(
   const { spec, previous_spec: previous } = service;
   if (number === undefined) {
     if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
-    // A rollback never restores volume and backup policies. If the last change affected only these, the user probably
-    // expects it to be undone, so warn. Such a change creates a revision, but the managers also copy it into
-    // `previous_spec`.
+    // A rollback never restores the policies for a service's volumes and backups. If the last change affected only
+    // these policies, the user probably expects it to be undone, so warn. Only the revisions reveal such a change,
+    // since the managers also write the new policies into `previous_spec`.
     const [before, last] = history.slice(-2).map((revision) => revision.spec);
     const warnings =
       before && last && differsOnlyInPolicies(before, last) ? listKeptPolicyWarnings([before], [previous]) : [];
@@ -76,7 +76,7 @@ export function rollBackService(
   olderDataConsent: OlderDataConsent = {},
 ): Promise<Service> {
   // The managers ignore `spec` in a rollback. It is only set so that the client knows which result to look for if the
-  // response is lost.
+  // response is lost. `note_reapplied` would record an update that changes nothing, which only Docker API clients need.
   const request = {
     ref: service.id,
     version: service.version.index,

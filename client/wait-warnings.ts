@@ -1,4 +1,7 @@
-/** Collects the warnings that managers and engines have recorded about the services that a command waits for. */
+/**
+ * Collects the warnings that managers and engines have recorded about the services that a command waits for.
+ * `ObservedState` is the command's copy of these services, their tasks and the nodes.
+ */
 import { createObservedState, type ObservedState } from '../model/convergence/observed.js';
 import { getNodeName } from '../model/node/name.js';
 import { isTerminal } from '../model/task/state.js';

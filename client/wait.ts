@@ -51,7 +51,10 @@ export async function waitForServices(
   let verdicts: ConvergenceVerdict[] = [];
   const warningCollector = new WaitWarningCollector();
   let latest = createObservedState();
-  /** Returns how long the observed state must last for the wait to end, or undefined to keep waiting. */
+  /**
+   * Returns how long the observed state must last for the wait to end, or undefined to keep waiting. The checker calls
+   * that time `holdMs`.
+   */
   const evaluate = (observed: ObservedState): Millis | undefined => {
     latest = observed;
     warningCollector.observe(observed);

@@ -1,6 +1,6 @@
 /**
- * Watches services, their tasks and the nodes through one stream, until the caller's condition has held long enough.
- * Reconnects if the stream breaks. Changes nothing.
+ * Watches services, their tasks and the nodes through one stream, until the caller's condition has been true for long
+ * enough. Reconnects if the stream breaks. Changes nothing.
  */
 import { Backoff } from '../lib/backoff.js';
 import { sleep, type Cancel, type Millis } from '../lib/clock.js';
@@ -26,8 +26,8 @@ interface WatchOptions {
   /** Also follows the revisions (records of deploys) of this stack. */
   stack?: string;
   /**
-   * Returns how long the observed state must last before the wait ends, or undefined if it is not the desired state
-   * yet.
+   * Returns how long the observed state must last before the wait ends, or undefined if it does not meet the caller's
+   * condition yet.
    */
   evaluate: (observed: ObservedState) => Millis | undefined;
   timeoutMs?: Millis;
@@ -36,7 +36,10 @@ interface WatchOptions {
   /** Called before a reconnection attempt. */
   onDisconnect?: (errorKind: TransientErrorKind) => void;
 }
-/** `late`: the timeout has expired. */
+/**
+ * `done`: the condition was met. `late`: the timeout has expired. `interrupted`: the user or the caller has cancelled
+ * the wait.
+ */
 type WatchResult = 'done' | 'late' | 'interrupted';
 
 export async function watchUntil(context: DeployContext<'watch'>, options: WatchOptions): Promise<WatchResult> {
@@ -98,6 +101,10 @@ async function watchWithRetries(
   }
 }
 
+/**
+ * Watches through one stream, until the condition is met or the stream breaks. Calls `onSynced` when the stream has
+ * delivered the complete current state, after which it sends only changes.
+ */
 function watchOnce(
   { cluster, call, clock }: DeployContext<'watch'>,
   { serviceIds, stack = '', evaluate }: WatchOptions,
@@ -132,7 +139,7 @@ function watchOnce(
       stabilityTimer?.cancel();
       stabilityTimer = stableForMs === undefined ? undefined : { at, cancel: clock.after(stableForMs, confirm) };
     };
-    /** Runs when the desired state has lasted long enough. */
+    /** Runs when the condition has been true for long enough. */
     const confirm = (): void => {
       stabilityTimer = undefined;
       if (evaluate(observed) !== undefined) finish(resolve); // events may have arrived meanwhile

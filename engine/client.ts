@@ -109,8 +109,8 @@ export class EngineClient {
     endpoint: string | EngineTransport,
     { timeout, version, keepAlive = true, guard }: EngineClientOptions = {},
   ) {
-    // A dedicated agent keeps connections without a timeout. Node's global agent closes idle connections after five
-    // seconds, and Node.js 24 then reports that timeout to a request that has just taken the connection.
+    // A dedicated HTTP agent keeps connections without a timeout. Node's global agent closes idle connections after
+    // five seconds, and Node.js 24 then reports that timeout to a request that has just taken the connection.
     this.#transport =
       typeof endpoint === 'string'
         ? { addr: endpoint, target: parseEngineAddress(endpoint), agent: new Agent({ keepAlive }) }
@@ -248,7 +248,10 @@ export async function readReply(response: IncomingMessage): Promise<EngineReply>
   return { status: response.statusCode ?? 0, rawHeaders: response.rawHeaders, bytes: await buffer(response) };
 }
 
-/** Wraps a connection error as ENGINE_UNREACHABLE. A SwarmError, as from a guard or a tunnel, is returned unchanged. */
+/**
+ * Wraps a connection error as ENGINE_UNREACHABLE. A SwarmError, as from an EngineGuard or from a tunnel to another
+ * node's engine, is returned unchanged.
+ */
 export function toUnreachableError(addr: string, error: unknown): SwarmError {
   if (error instanceof SwarmError) return error;
   return swarmError('ENGINE_UNREACHABLE', { addr, detail: getErrorMessage(error) }, { cause: error });

@@ -78,8 +78,9 @@ export function findCurrentSocketPath(source: string, fullAccessSocket: string):
 }
 
 /**
- * Plans the symlinks and folder mounts. If another mount would hide them, the container just keeps the mount that it
- * asked for: the engine's own socket, or a socket that stops working when swarmd restarts. Throws INVALID_FIELD.
+ * Plans the symlinks and folder mounts. If another mount would hide them, nothing is planned, and the container keeps
+ * the mount that it asked for. It then reaches the engine's own socket, or a socket of swarmd that stops working when
+ * swarmd restarts. Throws INVALID_FIELD.
  */
 export function planSocketAccess({ isReadOnly, mounts }: ContainerFileSystem, fullAccessSocket: string): SocketPlan {
   const plan: SocketPlan = { links: [], folders: [] };

@@ -113,7 +113,7 @@ export async function clearLogs(
 async function clearLogFile(file: string, { mayRotate }: { mayRotate: boolean }): Promise<number> {
   const bytes = await measureDiskUsage([file]);
   // Once a log has rotated, the engine keeps writing at its old offset after a truncation, and cannot read past the
-  // hole. So a small current file is left alone.
+  // hole. So the current file is left alone if it is small (at most `log_part_kept_bytes`).
   if (isCurrentFile(file) && mayRotate && bytes <= limits.log_part_kept_bytes) return 0;
   // Truncate first: unlinking frees nothing while the engine writes the file, or holds it open for a reader.
   await truncate(file).catch(ignoreMissing);

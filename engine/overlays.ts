@@ -9,9 +9,9 @@ import { NETWORK_LABEL, NODE_LABEL, TASK_LABEL } from './labels.js';
  * The engine's name for the ingress network of the routing mesh, whatever users call it. Further networks may extend
  * the ingress network with more addresses. Their names in the engine are this name, a dot, and their own name.
  *
- * Replies to external clients must use the ingress network, and the engine sends a container's default route through
- * the network whose name sorts first. So this name sorts before those of all other networks, which keep the names that
- * users gave them.
+ * The name begins with "0-" so that it sorts before the names of all other networks. The engine sends a container's
+ * default route through the network whose name sorts first, and replies to external clients must use the ingress
+ * network.
  */
 export const INGRESS_ENGINE_NAME = '0-swarm-ingress';
 const INGRESS = 'ingress';

@@ -17,7 +17,10 @@ export type AnyContainer =
 /** A helper container that reveals the engine's default log options and ulimits. */
 export const LOG_PROBE_NAME = 'swarm-log-probe';
 
-/** The names of each kind of helper container. */
+/**
+ * The name patterns of the helper containers. `restic` runs the backup program, `loader` is a temporary database server
+ * that restores a dump, and `proxy` is the reverse proxy.
+ */
 const HELPER_NAME_PATTERNS = {
   probe: new RegExp(`^${LOG_PROBE_NAME}$`),
   /**

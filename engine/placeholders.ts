@@ -6,7 +6,7 @@ import { swarmError } from '../lib/errors.js';
 import type { EngineCallOptions, EngineClient } from './client.js';
 
 export interface PlaceholderConfig {
-  /** The name by which own-containers.ts recognizes the container as ours. */
+  /** The container's name. swarmd recognizes its own containers by their names (see own-containers.ts). */
   name: string;
   Image: string;
   HostConfig?: object;

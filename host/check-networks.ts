@@ -27,8 +27,11 @@ const ESSENTIAL_CHECKS: Record<EssentialPartName, { subject: string; what: strin
 };
 /**
  * An optional part is reported only if the essential part `after` works. Otherwise its failure says nothing new. The
- * parts are short conntrack `timeouts`, the handling of DNS queries while swarmd is down (`names`), `resets` of
- * connections to lost tasks, and the `tc` filters for path MTU discovery.
+ * optional parts are:
+ * - `timeouts`: short conntrack timeouts
+ * - `names`: the handling of DNS queries while swarmd is down
+ * - `resets`: TCP resets for connections to lost tasks
+ * - `tc`: the traffic control filters for path MTU discovery
  */
 const OPTIONAL_CHECKS: readonly { part: OptionalPartName; subject: string; after: EssentialPartName }[] = [
   { part: 'timeouts', subject: 'nftables: timeouts', after: 'rules' },
@@ -49,6 +52,10 @@ export async function checkNetworks(view: HostView): Promise<HostCheckFinding[]>
   ];
 }
 
+/**
+ * The verdict 'refused' means that the kernel has rejected the part, and 'untried' that the trial could not run.
+ * `packaging` says how this host installs packages, for the advice.
+ */
 function toEssentialFinding(
   { packaging }: HostView,
   part: EssentialPartName,

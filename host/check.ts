@@ -2,8 +2,8 @@
  * Checks whether this host has what a node needs, for `swarm check`. Overlay networks are tested separately, in
  * check-networks.ts. Changes nothing. `HostView` gives access to the host's files, programs and engine.
  *
- * In a finding, `found` is the text for the user. The level `bad` means that a node cannot work here, `poor` that a
- * part of the node does not work, and `unknown` that the check could not be made.
+ * In a finding, `found` is the text for the user. The level `good` means that the check has passed, `bad` that a node
+ * cannot work here, `poor` that a part of the node does not work, and `unknown` that the check could not be made.
  */
 import { getErrorMessage } from '../lib/errors.js';
 import { getImagesFolder, type EngineStorage } from '../engine/images/folder.js';
@@ -61,7 +61,7 @@ export async function checkHost(view: HostView, stateDir: string): Promise<HostC
 
 /**
  * Releases of Node.js without security fixes. Even-numbered releases get fixes for years, odd-numbered ones for months.
- * From 27 on, there is no such difference.
+ * From Node.js 27 on, there is no such difference.
  */
 const END_OF_LIFE_RELEASES = [20, 21, 23, 25];
 
@@ -76,7 +76,8 @@ export function checkNodejs({ version, path, hasSharedOpenssl }: NodejsInfo): Ho
     return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODEJS.join('.')} is needed`, fix };
   const major = parseInt(version);
   if (!END_OF_LIFE_RELEASES.includes(major)) return { subject, level: 'good', found };
-  // Distributions maintain their release after the Node.js project has stopped, as Debian 13 does with 20.
+  // A Linux distribution maintains its own build of Node.js (in /usr/bin, with the system's OpenSSL) after the Node.js
+  // project has stopped, as Debian 13 does with 20.
   if (hasSharedOpenssl && path.startsWith('/usr/bin/'))
     return { subject, level: 'good', found: `${found} of this distribution, which is in charge of its security fixes` };
   return { subject, level: 'poor', found: `${found}, which no longer gets security fixes`, fix };

@@ -11,7 +11,10 @@ export const OLDEST_NODEJS = [20, 19] as const;
 const OLDEST_NODEJS_22 = [22, 2] as const;
 export const SUPPORTED_NODEJS = `${OLDEST_NODEJS.join('.')} or a later ${OLDEST_NODEJS[0]}, or ${OLDEST_NODEJS_22.join('.')} or later`;
 
-/** Versions between this and `OLDEST_NODEJS` are not tested, but they start. `swarm check` warns about them. */
+/**
+ * Versions between this and `OLDEST_NODEJS` are not tested, but our programs start on them. `swarm check` warns about
+ * them.
+ */
 const OLDEST_THAT_STARTS = [20, 15] as const;
 
 function isAtLeast(version: string, oldest: readonly [number, number]): boolean {

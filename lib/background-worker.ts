@@ -79,7 +79,7 @@ export class BackgroundWorker {
   async wakeAndWait(): Promise<void> {
     if (this.#state === 'new') return;
     this.#state = 'due';
-    await this.#runs.request(); // `settled` marks the shared promise as handled, so each caller needs its own
+    await this.#runs.request(); // awaited for a new promise: `settled` marks the shared one as handled
   }
   /** Resolves when the runs that are in progress or requested have ended. Does not wait for a delay. */
   settled(): Promise<void> {

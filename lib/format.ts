@@ -1,6 +1,6 @@
 /**
- * Formats sizes, durations and counts for people. The results are rounded, and are not meant to be parsed again. A span
- * is a duration.
+ * Formats sizes, durations and counts for people. The results are rounded, and are not meant to be parsed again. "Span"
+ * in names means a time span, that is, a duration.
  */
 import { DAY, HOUR, MINUTE, SECOND, type Millis } from './clock.js';
 

@@ -4,7 +4,8 @@
  * confirmed. But each write is synced before the next begins, so a damaged write that is followed by another had been
  * confirmed, and dropping it would lose data.
  *
- * Format: blocks of 32 KiB with records of checksum (masked CRC-32C), length, type, data (LevelDB, doc/log_format.md).
+ * Format: blocks of 32 KiB with records of checksum (masked CRC-32C, 4 bytes), length (2 bytes), type (1 byte), data
+ * (LevelDB, doc/log_format.md).
  */
 import { nextTurn } from './clock.js';
 import { computeMaskedCrc32c } from './level-tables.js';
@@ -12,7 +13,7 @@ import { computeMaskedCrc32c } from './level-tables.js';
 const BLOCK_BYTES = 32 * 1024;
 /**
  * The check yields to the event loop after this many bytes, which take a few milliseconds. A log may contain a whole
- * snapshot.
+ * raft snapshot.
  */
 const TURN_BYTES = 64 * BLOCK_BYTES;
 const HEADER_BYTES = 7;

@@ -31,10 +31,10 @@ import { volumeLimits } from './limits/volumes.js';
 import { mergeTables } from './merge-tables.js';
 
 /**
- * The limits and timeouts of the system. The files in limits/ give the reason for each. Reaching a limit is an error
- * (LIMIT_REACHED), never silent growth. The assertions below check that the limits are consistent with each other. In
- * their names, a "stranger" is a caller without a valid certificate, and a log "publication" is a batch of log lines
- * that an agent sends.
+ * The limits and timeouts of the system. Each file in limits/ has the limits of one topic, and gives the reason for
+ * each. Reaching a limit is an error (LIMIT_REACHED), never silent growth. The assertions below check that the limits
+ * are consistent with each other. In their names, a "stranger" is a caller without a valid certificate, and a log
+ * "publication" is a batch of log lines that an agent sends.
  */
 export const limits = mergeTables(
   accessLimits,

@@ -1,4 +1,7 @@
-/** Parses points in time as users write them, in flags and in the web UI's URLs. */
+/**
+ * Parses points in time as users write them, in flags and in the web UI's URLs. A `TimeZone` is a function that returns
+ * the zone's offset from UTC at an instant.
+ */
 import { DAY, parseTime, type Millis } from './clock.js';
 import { listInstantsAtLocalTime, localTimeZone, findInstantReachingLocalTime, type TimeZone } from './time-zone.js';
 import { parseDuration } from './units.js';
@@ -15,7 +18,7 @@ const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
 
 /**
  * Parses a time, seconds since 1970 as in Docker, or a duration before now. Returns undefined for invalid text. "today"
- * and "yesterday" begin at midnight in `zone`, and a time of day without a date means its most recent occurrence in
+ * and "yesterday" begin at midnight in `timeZone`, and a time of day without a date means its most recent occurrence in
  * that zone.
  */
 export function parsePointInTime(text: string, now: Millis, zone: TimeZone = localTimeZone): Millis | undefined {
@@ -30,7 +33,7 @@ function parsePointInTimeOrNaN(text: string, now: Millis, zone: TimeZone): Milli
   if (/^\d+(\.\d+)?$/.test(text)) return MISTYPED_PATTERN.test(text) ? NaN : Number(text) * 1000;
   const lowerCased = text.toLowerCase();
   if (lowerCased === 'now') return now;
-  /** Today's midnight in local time, encoded as if it were UTC. `zone(now)` is the time zone's offset from UTC. */
+  /** Today's midnight in local time, encoded as if it were UTC. */
   const midnight = Math.floor((now + zone(now)) / DAY) * DAY;
   if (isTimeOfDay(lowerCased)) return findLastOccurrence(midnight + parseTimeOfDay(lowerCased), now, zone);
   const [, day, time = '0:00'] = /^(today|yesterday)(?:\s+(\S+))?$/.exec(lowerCased) ?? [];
@@ -52,8 +55,9 @@ function parseTimeOfDay(time: string): Millis {
 }
 
 /**
- * Returns the latest instant, up to `now`, at which the clocks in `zone` showed a time of day. `today` is that time of
- * day on today's date, encoded as if it were UTC. With daylight saving, a local time may occur twice, or be skipped.
+ * Returns the latest instant, up to `now`, at which the clocks in the time zone showed a time of day. `localTimeToday`
+ * is that time of day on today's date, encoded as if it were UTC. With daylight saving, a local time may occur twice,
+ * or be skipped.
  */
 function findLastOccurrence(today: Millis, now: Millis, zone: TimeZone): Millis {
   const instants = [today - DAY, today].flatMap((local) => [

@@ -9,10 +9,11 @@ import { limits } from './limits.js';
 const DEFAULT_FILE_LIMIT = 1024;
 
 /**
- * For each kind of connection: its limit, and the share of all file descriptors that it may use if that is less. The
- * kinds up to `readerTaskLogs` are open to clients without credentials, and together use at most half of the
- * descriptors. `nameConnections` and `nameForwards` belong to the DNS server, and are open to containers. "Strangers"
- * are connections without a valid certificate or sign-in, and "page" is the web UI.
+ * For each kind of connection: an absolute limit, and a share of all file descriptors. The lower of the two applies.
+ *
+ * The kinds up to `readerTaskLogs` (log streams of read-only clients) are open to clients without credentials, and
+ * together use at most half of the descriptors. "Strangers" are connections without a valid certificate or sign-in, and
+ * "page" is the web UI. `nameConnections` and `nameForwards` belong to the DNS server, and are open to containers.
  */
 const CONNECTION_BUDGETS = {
   handshakes: [limits.handshakes_max, 1 / 16],
@@ -24,8 +25,8 @@ const CONNECTION_BUDGETS = {
   /** Each request may need a second descriptor, for its connection to the engine. */
   readOnlyRequests: [limits.read_only_requests_max, 1 / 16],
   /**
-   * Each log stream needs three descriptors if the task runs on this host: both ends of a tunnel, and a connection to
-   * the engine.
+   * Each log stream needs three descriptors if the task runs on this host: both ends of the connection between the
+   * manager and the node's agent, and a connection to the engine.
    */
   readerTaskLogs: [limits.reader_task_logs_max, 1 / 16],
 

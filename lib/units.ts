@@ -10,8 +10,8 @@ const NANOS_BY_UNIT = new Map<string, bigint>([
   ['m', 60_000_000_000n],
   ['h', 3_600_000_000_000n],
 ]);
-// The micro signs are escaped, since one character beyond Latin-1 doubles the memory for the source of the whole bundle
-// chunk.
+// The micro signs are written as escapes to save memory: with a single character beyond Latin-1, V8 stores the source
+// of the whole bundled file with two bytes per character.
 const DURATION_PART_PATTERN = /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/y;
 
 /** Parses "1m30s", "1.5h" or "300ms" (Go's time.ParseDuration). Returns nanoseconds. */

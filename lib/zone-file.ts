@@ -29,7 +29,10 @@ interface DataBlock {
   typeCount: number;
 }
 
-/** Reads a header (section 3.1), and returns where the data after it are. */
+/**
+ * Reads a header (section 3.1), and returns the position and counts of the data block after it. A "change" is a
+ * transition to another UTC offset, and a "type" is a record with such an offset.
+ */
 function readDataBlock(file: Buffer, at: number, timeBytes: number): DataBlock | undefined {
   const start = at + HEADER_BYTES;
   if (file.length < start || file.toString('latin1', at, at + 4) !== 'TZif') return undefined;
@@ -73,7 +76,7 @@ function parseRule(text: string): TimeZone | undefined {
 
 /**
  * Returns the local time of a change to or from summer time, encoded as if it were UTC. "M10.5.0/3" is 3:00 on the last
- * (5) Sunday (0) of October.
+ * (5) Sunday (0) of October. The default time is 2:00.
  */
 function computeChangeTime(change: string, year: number): Millis {
   const [date = '', time = '2'] = change.slice(1).split('/');

@@ -61,9 +61,13 @@ export function serveAgents(
   });
   recentUse.onMinute((minute) => void usage.record(minute));
   /**
-   * Creates the agents' sessions, and the dispatcher that sends them their tasks. `source` tells a reconnecting agent
-   * whether it can resume its stream of network updates. `delay` is how late the managers' timers fire, and
-   * `getRaftSilence` is how long raft has not heard from a manager. The detection of failed nodes uses both.
+   * Creates the agents' sessions, and the dispatcher that sends them their tasks.
+   *
+   * - `source` identifies the raft group and this build of swarm-ts. It tells a reconnecting agent whether it can
+   *   resume its stream of network updates.
+   * - `delay` is how late the managers' timers fire, and `getRaftSilence` is how long raft has not heard from a
+   *   manager. The detection of failed nodes uses both.
+   * - `barrier` waits until this manager's store has all committed changes.
    */
   const agentLinks = createAgentLinks({
     ...leaderLoopOptions,
@@ -92,8 +96,9 @@ export function serveAgents(
   const auditEvents = new AuditEventBroadcaster({ store, dialer, advertiseAddr, log });
   const dial: TaskContainerAccess['dial'] = (nodeId, signal) => tunnels.dial(nodeId, signal);
   const publishedLogs = new PublishedLineReader({ store, random, agents: agentLinks });
-  // For a manager, use the host that it advertises. The source address of its agent's connections varies: loopback to
-  // the manager on the same host, and perhaps another interface to other managers.
+  // Returns the host that a manager node advertises, or undefined for a worker. The source address of a manager's own
+  // agent is not used, because it varies: it is loopback towards the manager on the same host, and perhaps another
+  // interface towards other managers.
   const findManagerHost = (nodeId: string): string | undefined => {
     const addr = nodeId === identity.current.nodeId ? advertiseAddr : findManagerAddr(store.view, nodeId);
     return addr === undefined ? undefined : parseAddr(addr).host;

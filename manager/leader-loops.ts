@@ -49,9 +49,11 @@ import type { LeaderLoop } from './store/types.js';
 import { createVolumeLoops } from './volume-loops.js';
 
 interface LeaderLoopDependencies {
+  /** This manager's raft group and cluster store. */
   foundation: ManagerFoundation;
+  /** The services for talking to agents. `visits` among them publishes audit events. */
   agents: AgentServices;
-  /** Options whose store accepts writes only while `term` is current. */
+  /** Options for loops, with a cluster store that accepts writes only while `term` is current. */
   asLeader: LoopOptions;
   term: LeaderTerm;
   /** Makes a remote call to a node's agent. */
@@ -72,6 +74,16 @@ interface LeaderLoopDependencies {
 /**
  * Creates all reconciliation loops of the leader, in the order in which they start. Several use `recentUse` (the nodes'
  * recent resource usage and request counts), `dial` (opens a connection to a node) and `lines` (reads task logs).
+ *
+ * The loops whose names need explaining:
+ * - `createDecidingLoops`: the core loops, such as the orchestrator, the allocator and the scheduler.
+ * - `PullRecorder`: records that a service may use an image, so that nodes may copy it from each other.
+ * - `PullRelay`, `ProxyImageRelay`: copy an image to a node that cannot pull it.
+ * - `SpareImageKeeper`: keeps each private image on two nodes.
+ * - `HostPathSurveyor`: asks the nodes which sources of bind mounts they have.
+ * - `BackupSetLoop`: backs up and restores whole stacks.
+ * - `LastLinesLoop`: adds a failed task's last log lines to the event history.
+ * - `MembersLoop`: keeps the raft group in line with the nodes' roles.
  */
 export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderLoopDependencies): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;

@@ -87,11 +87,16 @@ export class Manager {
   readonly signIns: SignInService;
   readonly pageCertificates: WebUiCertificateIssuer;
   readonly #options: ManagerOptions;
+  /**
+   * The basic parts that the others build on, such as the raft member, the cluster store, the gRPC server and the event
+   * history (`timeline`).
+   */
   readonly #foundation: ManagerFoundation;
   readonly #agents: AgentServices;
   readonly #leadership: LeaderLoopRunner;
   readonly #autolock: AutolockReconciler;
   readonly #noLeaderAlert: NoLeaderAlerter;
+  /** Records when this manager last had a leader, so that a new leader can report how long the cluster had none. */
   readonly #contact: LeaderContactTracker;
   readonly #images: ImageComponents;
   /** Replicates the files that deploys have uploaded among the managers. */
@@ -166,8 +171,10 @@ export class Manager {
     const images = new ImageComponents({ ...nodeAccess, disk, registry, store, nodeId, clock, random, log, onFatal });
     const engines = createPullEngines(images.cache.supply, (load) => visits.recordImageLoad(load));
     const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: baseCallNode }) };
-    // `callNode` sends a request to a node's agent. A simulation replaces it, and has no connections to nodes through
-    // which restic's image could be inspected, so it skips `withResticImage`.
+    // `callNode` sends a request to a node's agent. `withPasswordGuard` keeps the password of the managers' own backups
+    // from workers. `withResticImage` puts the node's own name for the image of restic (the backup tool) into requests.
+    // A simulation supplies `options.callNode` and skips that step, since it has no connections to nodes through which
+    // images could be inspected.
     const callNode = withPasswordGuard(store, options.callNode ?? withResticImage(pulls.sources, baseCallNode));
     const filesets = new FilesetReplicator({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     const loopDependencies = {

@@ -53,8 +53,8 @@ export async function startTrialManager({
   const barrier = (): Promise<void> => Promise.resolve();
   const dialer = createTlsDialer(identity, clock);
   /**
-   * Everything that needs nodes or registries throws: the event history (`timeline`), uploads of project files
-   * (`filesets`), audit events (`visits`) and network diagnostics (`questions`).
+   * Everything that needs nodes or registries throws: the event history (`timeline`), uploads of the local files that
+   * stacks mount (`filesets`), audit events (`visits`) and network diagnostics (`questions`).
    */
   const api = createClusterApi({
     ...options,

@@ -31,10 +31,14 @@ export interface VolumeLoopOptions extends ManagersBackupOptions, StandbyObserve
 
 /**
  * Creates the leader's reconciliation loops that manage volumes by calling the nodes: surveys (asking the nodes which
- * volumes they have), moves, backups, restores, WAL archiving, and PostgreSQL standbys.
+ * volumes they have), moves, backups, restores, WAL archiving, and PostgreSQL standbys. `LossRestorer` restores volumes
+ * whose node stays down, and `ManagersBackupLoop` backs up the managers' own state.
  */
 export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
   const { view } = options.store;
+  /**
+   * How long a call waits for a node to reconnect: as long as an agent may need to notice that it has lost its manager.
+   */
   const getNodeTimeout = (): number => MANAGER_LOSS_PERIODS * computeHeartbeatPeriod(view);
   const callNode = withReconnectRetry(options.callNode, {
     view,

@@ -108,7 +108,8 @@ export interface TaskContainerAccess {
   /** Returns the node from this manager's local copy of the state. */
   findNode(ref: string): Node | undefined;
   /**
-   * Opens a tunnel to a node's HTTP server (agent/server/node-server.ts). Throws NODE_AWAY, QUORUM_LOST or CANCELLED.
+   * Opens a connection to a node's HTTP server (agent/server/node-server.ts). Throws NODE_AWAY, QUORUM_LOST or
+   * CANCELLED.
    */
   dial(nodeId: string, signal: AbortSignal): Promise<Duplex>;
   /**

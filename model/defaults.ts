@@ -13,12 +13,13 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.22';
 /**
  * The version that introduces each default:
  * - `routed_start_first`: a stateless service with an HTTP route updates start-first.
- * - `one_server_per_volume`: a deploy may not start a second server on another stack's volume.
- * - `unset_variables_refused`: a deploy is refused if an unset variable would blank a running value.
+ * - `one_server_per_volume`: a deploy may not start a second database server on another stack's volume.
+ * - `unset_variables_refused`: a deploy is refused if an unset variable would replace a running service's value with an
+ *   empty one.
  * - `migration_tries_once`: a migration job gets one try.
- * - `routes_await_release`: a deploy moves routes only once its new version runs.
+ * - `routes_await_release`: a deploy moves HTTP routes between services only once its new version runs.
  * - `copies_count_as_servers`: a duplicate of a service counts as a second server on the same files.
- * - `older_data_refused`: mounting older data than a service last wrote needs the user's consent.
+ * - `older_data_refused`: mounting older data than a service last wrote needs `--accept-older-data`.
  * - `called_start_first`: a stateless service with a health check updates start-first if other services call it.
  * - `slots_are_members`: replicas that each have their own volume are stopped one at a time.
  * - `shell_conflicts_refused`: a deploy is refused if the shell and the cluster have different values for a variable.

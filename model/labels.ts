@@ -8,8 +8,8 @@ export const STACK_LABEL = 'com.docker.stack.namespace';
 /** The image as the stack file names it. The service itself may name it with a digest. */
 export const STACK_IMAGE_LABEL = 'com.docker.stack.image';
 /**
- * Marks the job that implements the stack file key `x-pre-deploy`. The value is the name of the service that has this
- * key.
+ * Marks the job that implements the stack file key `x-pre-deploy`: a command that must succeed before a service is
+ * updated. The value is the name of the service that has this key.
  */
 export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
 /** On a secret or config whose data has placeholders: the names of these stored variables, separated by commas. */
@@ -32,7 +32,7 @@ export const ROUTE_LABEL = 'swarm-ts.route';
  * the database's volume.
  */
 export const ARCHIVE_LABEL = 'swarm-ts.archive';
-/** On the service that runs a PostgreSQL standby, and on its secret: the id of the volume. */
+/** On the service that runs a PostgreSQL standby (a streaming replica), and on its secret: the id of the volume. */
 export const STANDBY_LABEL = 'swarm-ts.standby';
 /** On a standby's service, which belongs to no stack: the stack of its primary. */
 export const STANDBY_STACK_LABEL = 'swarm-ts.standby.stack';

@@ -1,6 +1,9 @@
 /**
- * Reason codes. A status has a message for people, and a code for programs. Programs decide only by the code, so that a
- * message can be reworded. Codes are stored, and other versions read them: add new codes, but never rename one.
+ * Reason codes of tasks, nodes and updates. In the comments, a "routed port" is a port to which the reverse proxy sends
+ * requests, and a "canary" is a trial task of a new version.
+ *
+ * A status has a message for people, and a code for programs. Programs decide only by the code, so that a message can
+ * be reworded. Codes are stored, and other versions read them: add new codes, but never rename one.
  *
  * Every write that changes a message also sets its code. An older leader does not know the field, and drops it from
  * each object that it writes. So a status may lack its code, but never has the code of an earlier message. If the code

@@ -1,9 +1,7 @@
 /**
  * swarmd on one host: its membership in a swarm (which runs the agent and, on a manager node, the manager), and the
- * servers through which users reach it. Each of these is a part: a component with `start` and `stop`.
- *
- * Owns: the list of parts, and so the order in which they start and stop.
- * Never: stops containers when the daemon stops.
+ * servers through which users reach it. Each of these is a "part": a component with `start` and `stop`. This class
+ * lists the parts, and so defines the order in which they start and stop. Stopping the daemon never stops containers.
  */
 import type { StopReason } from '../agent/agent.js';
 import { getWebUiPublicAddress } from '../model/access/web-ui-flags.js';
@@ -41,6 +39,7 @@ export class Daemon {
      * managers, which raise alerts.
      */
     const faults = new FaultTracker({ clock, onChange: () => membership.member?.reportDescription() });
+    /** In its options, `apiAt` is the TCP address of the Docker API, and `pageAt` that of the web UI. */
     const membership: HostMembership = new HostMembership({
       ...options,
       faults,
@@ -50,6 +49,7 @@ export class Daemon {
       pageAt: webUi && getWebUiPublicAddress(webUi),
       listeners: toOwnListeners({ '--api': dockerApi?.at, '--ui': webUi?.at, '--metrics': options.metricsAt }),
     });
+    /** Restarts the agent and the manager when the host has a new IP address. */
     const addressRestarter = new AddressRestarter(membership);
     const localApi: LocalNodeApi = {
       ...createMembershipCommands(membership),

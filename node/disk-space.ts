@@ -64,8 +64,8 @@ export class DiskSpaceMonitor {
   }
   /**
    * The error for a full disk. It names the largest consumers of space ("fillers"), since no other manager may be left
-   * to tell. The only remedy that it suggests is to clear task logs on this host ('self'), since the other remedies
-   * need a running manager.
+   * that could report them. The only remedy that it suggests is to clear task logs on this host ('self'), since the
+   * other remedies need a running manager.
    */
   get diskFullError(): SwarmError {
     const largestConsumers = this.#options.fillers?.().slice(0, 3) ?? [];
@@ -89,11 +89,13 @@ export class DiskSpaceMonitor {
     );
     this.#options.onChange();
   }
-  /** Call this before opening a manager. Throws DISK_FULL after a write found no space, until there is enough again. */
+  /**
+   * Call this before the manager starts. Throws DISK_FULL after a write found no space, until there is enough again.
+   */
   assertSpace(): void {
     if (this.#isFull && this.#freeBytes < limits.disk_free_least_bytes) throw this.diskFullError;
   }
-  /** Call this when a manager has opened successfully. */
+  /** Call this when the manager has started successfully. */
   clearFull(): void {
     if (!this.#isFull) return;
     this.#isFull = false;

@@ -41,6 +41,9 @@ function toFault({ subject, found, fix, isDamaged }: HostCheckFinding): KnownNod
     : { code: 'host_check_failed', text: `${subject}: ${found}`, detail: '', advice };
 }
 
-/** The fault of a port that cannot be served. `flag`: the swarmd flag that enables the listener. */
+/**
+ * Returns the fault for a port on which swarmd cannot listen, while it keeps retrying. `flag`: the swarmd flag that
+ * enables the listener.
+ */
 export const createListenerFault = (flag: string): FaultKind =>
   createRetryingFault('daemon_failing', `it cannot serve ${flag}`);

@@ -1,12 +1,9 @@
 /**
- * Everything that runs while this host is a member of a swarm: its stored settings (node.json), its identity and
- * certificate renewal, the agent, and on a manager node the manager. The manager can start and stop at run time, while
- * the agent and its containers keep running. The role reconciler carries out such promotions and demotions, and its
- * step is 'rest' when none is under way. The root reconciler follows a rotation of the root CA. The clone guard keeps a
- * machine with a copied state directory from acting as the original node.
+ * Creates, wires together, starts and stops everything that runs while this host is a member of a swarm: its stored
+ * settings (node.json), its identity and certificate renewal, the agent, and on a manager node the manager. The manager
+ * can start and stop at run time, while the agent and its containers keep running.
  *
- * Owns: the list of these parts, and how they are wired together.
- * Never: decides whether this host is a member; membership/ does.
+ * This file never decides whether this host is a member; membership/ does.
  */
 import type { StopReason } from '../agent/agent.js';
 import type { NodeUsageSample } from '../agent/usage/measured.js';
@@ -53,7 +50,9 @@ export class SwarmMember {
   readonly #managerHost: ManagerHost;
   readonly #agentHost: AgentHost;
   readonly #clockCheck: ClockSkewChecker;
+  /** Keeps a machine with a copied state directory from acting as the original node. */
   readonly #cloneGuard: CloneGuard;
+  /** Carries out promotions and demotions. Its `step` is 'rest' when none is under way. */
   readonly #roleReconciler: RoleReconciler;
   readonly #parts: Required<LifecyclePart>;
 
@@ -81,6 +80,7 @@ export class SwarmMember {
     const { stateDir, clock, random, log } = dependencies;
     const nodeFile = new NodeFile(dependencies, state);
     const identities = new IdentityStore(stateDir, identity, bootstrap.keys?.cipher);
+    /** Watches the free space of the state directory's disk. `fillers` are the largest consumers of that space. */
     const diskMonitor: DiskSpaceMonitor = new DiskSpaceMonitor({
       folder: stateDir,
       freeBytes: dependencies.freeBytes ?? readFreeBytes,
@@ -126,6 +126,7 @@ export class SwarmMember {
     });
     const actions = createRoleActions({ identity, identities, renewer, file: nodeFile, manager, cloneGuard });
     const roleReconciler = new RoleReconciler({ actions, faults: dependencies.faults, clock, random, log });
+    /** Follows a rotation of the root CA. */
     const rootReconciler = new RootReconciler({
       identity,
       renew: () => renewer.renewNow(),
@@ -175,8 +176,8 @@ export class SwarmMember {
         diskMonitor,
         rootReconciler,
         { stop: () => manager.cancelJoin() },
-        // `roleReconciler` starts later, once node.json exists. It stops first, so that the steps which the other stops
-        // interrupt do not count as failures.
+        // `roleReconciler` starts later, once node.json exists. It stops first. Stopping the other parts may interrupt
+        // a role change, which must not count as a failure.
         { stop: () => roleReconciler.stop() },
       ]),
     ]);

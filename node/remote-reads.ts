@@ -1,10 +1,10 @@
 /**
  * Lets a worker's Docker API read the swarm's state from a manager, if the managers have given this worker permission.
- * It calls the manager that the agent has its session with, since the agent already finds a working manager and notices
- * when it is lost.
+ * It calls the manager with which the node's agent has its session (its long-lived connection), since the agent already
+ * finds a working manager and notices when it is lost.
  *
- * Owns: one connection, which ends with that session.
- * Never: caches a response, or decides who may read.
+ * This class keeps one connection of its own, which it closes when that session ends. It caches no responses, and does
+ * not decide who may read.
  */
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import type { AgentSessionInfo } from '../agent/owner.js';
@@ -194,7 +194,7 @@ export class RemoteReader {
     if (!signal.aborted) this.#openCalls.add(call);
     signal.addEventListener('abort', end); // a cancelled caller does not read its list to the end
     const translateError = (error: unknown): unknown => {
-      if (hasCode(error, 'ROLE_REFUSED')) return swarmError('NOT_A_MANAGER', {}); // the session will report this soon
+      if (hasCode(error, 'ROLE_REFUSED')) return swarmError('NOT_A_MANAGER', {}); // revoked; the session reports it soon
       // The manager's errors NOT_A_MANAGER and CANCELLED speak of "this node", and mean the manager. That would mislead
       // this worker's users, so they are replaced.
       const isManagerGone = hasCode(error, 'NOT_A_MANAGER') || (hasCode(error, 'CANCELLED') && !signal.aborted);

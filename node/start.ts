@@ -93,6 +93,7 @@ async function run(flags: Flags): Promise<void> {
   checkApiName(flags.apiName?.join(), flags.api !== undefined);
   const webUi = parseWebUiFlags(flags);
   ensureFolder(flags.stateDir);
+  /** Logs to stderr (file descriptor 2), and rotates the log file if stderr is that file. */
   const log = createLog(flags.logLevel, createRotatingLog(join(flags.stateDir, LOG_FILE_NAME), 2));
   const exitOnFatalError = (error: unknown): never => {
     log.fatal({ err: error, ...(error instanceof SwarmError ? { code: error.code } : {}) }, 'swarmd ends');
@@ -114,6 +115,7 @@ async function run(flags: Flags): Promise<void> {
   process.umask(0o077); // files are private to root from here on, even in another user's folder
   const clock = new SystemClock();
   const engineUnit = findEngineUnit(engine, clock, log);
+  /** The option `page` configures the web UI, and `meter` measures the resource usage of the host and its tasks. */
   const daemon = await Daemon.start({
     stateDir: flags.stateDir,
     socketPath,
@@ -185,7 +187,10 @@ async function run(flags: Flags): Promise<void> {
   }
 }
 
-/** Finds out whether only the daemon restarts, or the host shuts down. Undefined if systemd does not tell in time. */
+/**
+ * Finds out whether only the daemon restarts, or the host shuts down. A command that restarts swarmd leaves a marker
+ * file for this. Otherwise systemd is asked. Undefined if systemd does not tell in time.
+ */
 async function detectStopReason(clock: Clock, socketPath: string): Promise<StopReason | undefined> {
   if (isRestartMarked(socketPath, process.pid)) return 'restart';
   let state = '';

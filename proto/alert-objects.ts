@@ -1,6 +1,7 @@
 /**
- * Builds the stored objects of alerting (alert.proto, channel.proto) from partial input. `canonical` fills in the
- * defaults of all missing fields.
+ * Builds the stored objects of alerting (alert.proto, channel.proto) from partial input. An incident is one cause of
+ * problems, a notice is a message about it that is still to be delivered, a silence suppresses such messages, and a
+ * channel receives them. `canonical` fills in the defaults of all missing fields.
  */
 import type { IncidentInput } from './gen/swarm/v1/Incident.js';
 import type { NoticeInput } from './gen/swarm/v1/Notice.js';

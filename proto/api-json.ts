@@ -203,7 +203,8 @@ function isStringList(value: object): value is { values: string[] } {
 }
 
 /**
- * A long list repeats the same few names thousands of times. The cache is bounded, since it never holds a user's keys.
+ * Caches converted field names, because a long list repeats the same few names thousands of times. The cache is
+ * bounded, since it never holds a user's keys.
  */
 const pascalCaseCache = new Map<string, string>();
 

@@ -17,7 +17,7 @@ export interface FieldCodec {
   kind: ValueCodec;
   /** Maps have strings as keys. */
   rule: 'one' | 'list' | 'map';
-  /** Whether readers can distinguish an empty value from a missing one. */
+  /** Whether decoders can distinguish an empty value from a missing one. */
   isOptional: boolean;
 }
 
@@ -39,7 +39,10 @@ export class MessageCodec implements ValueCodec {
   #cachedFields: readonly FieldCodec[] | undefined;
   readonly #byId: (FieldCodec | undefined)[] = [];
 
-  /** `makeFields` is called lazily: a CLI command needs only a few message types, and its startup time matters. */
+  /**
+   * `makeFields` is called lazily: a CLI command needs only a few message types, and its startup time matters. `blanks`
+   * has a function for each message type that creates a message with default values.
+   */
   constructor(name: string, makeFields: () => readonly FieldCodec[]) {
     this.#name = name;
     this.#makeBlank = must(blanks[name], `message ${name}`);
@@ -122,7 +125,7 @@ export class MessageCodec implements ValueCodec {
 
 function writeOne(writer: ProtoWriter, { id, kind, isOptional }: FieldCodec, value: unknown): void {
   const wireValue = kind.toWireValue(value);
-  // Readers assume '', 0 or false for a missing field, so these values are not written.
+  // Decoders assume '', 0 or false for a missing field, so these values are not written.
   if (wireValue === undefined || (!wireValue && !isOptional)) return;
   kind.write(writer.uint32(makeTag(id, kind.wire)), wireValue);
 }

@@ -28,18 +28,24 @@ type Services = CaTypes['swarm']['v1'] &
   TunnelTypes['swarm']['v1'] &
   UsageTypes['swarm']['v1'];
 
+/** The cluster API for clients. */
 export const Control = loadService('Control');
+/** The managers' API for agents. */
 export const Dispatcher = loadService('Dispatcher');
 /** Transfers the uploaded project files that tasks mount. */
 export const Filesets = loadService('Filesets');
 export const NodeCa = loadService('NodeCa');
 export const LocalNode = loadService('LocalNode');
+/** Adds a manager to the raft group. */
 export const Membership = loadService('Membership');
+/** Lets managers without a leader avoid sending the same alert twice. */
 export const Outages = loadService('Outages');
 export const Raft = loadService('Raft');
+/** Connects each manager to the leader, on behalf of the agents whose sessions it serves. */
 export const Relay = loadService('Relay');
 /** Replicates the cluster's event history between managers. */
 export const TimelineCopies = loadService('TimelineCopies');
+/** Connections that a node opens on request, through which a manager reaches its containers, images and volumes. */
 export const Tunnels = loadService('Tunnels');
 /** Replicates the history of resource usage between managers. */
 export const UsageCopies = loadService('UsageCopies');

@@ -58,7 +58,7 @@ export class RecordPacker {
 
     /**
      * The DNS label that tells this task from the others of its service: its slot number or, in a global service, its
-     * host's name. `lasting_names` are the names that stay when a task is replaced.
+     * host's name. `lasting_names` are the DNS names that stay when a task is replaced.
      */
     const slotOrHost =
       lasting_names.at(-1)?.split('.')[0] ?? name.split('.').findLast((label) => SLOT.test(label)) ?? '';

@@ -14,7 +14,7 @@ export interface ValueCodec {
   toWireValue: (value: unknown) => unknown;
   write: (writer: ProtoWriter, wireValue: unknown) => void;
   read: (reader: ProtoReader) => unknown;
-  /** What a reader assumes for a missing field. */
+  /** What a decoder assumes for a missing field. */
   defaultValue: unknown;
 }
 

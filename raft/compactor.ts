@@ -14,7 +14,7 @@ type CompactorOptions = Pick<
 /**
  * Compacts the raft log: replaces its beginning with a snapshot of the state machine. The raft member's main loop
  * (node.ts) writes the log. The snapshot is encoded concurrently with that loop, so that commits continue. The loop
- * then stores the snapshot between two of its own writes.
+ * then stores the snapshot between two of its own writes. A snapshot's data is a list of buffers ("pieces").
  */
 export class Compactor {
   readonly #options: CompactorOptions;

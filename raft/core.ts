@@ -188,8 +188,8 @@ export class RaftCore {
     return this.#state.log.membershipAt(index);
   }
   /**
-   * On the leader: the state of each other member. `isNear` means that it lacks at most one append of committed
-   * entries.
+   * On the leader: the state of each other member. `isNear` means that the member is nearly up to date: it lacks at
+   * most one append of committed entries.
    */
   get peers(): ReadonlyMap<string, PeerStatus> | undefined {
     const { role, log, config } = this.#state;
@@ -347,7 +347,7 @@ export class RaftCore {
     if (message.kind === 'vote-reply' && message.pre && message.granted) return true;
     const maxTerm = Math.max(limits.raft_term_leap_max, state.term + limits.raft_term_step_max);
     if (message.term > maxTerm) {
-      becomeFollower(state, maxTerm, undefined); // if the term is real, the next messages raise this one further
+      becomeFollower(state, maxTerm, undefined); // limits a leap; further messages raise it again
       return false;
     }
     becomeFollower(state, message.term, isLeaderMessage(message) ? message.from : undefined);

@@ -11,8 +11,8 @@ import { becomeFollower, enterTerm, getLeader, mayLead, resetElectionTimer, send
 /** The longest wait before an election when the leader is probably gone, or the votes were split. */
 const FAST_ELECTION_TICKS = 3;
 /**
- * For how many ticks a pre-candidate repeats its requests. By then, members that got the same last heartbeat are ready
- * to vote.
+ * For how many ticks a pre-candidate repeats its pre-vote requests. By then, members that got the same last heartbeat
+ * are ready to vote.
  */
 const PRE_VOTE_REPEATS = 2;
 
@@ -49,9 +49,9 @@ function requestPreVote(state: CoreState, to: string): void {
 }
 
 /**
- * Repeats unanswered pre-vote requests. Call it after each tick. Other members may have heard the leader slightly later
- * than this one, or count their ticks slightly later, and so have ignored the first request. This saves waiting for
- * another election timeout.
+ * Repeats unanswered pre-vote requests. Call it after each tick. A member ignores pre-vote requests while it has heard
+ * from the leader recently. Other members may have heard the leader slightly later than this one, or count their ticks
+ * slightly later, and so have ignored the first request. Repeating it saves waiting for another election timeout.
  */
 export function repeatPreVote(state: CoreState): void {
   const { role, electionElapsed, log, config } = state;
@@ -69,10 +69,13 @@ function shortenElectionTimeout(state: CoreState): void {
  * Handles a broken connection to the leader, whose process may have exited: stops following it, and stands for election
  * soon. That is harmless if the leader is alive. Its next heartbeat makes this member follow it again, and members that
  * still hear it refuse the pre-vote (thesis, 9.6).
+ *
+ * The leader of an idle group pauses its heartbeats, and `state.rested` counts how much of such a pause has passed. It
+ * is cleared here, since the pause did not delay the detection of this failure.
  */
 export function onLeaderLost(state: CoreState): void {
   becomeFollower(state, state.term, undefined);
-  state.rested = undefined; // the heartbeat pause of an idle group did not delay this detection
+  state.rested = undefined;
   shortenElectionTimeout(state);
 }
 

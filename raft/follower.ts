@@ -46,7 +46,7 @@ export function onAppend(state: CoreState, message: AppendRequest): void {
 
 /**
  * Replies with the heartbeat's round number, this member's own delay, and the longest pause that it accepts. Throws
- * RAFT_LOG_OLD if this log lacks entries that it has acknowledged.
+ * RAFT_LOG_OLD if this log lacks entries that this member has acknowledged earlier.
  */
 export function onHeartbeat(state: CoreState, message: Heartbeat): void {
   followLeader(state, message.from);

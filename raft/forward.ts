@@ -53,8 +53,9 @@ export function areForwardsDue(state: CoreState): boolean {
 }
 
 /**
- * Limits the bytes in flight, and retries with exponential backoff. Otherwise, proposals would saturate a slow
- * connection, and the replies to the leader's heartbeats would be late.
+ * Limits the bytes in flight, and retries with exponential backoff: `sent.ticks` counts the raft ticks since the last
+ * attempt, and `sent.repeats` the retries. Otherwise, proposals would saturate a slow connection, and the replies to
+ * the leader's heartbeats would be late.
  */
 function shouldSendNow(state: CoreState, { sent, data }: ForwardedProposal): boolean {
   const { outbound, config } = state;
@@ -63,7 +64,10 @@ function shouldSendNow(state: CoreState, { sent, data }: ForwardedProposal): boo
   return outbound.unansweredBytes === 0 || outbound.unansweredBytes + data.length <= maxBytes;
 }
 
-/** Sends the due proposals. It runs once for each batch of raft output (a Ready), so that they share a message. */
+/**
+ * Sends the due proposals. It runs once for each batch of raft output (a Ready), so that proposals that are sent for
+ * the first time share one message.
+ */
 export function sendForwards(state: CoreState): void {
   if (!areForwardsDue(state)) return;
   const { outbound, role, term } = state;
@@ -91,6 +95,7 @@ export function sendForwards(state: CoreState): void {
   if (firstAttempts.length > 0) sendToLeader(firstAttempts);
 }
 
+/** Called on each raft tick. Counts how long each sent proposal has waited for its reply. */
 export function tickForwards({ outbound }: CoreState): void {
   for (const { sent } of outbound.waiting.values()) if (sent) sent.ticks++;
 }

@@ -3,8 +3,8 @@
  * numbers refer to the raft paper, and "thesis" to Ongaro's dissertation.
  *
  * Heartbeats and their replies also carry two timings, in ticks. `delay` is how late an overloaded member's timers
- * fire, and extends the election timeout (`getSilenceTimeout`). `rest` is an extra pause until the next heartbeat while
- * the group is idle, and `restMax` is the longest pause that a follower accepts.
+ * fire, and extends the election timeout, which `getSilenceTimeout` returns. `rest` is an extra pause until the next
+ * heartbeat while the group is idle, and `restMax` is the longest pause that a follower accepts.
  */
 import { swarmError } from '../lib/errors.js';
 import {

@@ -73,6 +73,7 @@ export class RaftNode<Result> {
   #wasLeader = false;
   #isSaving = false;
   #stopped = false;
+  /** Set while `open` waits for the log to be applied up to the index `until`. */
   #opening: { readonly until: number; resolve(): void; reject(error: Error): void } | undefined;
   #loop = Promise.resolve();
   #snapshotEncoding = Promise.resolve();
@@ -101,6 +102,7 @@ export class RaftNode<Result> {
 
   private constructor(options: RaftNodeOptions<Result>, stored: StoredRaftState) {
     const { id, random, trustClocks = false } = options;
+    /** The leader's lease for reads. It needs equally fast clocks, so it is 0 (off) otherwise. */
     const leaseTicks = trustClocks ? ELECTION_TICKS - 2 : 0;
     this.#options = options;
     const accepts = (data: Uint8Array, from: string): boolean => this.#canApply(data, from);
@@ -279,6 +281,7 @@ export class RaftNode<Result> {
       event();
       this.#ticker.reschedule();
       if (this.#isSaving) this.#applyStored();
+      /** Messages that must not wait for the current write, since a slow disk would look like a dead leader. */
       const urgent = this.#core.takeUrgent();
       if (urgent.length > 0) this.#options.transport?.send(urgent);
       this.#syncRole();
@@ -328,6 +331,10 @@ export class RaftNode<Result> {
     }
   }
 
+  /**
+   * Sends, stores and applies one Ready. Its `early` messages may be sent before the write. Its `placements` say what
+   * the leader did with the proposals that this member has forwarded.
+   */
   async #process(ready: Ready): Promise<void> {
     const { storage, transport, stateMachine } = this.#options;
     if (ready.early.length > 0) transport?.send(ready.early);

@@ -1,10 +1,9 @@
 /**
- * Sends raft messages to one other member.
+ * Sends raft messages to one other member. It keeps a queue of messages and the stream (`PeerLink`) that carries them,
+ * and reconnects with a backoff.
  *
- * Owns: a queue of messages, the stream that carries them, and the backoff before the next attempt to connect. Watches:
- * that stream, the clock.
- * Never: lets the queue exceed its limit, or keeps messages after a failed connection attempt, since raft will send
- * them again.
+ * The queue never exceeds its limit, and is emptied after a failed connection attempt, since raft will send the
+ * messages again.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { SwarmError } from '../lib/errors.js';

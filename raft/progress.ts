@@ -135,8 +135,8 @@ export class FollowerProgress {
     this.#snapshotSender?.handleConnectionLost();
   }
   /**
-   * After a heartbeat reply, a lost probe may be repeated. If a snapshot has made no progress for `timeoutTicks`, the
-   * leader asks how much has arrived and continues there. If there is a newer snapshot by then, it starts over with
+   * Allows another probe, since the last one may have been lost. If a snapshot has made no progress for `timeoutTicks`,
+   * the leader asks how much has arrived and continues there. If there is a newer snapshot by then, it starts over with
    * that one.
    */
   handleHeartbeatReply(timeoutTicks: number, latestSnapshotIndex: number): void {

@@ -11,6 +11,7 @@ import type { ReadRequest, ReadReply } from './messages.js';
 import { computeQuorumIndex } from './quorum.js';
 import { getLeader, send, type CoreState, type LeaderRole } from './state.js';
 
+/** A member's first read number is a random multiple of FIRST_NUMBER_STEP, with up to this many choices. */
 const FIRST_NUMBER_RANGE = 2 ** 31;
 const FIRST_NUMBER_STEP = 2 ** 20;
 
@@ -119,5 +120,5 @@ export function resendReads({ reads }: CoreState): void {
  */
 export function invalidateLease({ rounds }: LeaderRole): void {
   rounds.leaseFrom = undefined;
-  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // Infinity during a leadership transfer
+  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // stays Infinity if a leadership transfer forbids leases
 }

@@ -15,8 +15,9 @@ export const FORMAT = '3';
  */
 export const FORMAT_PARTS = '4';
 /**
- * Older formats: values are not sealed, and each record contains one entry. Format 1 has neither `members` entries nor
- * an `owner` in its hard state, and all members of its groups vote.
+ * Older formats: values are not sealed, and each record contains one entry. Format 1 has neither `members` entries
+ * (membership changes) nor an `owner` (the id of the node that owns the log) in its hard state, and all members of its
+ * groups vote.
  */
 export const FORMATS_PLAIN: readonly string[] = ['1', '2'];
 
@@ -156,8 +157,8 @@ export function decodeHardState(value: Uint8Array): HardState {
 }
 
 /**
- * The record of a snapshot is JSON, followed by the state machine's data. `Pieces` is a list of buffers that together
- * form one value.
+ * The record of a snapshot is JSON, followed by the state machine's data. `outgoing` are the old voters during a
+ * membership change (joint consensus). `Pieces` is a list of buffers that together form one value.
  */
 export async function encodeSnapshot({
   index,

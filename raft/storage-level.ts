@@ -1,7 +1,7 @@
 /**
  * Stores the raft log in a `level` database (LevelDB). The records `hard-state`, `snapshot` and `entry/<first index>`
  * are sealed (encrypted) by the cipher; `format` and `seals` (how many records the current key has sealed) are not. One
- * entry record holds several consecutive entries, called a run.
+ * entry record holds several consecutive entries, called a run. `Pieces` are bytes held as a list of buffers.
  *
  * Each write is one atomic batch, synced to the disk before its promise resolves. Only the parts of a large snapshot
  * are written ahead of their batch. Writes run one at a time, including those of `reseal`, which re-encrypts records
@@ -51,8 +51,8 @@ const put = (key: string, value: Uint8Array): Operation => ({ type: 'put', key, 
 const deleteRun = (index: number): Operation => ({ type: 'del', key: toEntryKey(index) });
 
 /**
- * A key may seal only a limited number of records, and is then rotated. The stored count runs ahead of the real one by
- * this share of the limit.
+ * A key may seal only a limited number of records, and is then rotated. The stored count is higher than the real one by
+ * up to this share of the limit.
  */
 const SEAL_RESERVATION_SHARE = 1 / 1024;
 /** Bytes of entries in one record. One large entry may exceed it. */
@@ -103,7 +103,7 @@ export class LevelStorage implements RaftStorage {
   /** How many records the current key has sealed. */
   #sealCount = { keyId: '', count: 0 };
   /**
-   * The stored seal count. It runs ahead of the real one, so that few writes must update it and a crash never
+   * The stored seal count. It is kept higher than the real one, so that few writes must update it and a crash never
    * undercounts.
    */
   #reservedSealCount = { keyId: '', count: 0 };

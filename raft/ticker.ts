@@ -14,10 +14,11 @@ export interface TickerOptions {
 }
 
 /**
- * Calls `tick` on a raft member's state machine (its core) every TICK_MS, and tells it how late the timer fires. A
- * timer wakeup costs far more than a tick, so the ticks of an idle group, which only count down to its next heartbeat,
- * get no timer. They are delivered in a batch before the next input. Ticks that were missed while the process was
- * paused are dropped.
+ * Calls `tick` on a raft member's state machine (its core) every TICK_MS, and tells it how late the timer fires.
+ *
+ * While the raft group is idle, ticks only count down to its next heartbeat. A timer wakeup costs far more than a tick,
+ * so these "idle ticks" get no timer, and are delivered in a batch before the core's next input. Ticks that were missed
+ * while the process was paused are dropped.
  */
 export class Ticker {
   readonly #options: TickerOptions;

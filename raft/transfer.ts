@@ -18,7 +18,7 @@ export function beginTransfer(state: CoreState, leader: LeaderRole, to: string):
 
 /**
  * Continues the transfer. Call it after each reply of `from`: it may have caught up, or the message that tells it to
- * stand for election (`timeout-now`) may have been lost.
+ * stand for election (`timeout-now`) may have been lost. `match` is the last log index that it is known to have.
  */
 export function continueTransfer(state: CoreState, leader: LeaderRole, from: string): void {
   if (leader.transfer?.to !== from) return;

@@ -3,9 +3,9 @@
  * direction. A stream begins with a hello message, which names the sender, its address, its raft group and a random id
  * of its process (`life`), which reveals a restart.
  *
- * Owns: the streams to and from the other members; each member's latest known address.
- * Watches: this member's certificate (a new one is adopted without interruption); the members of the group.
- * Never: waits, inspects a message, or guarantees its delivery.
+ * This class owns those streams, and keeps each member's latest known address.
+ * It follows changes of the group's members and of this member's certificate, and adopts a new certificate without
+ * interruption. It never blocks, does not inspect messages, and does not guarantee their delivery.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { SwarmError } from '../lib/errors.js';

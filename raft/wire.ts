@@ -36,7 +36,10 @@ export function estimateMessageSize(message: PeerMessage): number {
   }
 }
 
-/** Converts a message for the encoder. It does not copy bytes, since the encoder does so. */
+/**
+ * Converts a message for the protobuf encoder. `pre` marks a pre-vote, and `forward` carries a follower's proposals to
+ * the leader. It does not copy bytes, since the encoder does so.
+ */
 export function toWire(message: PeerMessage): RaftMessageInput {
   const { term } = message;
   switch (message.kind) {

@@ -1,6 +1,7 @@
 /**
  * Reads the `build` settings of the services in a Compose project, and gives the services the names of the built
- * images.
+ * images. `project.source.variables` has the values of the environment variables that secrets are read from, by their
+ * key path in the file.
  */
 import { withTag } from '../model/image/reference.js';
 import { listRouteSecrets } from '../model/route/secrets.js';

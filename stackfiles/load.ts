@@ -1,7 +1,8 @@
 /**
  * Loads a stack's Compose files into a `Project` (Compose's term for the parsed model): parses the YAML, interpolates
  * variables, merges the files, and validates the result. "Stored variables" are values that the cluster keeps for the
- * stack. They are interpolated as placeholders, which the nodes fill in later.
+ * stack. They are interpolated as placeholders, which the nodes fill in later. A "sealed" one is secret: only tasks get
+ * its value.
  */
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';

@@ -24,7 +24,10 @@ export interface Project {
   volumes: Record<string, VolumeConfig>;
   secrets: Record<string, ObjectConfig>;
   configs: Record<string, ObjectConfig>;
-  /** The top-level `x-backup`, if it is the stack's backup policy and not a YAML template. */
+  /**
+   * The stack's backup policy, from the top-level key `x-backup`. Unset if that key only serves as a YAML template for
+   * anchors.
+   */
   backup?: StackBackupConfig;
   /** Other top-level keys that start with "x-". */
   extensions: Extensions;

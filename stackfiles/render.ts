@@ -30,8 +30,8 @@ export function renderConfig(
   // Quotes "yes" and "0123", so that YAML 1.1 readers get the same values. Aliases would make the output harder to
   // read.
   const document = new Document(content, { compat: 'yaml-1.1', version: '1.2', aliasDuplicateObjects: false });
-  // If `x-backup` is only a YAML template, it needs an anchor. Otherwise it would be read back as the stack's backup
-  // policy.
+  // A top-level `x-backup` is normally the stack's backup policy. If it is only a YAML template, it needs an anchor, or
+  // it would be read back as that policy. `to` is the policy's key for where backups are stored.
   const template = backup ? undefined : document.get('x-backup');
   if (isMap(template) && template.has('to')) template.anchor = 'backup';
   visitScalars(document.contents, (node, isKey) => {

@@ -20,7 +20,10 @@ export interface StackSpecs {
   /** All secrets of the files, whether or not a service uses them. */
   secrets: StackObject[];
   configs: StackObject[];
-  /** Names of the volumes whose backup method comes from their service's image, and not from the files. */
+  /**
+   * Names of the volumes whose way of being backed up (such as a database dump) was inferred from their service's
+   * image, and is not set in the files.
+   */
   inferredBackups?: string[];
   /** By service name: which of `update_config` and `rollback_config` have an explicit `order` in the files. */
   chosenOrders?: Record<string, RolloutField[]>;
@@ -32,8 +35,8 @@ export interface StackSpecs {
   /** The settings for which a variable or an env file was missing. */
   gaps?: VariableGap[];
   /**
-   * The names of the migrations (services that run once) for which the files do not say whether they restart after a
-   * failure.
+   * The names of the database migrations (services that run once) for which the files set no restart policy, so that by
+   * default they would be retried after a failure.
    */
   retriedMigrations?: string[];
 }
@@ -55,7 +58,10 @@ export interface StackObject {
   kind: 'secret' | 'config';
   /** The key in the stack files. */
   key: string;
-  /** The name of the object or of its first version in the cluster: `<stack>_<key>`, unless the file has a name. */
+  /**
+   * The name in the cluster: `<stack>_<key>`, unless the file has a name. If the data changes later, the new version
+   * gets this name with a suffix such as `.v2`.
+   */
   name: string;
   /** The object does not belong to the stack and must exist already. Only `kind`, `key` and `name` have a meaning. */
   external: boolean;

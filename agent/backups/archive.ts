@@ -1,8 +1,8 @@
 /**
  * Handles the managers' calls to this node about the WAL archive: the continuous backup of PostgreSQL's write-ahead log
- * in a restic repository. A WAL receiver streams the log into a volume (the "spool"), from which this node uploads
- * ("ships") it as snapshots ("parts"). A "fingerprint" is a checksum of that WAL. The calls are defined in
- * model/volume/calls/archive.ts.
+ * in a restic repository. A helper service, the WAL receiver, streams the log into a volume (the "spool"). From there,
+ * this node uploads ("ships") the log as restic snapshots ("parts"). A "fingerprint" is a checksum of the WAL in the
+ * spool. The calls are defined in model/volume/calls/archive.ts.
  */
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { PooledRequest, ResticRepository } from '../../model/volume/calls/backup.js';
@@ -17,7 +17,10 @@ import { withLockRecovery } from './unlock.js';
 /** The maximum number of snapshots that one command removes. Their ids must fit into a command line. */
 const FORGET_BATCH_MAX = 1000;
 
-/** Runs `use` with a restic client for the request's repository. */
+/**
+ * Runs `use` with a restic client for the request's repository. Requests that name the same `pool` (`PooledRequest`)
+ * may reuse each other's containers.
+ */
 export type WithRepository = <Result>(
   request: PooledRequest & { repository: ResticRepository },
   signal: AbortSignal,

@@ -1,7 +1,8 @@
 /**
- * The entry point for backups on a node: provides the handlers for the managers' remote calls about backup storage
- * (`target-*`), backups (`backup-*`) and archives of PostgreSQL's WAL (`archive-*`). The handlers are imported at the
- * first call, since many nodes never get one.
+ * The entry point for backups on a node: provides the handlers for the managers' remote calls about backup targets,
+ * which are storage such as S3 (`target-*`), backups (`backup-*`) and archives of PostgreSQL's WAL (`archive-*`). The
+ * handlers are imported at the first call, since many nodes never get one. `backup-close-pool` removes the containers
+ * that the calls of one backup or restore have reused.
  *
  * This class also removes leftover helper containers: those that run restic, and "loaders" (temporary copies of a
  * service's container that load a backup). It never removes a container that is in use or kept for reuse.

@@ -1,10 +1,12 @@
 /**
- * Handles the backup and WAL archive calls that the managers send to this node (model/volume/calls/backup.ts and
- * archive.ts define them). The calls run restic in a container, against a backup target: S3, SFTP or a folder.
+ * Handles the calls that the managers send to this node for backups, and for the archive of PostgreSQL's write-ahead
+ * log (`archive-…`). model/volume/calls/backup.ts and archive.ts define them. The calls run restic in a container,
+ * against a backup target: S3, SFTP or a folder.
  *
  * A request may name a `pool`. Requests that name the same pool reuse each other's restic containers, until the caller
- * sends `backup-close-pool`. `backup-read` streams a stack backup to the caller: the archive at `SNAPSHOT_PATHS.set` in
- * a restic snapshot.
+ * sends `backup-close-pool`. `backup-read` streams the backup of a whole stack (a "backup set") to the caller: the tar
+ * file at `SNAPSHOT_PATHS.set` in a restic snapshot. `backup-check` verifies a part of a repository's data, or with
+ * `whole` all of it.
  */
 import { formatRfc3339 } from '../../lib/clock.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';

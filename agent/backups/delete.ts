@@ -28,8 +28,9 @@ import { withLockRecovery } from './unlock.js';
  */
 const MARKER_HOSTNAME = 'deleting';
 /**
- * The `hostname` values of the snapshots that the cluster creates. Other snapshots in the repository belong to users,
- * and are left alone.
+ * The `hostname` values of the snapshots that the cluster creates: backups that the leader has confirmed or not yet
+ * confirmed, "suspect" backups (too small to be trusted), and batches of WAL files. Other snapshots in the repository
+ * belong to users, and are left alone.
  */
 const BACKUP_HOSTNAMES = [CONFIRMED_HOST, UNCONFIRMED_HOST, SUSPECT_HOST, ARCHIVE_HOST];
 /** The maximum number of snapshots that one command removes. Their ids must fit into a command line. */

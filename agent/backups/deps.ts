@@ -1,6 +1,6 @@
 /**
- * What backups need from the rest of the agent. A "loader" is a temporary copy of a service's container that loads a
- * backup into a volume.
+ * What backups need from the rest of the agent. Backups are made with the tool restic, which runs in containers. A
+ * "loader" is a temporary copy of a service's container that loads a backup into a volume.
  */
 import type { EngineClient } from '../../engine/client.js';
 import { classifyOwnContainer, type AnyContainer } from '../../engine/own-containers.js';
@@ -31,14 +31,19 @@ export interface TaskRuntime {
   allowed: readonly string[];
   /** Holds the files that are mounted into containers, such as secrets and configs. */
   taskFiles: TaskFileStore;
-  /** Returns a function that removes the container's secret variable values from a text. */
+  /**
+   * Returns a function that removes secret values from a text: the values of the container's variables that only tasks
+   * may see.
+   */
   findRedactor: (containerId: string) => TextRedactor;
 }
 
 export interface BackupServiceOptions extends TaskRuntime {
   /** For the Docker API requests that `engine` has no method for. */
   client: EngineClient;
-  /** Checks the state of this node's volumes, and keeps operations on them from conflicting. */
+  /**
+   * Checks whether a volume of this node may be used, and keeps the copies and restores of volumes from conflicting.
+   */
   work: VolumeGuard;
   /** Creates the temporary volumes that a restore fills before they replace the real ones. */
   staging: StagingVolumeManager;

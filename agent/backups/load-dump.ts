@@ -23,7 +23,8 @@ const LOG_LINES = 5;
 
 /**
  * Restores one dump. `isIdle: false` makes the loader run the service's own program, since `load` needs a running
- * database. Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, errors from reading the dump, and the errors that would
+ * database. At the end, `checkDataLoaded` verifies that the loader has written its data to the staging volume, and not
+ * elsewhere. Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, errors from reading the dump, and the errors that would
  * reject a task.
  */
 export const loadDump: Restorer = (job) =>
@@ -47,8 +48,9 @@ export const loadDump: Restorer = (job) =>
   });
 
 /**
- * Waits until the backup's `ready` command has succeeded several times in a row. Without that command, the container's
- * health check is used. This function runs the health check itself, since the engine may run it only twice a minute.
+ * Waits until `ready`, the user's command that tests whether the database accepts connections, has succeeded several
+ * times in a row. Without that command, the container's health check is used. This function runs the health check
+ * itself, since the engine may run it only twice a minute.
  */
 async function waitUntilReady(
   deps: BackupDeps,

@@ -76,7 +76,7 @@ export async function checkDataLoaded(volumes: LoaderVolumes, signal: AbortSigna
 
 /**
  * Whether a non-empty file has changed since `since`, so that files copied from the image do not count. This check must
- * never miss a file, so it uses ctime.
+ * never miss a file, so it uses ctime, which a program cannot set back as it can mtime.
  */
 async function hasNewData(folder: string, since: Millis, signal: AbortSignal): Promise<boolean> {
   for await (const { stats } of walkTree(folder, signal))

@@ -27,6 +27,10 @@ export interface ResticLine {
   num_errors?: number;
 }
 
+/**
+ * restic's exit codes: some source files were unreadable, the repository does not exist, it is locked, or the password
+ * is wrong.
+ */
 const EXIT = { incomplete: 3, missing: 10, locked: 11, password: 12 };
 
 /** Returns undefined unless the line is a JSON object. */
@@ -58,7 +62,7 @@ export function createProgressReader(command: string): (line: ResticLine | undef
 /** Returns a progress line without its times, which change even if there is no progress. */
 export const withoutTimes = (line: string): string => line.replace(/^\[[\d:]+\]|"seconds_\w+":\d+,?/g, '');
 
-/** `versionOutput` is the output of `restic version`. */
+/** Whether restic is version 0.18 or newer. `versionOutput` is the output of `restic version`. */
 export function isSupportedResticVersion(versionOutput: string): boolean {
   const [, major = '0', minor = '0'] = /\brestic (\d+)\.(\d+)/.exec(versionOutput) ?? [];
   return Number(major) > 0 || Number(minor) >= 18;

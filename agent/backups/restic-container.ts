@@ -37,7 +37,9 @@ export interface ResticContainerOptions {
 
 export class ResticContainer extends ToolContainer {
   readonly target: BackupTargetSpec;
+  /** The paths in the container of restic's cache and of the tmpfs with the credentials. */
   readonly layout: ResticContainerLayout;
+  /** What restic needs to reach the backup target: its address, environment variables, mounts and credential files. */
   readonly access: TargetAccess;
   /**
    * The latest snapshot listing of each repository, by the repository's address. The containers of a pool share this

@@ -1,8 +1,10 @@
 /**
  * Restores a backup with restic into a staging volume, which can later replace the real volume. restic runs in a helper
  * container from a pool, which the calls of one restore share. A restore takes no repository lock, so it never waits
- * for a lock, and can read from backup storage that is full. A restore also brings back the volume's "seed", the list
- * of the files that a deploy copied into it.
+ * for a lock, and can read from backup storage that is full.
+ *
+ * A restore also brings back the volume's "seed" record. That record lists the files that a deploy copied into the
+ * volume, so that later deploys can tell them from what tasks have written.
  */
 import { existsSync } from 'node:fs';
 import { syncToDisk } from '../../engine/archives/volume-folder.js';
@@ -69,8 +71,8 @@ export function restoreBackup(
 }
 
 /**
- * Finds the backup in the repository, and its restorer. A backup that is "suspect", because the volume was empty or had
- * shrunk, can be restored too.
+ * Finds the backup in the repository, and the function that restores its kind. `withSuspect` includes the backups that
+ * were flagged as suspect because the volume was empty or had shrunk: they can be restored too.
  */
 async function findBackupAndRestorer(
   restic: Restic,

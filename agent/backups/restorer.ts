@@ -40,7 +40,7 @@ export const STAGING_PATH = `${RESTORE_ROOT}${SNAPSHOT_PATHS.files}`;
 export const createStagingMount = (staging: string): MountSettings =>
   ({ Type: 'volume', Source: staging, Target: STAGING_PATH, VolumeOptions: { NoCopy: true } }) as MountSettings;
 
-/** Runs `use` with a sandbox container that mounts the staging volume at STAGING_PATH. */
+/** Runs `use` with a temporary helper container (a sandbox) that mounts the staging volume at STAGING_PATH. */
 export function withStagingSandbox<Result>(
   { deps, request, context: { signal } }: RestoreJob,
   use: (sandbox: Sandbox) => Promise<Result>,

@@ -1,8 +1,7 @@
 /**
- * Backs up and restores a volume's seed record. A deploy can fill ("seed") a volume with files from the stack's
- * "project" (the folder that holds its stack file), and the record lists those files, so that later deploys can merge
- * changes into the volume. The restic snapshot stores the record as a file beside the volume's data. A restore first
- * fills a new "staging" volume, which then replaces the real one.
+ * Backs up and restores a volume's seed record. A deploy can fill ("seed") a volume with "project files": local files
+ * from the folder of the stack file. The seed record lists those files, so that later deploys can merge changes into
+ * the volume. In the restic snapshot, the record is a file beside the volume's data.
  */
 import { Readable } from 'node:stream';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -32,8 +31,8 @@ export async function writeSeedFile({ container }: Restic, text: string): Promis
 }
 
 /**
- * Gives the staging volume the seed record from its backup. The record moves along when the staging volume replaces the
- * real volume.
+ * Copies the seed record from the backup to the staging volume: the new volume that a restore fills, and that then
+ * replaces the real volume. `seedBytes` is the size of the record in the backup, if it has one.
  */
 export async function restoreSeed({ deps, restic, backup, request, context }: RestoreJob): Promise<void> {
   const staging = backup.seedBytes ? await deps.work.engine.findVolume(request.staging) : undefined;

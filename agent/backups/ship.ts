@@ -3,7 +3,8 @@
  * into which a receiver service streams it from the database. Each upload is a restic snapshot, called a part.
  *
  * WAL is grouped into chains, each of which is one unbroken history of the database. To tell histories apart, a
- * checksum of a WAL segment up to a position serves as a fingerprint.
+ * checksum of a WAL segment up to a position serves as a fingerprint. A `Sandbox` is a temporary container, here for
+ * working on the spool's files.
  */
 import { parseTime, formatRfc3339 } from '../../lib/clock.js';
 import { getLastFingerprint, PART_PATH, computePartExtent, SPOOL_PATH } from '../../model/volume/archive.js';
@@ -65,9 +66,12 @@ export async function shipWal(deps: BackupDeps, request: ShipRequest, signal: Ab
 }
 
 /**
- * Uploads one part for each chain in the spool, and deletes all chains except the current one. In the result, `next` is
- * the segment at which the receiver continues, or "". `lacksArchived` means that the target has WAL of the current
- * chain that the spool lacks, so that chain was not uploaded.
+ * Uploads one part for each chain in the spool, and deletes all chains except the current one. Once the current chain
+ * has more than `segmentsMax` segments, all but its last are deleted from the spool too.
+ *
+ * In the result, `next` is the segment at which the receiver continues: the last one, or else one whose file is still
+ * empty (`awaited`), or else "". `lacksArchived` means that the target has WAL of the current chain that the spool
+ * lacks, so that chain was not uploaded.
  */
 async function storeChains(
   restic: Restic,
@@ -94,9 +98,9 @@ async function storeChains(
 }
 
 /**
- * Whether the segments contain the end of the archived WAL, or begin after it. After a whole host is reverted to a
- * snapshot, the database, the receiver and the leader all agree with each other, and only the backup target shows that
- * they went back in time.
+ * Whether the segments contain the end of the archived WAL, or begin after it. This detects a host that was reverted to
+ * a disk snapshot: there, the database, the receiver and the leader all agree with each other, and only the backup
+ * target shows that they went back in time.
  */
 async function continuesArchive(
   spool: WalSpool,

@@ -70,6 +70,10 @@ export function toStoredBackups(snapshots: readonly ResticSnapshot[], { withSusp
      */
     const seedBytes = Number(getSnapshotTag(snapshot, 'project')) || 0;
     const bytes = (snapshot.summary?.total_bytes_processed ?? seedBytes) - seedBytes;
+    /**
+     * The version of the volume's data. It rises when the data is replaced, or another node's copy becomes
+     * authoritative.
+     */
     const generation = Number(getSnapshotTag(snapshot, 'generation'));
     return [
       {
@@ -103,7 +107,7 @@ function parseSetTags(snapshot: ResticSnapshot): BackupSetTags {
 
 /**
  * Whether the snapshot must be kept, because it is a volume's part of a backup set that may still exist. `retainedSets`
- * lists the remaining backup sets of one stack, so those of other stacks are assumed to exist.
+ * lists the remaining backup sets of only one stack. The backup sets of all other stacks are assumed to exist.
  */
 export function isPinned(snapshot: ResticSnapshot, retainedSets: RetainedBackupSets | undefined): boolean {
   const { id, stack } = parseSetTags(snapshot);
@@ -116,7 +120,8 @@ export function isPinned(snapshot: ResticSnapshot, retainedSets: RetainedBackupS
 
 /**
  * Reads the metadata of a PostgreSQL base backup. `chain` identifies the unbroken WAL history that the backup belongs
- * to.
+ * to, and `first` is the first WAL segment that it needs. `system` is the database's system identifier, and `folder` is
+ * its data directory.
  */
 function parseBaseBackup(snapshot: ResticSnapshot): BaseBackup {
   const getTag = (name: keyof BaseBackup): string => getSnapshotTag(snapshot, name);

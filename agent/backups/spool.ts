@@ -54,7 +54,7 @@ export type ReceivedWal = Pick<Required<ArchivePart>, 'until' | 'position'>;
 export interface GatheredSegments extends ReceivedWal {
   /** The segment names in order, without the suffix that marks the open segment. */
   segments: string[];
-  /** A segment whose file is still empty, or "". */
+  /** The segment that the receiver has created, but whose file is still empty. "" if there is none. */
   awaited: string;
 }
 
@@ -74,8 +74,8 @@ export class WalSpool {
   }
 
   /**
-   * Fills PART_PATH, the folder that restic uploads, with the chain's current segments. If `received` has no time, the
-   * value from the previous call is kept.
+   * Fills PART_PATH, the folder that restic uploads, with the chain's current segments. `received` is saved beside the
+   * segments. If it is missing or has no time, the result has the time and position that an earlier call has saved.
    */
   async gather(chain: string, received?: ReceivedWal): Promise<GatheredSegments> {
     const receivedLine = received?.until ? `${received.until} ${received.position}` : '';

@@ -1,7 +1,9 @@
 /**
  * Handles the leader's request to back up a volume on this node. Stores the data as a snapshot of restic (the backup
- * tool), and runs the user's `before` and `after` hooks. restic runs in a container from `deps.pools`. The snapshot
- * counts as a backup only after the leader has confirmed it.
+ * tool), and runs the user's `before` and `after` hooks. The data (`source`) is the volume's files, the output of a
+ * command, or bytes from the leader. restic runs in a container that the calls of one backup reuse (their `pool`). The
+ * snapshot counts as a backup only after the leader has confirmed it, and until then has UNCONFIRMED_HOST as its host
+ * name.
  *
  * If the request has `onCue`, the node prepares the backup and then waits at a barrier until the leader releases it, so
  * that tasks are paused only briefly. `context.download` sends bytes to the leader, and `context.upload` receives bytes
@@ -142,8 +144,9 @@ async function waitAtBarrier({ clock }: BackupDeps, { upload, signal }: NodeCall
 }
 
 /**
- * Runs `restic backup`, and returns its summary. The snapshot's tags record its origin: `set` is the backup of a whole
- * stack that it belongs to, and `project` is the size of the seed file.
+ * Runs `restic backup`, and returns its summary. The snapshot's tags record its origin. `generation` is a counter that
+ * rises whenever the volume's data is replaced. `set` is the backup of a whole stack that the snapshot belongs to.
+ * `project` is the size of the seed file, which lists the files that a deploy has copied into the volume.
  */
 async function runResticBackup(
   restic: Restic,
@@ -204,7 +207,7 @@ function createVolumeMount(volume: string): MountSettings {
 /**
  * Checks that the volume exists and has the expected `mark`, a random id that tells it from other volumes of the same
  * name. With `atRest`, also checks that no container uses it. Throws BACKUP_VOLUME_MISSING, VOLUME_MISSING or IN_USE.
- * Also throws if an interrupted copy has left the volume incomplete.
+ * `work.check` throws if an interrupted copy has left the volume incomplete.
  */
 async function checkVolume({ work }: BackupDeps, source: BackupSource): Promise<void> {
   if (source.kind !== 'files') return;

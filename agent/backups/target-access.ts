@@ -8,9 +8,10 @@ import { limits } from '../../lib/limits.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 
 /**
- * The paths in restic's container that the owner of a volume must not be able to read. A task can replace a folder with
- * a symlink while restic reads it, and restic then follows the link. So all these paths are in a folder with a random
- * name, which a task cannot guess and which backups exclude.
+ * The paths in restic's container that the owner of the backed-up volume must not be able to read. A task can replace a
+ * folder of its volume with a symlink while restic reads it. restic then follows the link, and would back up what it
+ * points to. So all these paths are in a folder with a random name (`root`), which a task cannot guess and which
+ * backups exclude.
  */
 export interface ResticContainerLayout {
   root: string;

@@ -30,7 +30,7 @@ export type ToolContainerSettings = Pick<ContainerConfig, 'Hostname' | 'Env' | '
 
 export abstract class ToolContainer {
   readonly deps: BackupDeps;
-  /** The abort signal of the call that currently uses this container. */
+  /** The abort signal of the operation (such as a backup or a restore) that currently uses this container. */
   signal: AbortSignal;
   readonly name: string;
   readonly #image: string;
@@ -53,7 +53,7 @@ export abstract class ToolContainer {
     return !this.#removal && this.#stdin?.readable === true;
   }
 
-  /** Runs a short script, and returns the end of its output. Throws RESTIC_UNUSABLE. */
+  /** Runs a short script, and returns the end of its output. Throws RESTIC_UNUSABLE if the script fails. */
   runShell(script: string, input?: ByteSource): Promise<string> {
     const failure = (code: number, stderr: string): Error => this.createUnusableError(stderr || `exit code ${code}`);
     return runExec(
@@ -73,7 +73,7 @@ export abstract class ToolContainer {
     return this.#removal;
   }
 
-  /** Throws RESTIC_IMAGE. */
+  /** Creates the container, and pulls its image if necessary. Throws RESTIC_IMAGE if the image cannot be found. */
   protected async create(settings: ToolContainerSettings): Promise<void> {
     const { engine, puller = engine, containersInUse } = this.deps;
     const config = this.#buildConfig(settings);

@@ -1,7 +1,7 @@
 /**
  * Runs restic commands that lock a repository, and removes stale locks that block them. A lock records the host name of
- * its holder, which for our restic containers is the container's name. Each such container is called a "run"; a lock is
- * stale if its run is dead.
+ * its holder, which for our restic containers is the container's name. A lock is stale if that container is dead.
+ * Messages and `plan.runs` call such a container a "run".
  */
 import { sleep } from '../../lib/clock.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
@@ -17,7 +17,7 @@ const UNLOCK_ATTEMPTS_MAX = 3;
 
 /**
  * Runs `work`, and retries it after clearing a lock that blocked it. Throws REPOSITORY_LOCKED. Work that needs an
- * exclusive lock fails at once if a live run holds a lock, since such work is only cleanup that the next backup
+ * exclusive lock fails at once if a live container holds a lock, since such work is only cleanup that the next backup
  * repeats.
  */
 export async function withLockRecovery<Result>(
@@ -36,8 +36,8 @@ export async function withLockRecovery<Result>(
 }
 
 /**
- * Removes the blocking locks of dead runs, and waits for those of runs that may be alive. Throws for a lock of a user's
- * own restic (action 'refuse').
+ * Removes the blocking locks of dead containers, and waits for those of containers that may be alive. Throws for a lock
+ * of a user's own restic (action 'refuse').
  */
 async function clearLocks(restic: Restic, { exclusive }: { exclusive: boolean }): Promise<void> {
   const { deps, signal } = restic.container;
@@ -63,7 +63,7 @@ async function inspectLocks(restic: Restic, exclusive: boolean): Promise<LockPla
     });
     if (lock) locks.push(lock);
   }
-  // List the containers after the locks, so that a run that starts in between is not mistaken for dead.
+  // List the containers after the locks, so that a container that starts in between is not mistaken for dead.
   const containers = await engine.listContainers({ [BACKUP_LABEL]: nodeId });
   return planLocks(locks, {
     nodeId,
@@ -75,8 +75,8 @@ async function inspectLocks(restic: Restic, exclusive: boolean): Promise<LockPla
 }
 
 /**
- * Removes the locks of one dead run. restic cannot remove a specific lock, but `restic unlock` removes the locks that
- * carry the current host name and whose process is gone. So we start a container with the dead run's host name. If
+ * Removes the locks of one dead container. restic cannot remove a specific lock, but `restic unlock` removes the locks
+ * that carry the current host name and whose process is gone. So we start a container with the same host name. If
  * `unlock` happens to get the process id that the lock records, it considers the lock alive. So we repeat the command,
  * which then gets a higher process id.
  */

@@ -1,8 +1,9 @@
 /**
  * Stores the secret and config files of tasks on a tmpfs, with one subfolder for each task that has files.
  *
- * This class owns the folder and everything below it. It never writes before the folder is known to be a tmpfs, keeps
- * the files of a terminated task, or reveals the content of a file. It throws SECRETS_UNAVAILABLE for every failure.
+ * This class owns the folder and everything below it. It writes nothing until the folder is known to be a tmpfs, keeps
+ * no files of a terminated task, and never reveals the content of a file. It throws SECRETS_UNAVAILABLE for every
+ * failure.
  */
 import { chmod, chown, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

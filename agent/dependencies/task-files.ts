@@ -11,7 +11,10 @@ import type { Config, ContainerSpec, FileTarget, Secret } from '../../proto/type
 import { resolveVariableValues, type VariableValues } from './variables.js';
 
 export interface TaskFile {
-  /** Path below the task's folder, such as "secrets/0". `target` is not used here, since it is no valid file name. */
+  /**
+   * Path below the task's folder, such as "secrets/0". The file is named by its index, since `target` is not a valid
+   * file name.
+   */
   path: string;
   /** Absolute path in the container. */
   target: string;

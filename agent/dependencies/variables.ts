@@ -12,7 +12,10 @@ import type { DependencyStore } from './store.js';
 
 export type VariableValues = ReadonlyMap<string, string>;
 
-/** Throws DEPENDENCY_MISSING. */
+/**
+ * Returns the value of each variable by name, from the secrets that this node has received. Throws DEPENDENCY_MISSING
+ * if one of those secrets is missing.
+ */
 export function resolveVariableValues(
   { variables }: ContainerSpec,
   store: Pick<DependencyStore, 'secret'>,

@@ -14,7 +14,7 @@ import type { Engine, RunningContainerInfo } from '../engine/engine.js';
 /**
  * Throws DIRECTORY_IN_USE while a server that the managers do not know uses the task's data directory: a Docker Compose
  * container, or a task of a swarm whose state was lost. `isTaskContainer` says whether a container belongs to a task of
- * this node.
+ * this node. A server that may be used as a mere cache (`mayBeCache`) is not checked.
  */
 export async function checkNoForeignServer(
   task: Task,
@@ -24,7 +24,10 @@ export async function checkNoForeignServer(
   const workload = toWorkload(task);
   if (!hasServerData(workload) || workload.server?.kind.mayBeCache) return;
   for (const container of await engine.listRunningContainers((id) => !isTaskContainer(id))) {
-    /** The verdicts 'server' and 'copy' both mean that two database servers would use the same data directory. */
+    /**
+     * Find a mount that overlaps with one of the container's. Only the verdicts 'server' and 'copy' matter: both mean
+     * that two database servers would use the same data directory.
+     */
     const overlap = findMountOverlaps(workload, describeContainer(container)).find(
       ({ verdict }) => verdict === 'server' || verdict === 'copy',
     );
@@ -36,16 +39,20 @@ export async function checkNoForeignServer(
   }
 }
 
+/**
+ * Describes a running container as a `Workload` (what it runs and what it mounts), so that it can be compared with a
+ * task.
+ */
 function describeContainer({ name, image, command, env, mounts }: RunningContainerInfo): Workload {
   return toWorkload(makeTask({ service_name: name, spec: { container_spec: { image, args: command, env, mounts } } }));
 }
 
 /**
- * Throws OLDER_DATA if the service has written newer data to another directory than the task would mount. `records` are
- * this node's notes of which service has had which writable directories. The managers may have assigned the task
- * without knowing these notes, e.g. after the managers were restored from a backup. A service's data epoch rises each
- * time the service gets different directories, so a higher epoch means newer data. A one-off task (`task.run`) is not
- * checked.
+ * Throws OLDER_DATA if the service has written newer data to a directory other than the one that the task would mount.
+ * `records` are this node's notes of which service has had which writable directories. The managers may have assigned
+ * the task without knowing these notes, e.g. after the managers were restored from a backup. A service's data epoch
+ * rises each time the service gets different directories, so a higher epoch means newer data. A task that runs a
+ * one-off command (`task.run` is set) is not checked.
  */
 export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]): void {
   if (task.run) return;

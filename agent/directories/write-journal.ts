@@ -1,8 +1,8 @@
 /**
  * Records which services have run on this node with which writable directories (volumes and host folders), so that the
- * cluster can keep a service from silently going back to older data. The node's description carries the records to the
- * managers, so restored managers and a new swarm know them too. A record's `epoch` is the service's data epoch, which
- * rises when the service gets different directories.
+ * cluster can keep a service from silently going back to older data. The node sends the records to the managers as part
+ * of its description. So even managers that were restored from a backup, or those of a new swarm, learn them. A
+ * record's `epoch` is the service's "data epoch": a counter that rises when the service gets different directories.
  *
  * A failure of the journal's disk never keeps a task from running, and the journal never touches the directories
  * themselves.
@@ -71,8 +71,8 @@ export class WriteJournal {
   }
 
   /**
-   * Updates the records for a task. `isRunning` means that its container is running and ready. One-off tasks
-   * (`task.run`) are not recorded. Idempotent.
+   * Updates the records for a task. `isRunning` means that its container is running and ready. A task that runs a
+   * one-off command (`task.run` is set) is not recorded. Idempotent.
    */
   recordTask(task: Task, status: TaskStatus, isRunning: boolean): void {
     if (task.run || task.spec.container_spec.mounts.length === 0 || this.#isClosed) return;

@@ -83,8 +83,9 @@ export class BuiltImageCleaner {
   }
 
   /**
-   * Returns the latest image of each service that has no needed image on this node. Keeping its layers makes the next
-   * upload small.
+   * Returns the latest image of each service (each has its own image repository), unless the cluster still needs
+   * another of that service's images on this node. The latest image gets a longer grace period, since its layers make
+   * the service's next upload small.
    */
   #findLatestImages(localImages: ReadonlySet<string>, needed: ReadonlySet<string>): Set<string> {
     // The engine lists the newest image first. The sort is stable, so images that were last seen at the same time stay

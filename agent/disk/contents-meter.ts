@@ -108,6 +108,7 @@ export class DiskContentsMeter implements UsageMeter {
       this.#usedAtLastMeasurement = disk.used;
       return toEngineFillers(await this.#options.engine.get<DiskUsageResponse>('/system/df'));
     };
+    /** Whether the used space has changed by less than 1% of the disk since the last measurement. */
     const isUnchanged =
       this.#engineUsage.last !== undefined && Math.abs(disk.used - this.#usedAtLastMeasurement) < disk.total / 100;
     const [logs, usage] = await Promise.all([
@@ -169,7 +170,10 @@ class CachedMeasurement {
     this.#options = options;
   }
 
-  /** Measures again if the cached result is older than `maxAge`. Returns the latest result. */
+  /**
+   * Measures again if the cached result is older than `maxAge`. With a `maxAge` of 0, only the cooldown limits how
+   * often that happens. Returns the latest result.
+   */
   async get(maxAge: Millis, measure: () => Promise<DiskFiller[]>): Promise<DiskFiller[] | undefined> {
     const { clock } = this.#options;
     const isDue = clock.monotonic() - this.#endedAt >= Math.max(maxAge, COOLDOWN_FACTOR * this.#duration);

@@ -31,8 +31,9 @@ export const createFiller = (kind: FillerKind, bytes: number, overrides: Partial
 export const sumBytes = (items: readonly { bytes: number }[]): number => sumBy(items, ({ bytes }) => bytes);
 
 /**
- * Returns one filler for the logs of each slot. That includes the logs of the slot's terminated tasks, which a service
- * update leaves behind. `unlimitedIds` are the containers whose logs have no size limit.
+ * Returns one filler for the container logs of each slot, whose name is `task.slot`. That includes the logs of the
+ * slot's terminated tasks, which a service update leaves behind. Containers that are not tasks share one filler.
+ * `unlimitedIds` are the containers whose logs have no size limit.
  */
 export function toLogFillers(logs: readonly ContainerLog[], unlimitedIds: ReadonlySet<string>): DiskFiller[] {
   return [...groupBy(logs, ({ task }) => task?.slot).values()].map((slotLogs) => {
@@ -43,6 +44,10 @@ export function toLogFillers(logs: readonly ContainerLog[], unlimitedIds: Readon
   });
 }
 
+/**
+ * Returns the fillers that the engine reports: images, volumes, the build cache, and for each slot the files in its
+ * containers' writable layers ('task_files').
+ */
 export function toEngineFillers(usage: DiskUsageResponse): DiskFiller[] {
   const images = (usage.Images ?? []).filter(({ Containers }) => Containers === 0);
   const unused = sumBy(images, ({ Size, SharedSize }) => Size - Math.max(0, SharedSize));

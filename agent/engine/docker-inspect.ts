@@ -116,8 +116,9 @@ export function toDistribution({ Descriptor, Platforms }: DistributionResponse):
 }
 
 /**
- * `coldStartAt` is the last time that the engine started with no container running, by the host's clock. `apiMinor` is
- * the minor number of the engine's newest API version, such as 41.
+ * Converts the response of a container inspection. `engineColdStartAt` is the last time that the engine started with no
+ * container running, by the host's clock. A container that exited before then is taken to have stopped with the engine
+ * or the host (`endedWithEngine`). `apiMinor` is the minor number of the engine's newest API version, such as 41.
  */
 export function toContainerDetails(
   response: ContainerInspectInfo,
@@ -126,7 +127,7 @@ export function toContainerDetails(
 ): ContainerDetails {
   const { State: state, Config: config } = response;
   const nameservers = (response.HostConfig.Dns ?? []).map(String);
-  const endedAt = Math.max(0, parseTime(state.FinishedAt) || 0); // the year 1 means never
+  const endedAt = Math.max(0, parseTime(state.FinishedAt) || 0); // year 1 (never) becomes 0
   return {
     id: response.Id,
     labels: config.Labels,
@@ -158,12 +159,15 @@ interface HealthCheckSettings {
 }
 
 /**
- * The minor API version of Engine 27. Engines 25 and 26 support a health check's start interval, but not all of them
- * apply its default.
+ * The minor API version of Engine 27. From this version on, a health check without a start interval is assumed to use
+ * the default one. Engines 25 and 26 support start intervals, but not all of them apply the default.
  */
 const DEFAULT_START_INTERVAL_SINCE = 46;
 
-/** The defaults are the engine's (Docker reference: "Dockerfile", HEALTHCHECK and SHELL). */
+/**
+ * Converts a container's health check. Durations are in nanoseconds. Unset values get the engine's defaults, such as a
+ * timeout of 30 s (Docker reference: "Dockerfile", HEALTHCHECK and SHELL).
+ */
 export function toContainerCheck(
   { Shell, Healthcheck = {} }: HealthCheckSettings,
   apiMinor: number,
@@ -288,7 +292,7 @@ export function toNetworkContainers({
 
 /**
  * Returns undefined for other kinds of events. The start of a container that belongs to no task is reported as
- * `connect` with empty ids. They mean that any network may have a new container.
+ * `connect` with empty ids. The empty ids tell the receiver that any network may have a new container.
  */
 export function toNetworkEvent({ Type, Action, Actor }: RawEngineEvent): NetworkEvent | undefined {
   if (Type === 'container') {

@@ -2,8 +2,8 @@
  * Implements the Engine interface, through which the agent manages containers, images and networks, with the HTTP API
  * of Docker Engine or of Podman.
  *
- * `unit` is the engine's systemd unit. Its `guard` can refuse a request, since a connection to the socket would start
- * an engine that was stopped.
+ * `unit` is the engine's systemd unit. With socket activation, any request would start an engine that was stopped. To
+ * prevent that, the clients first ask the unit's `guard`, which can refuse the request.
  */
 import type { ContainerInfo, ContainerInspectInfo, ImageInfo, NetworkInspectInfo } from 'dockerode';
 import { getPrimaryName } from '../../engine/own-containers.js';
@@ -96,6 +96,7 @@ export class DockerEngine implements Engine {
    */
   readonly #noKeepAliveClient: EngineClient;
   readonly #version: VersionNegotiator;
+  /** Gives new containers default limits for the size of their log and for their open files. */
   readonly #defaultLimits: DefaultLimits;
   readonly #pullOptions: PullOptions;
   readonly #clock: Clock;
@@ -156,6 +157,7 @@ export class DockerEngine implements Engine {
     return { ...toEngineInfo(info, ApiVersion), emulated: await listEmulatedArchitectures() };
   }
 
+  /** Asks the image's registry, through the engine, for the image's digest and platforms. */
   async distribution(image: string, registryAuth: string): Promise<ImageDistribution> {
     const context = { action: 'asking the registry failed', image };
     const request = () =>
@@ -213,6 +215,7 @@ export class DockerEngine implements Engine {
     await this.#call(context, () => this.#ignoreAlreadyDone(() => this.#writeClient.post(`/containers/${id}/start`)));
   }
 
+  /** Returns the container's resource usage counters, from one sample of the engine's stats. */
   async getContainerTotals(id: string): Promise<ContainerTotals> {
     const request = () => this.#readClient.get<StatsResponse>(`/containers/${id}/stats`, ONE_SHOT_QUERY);
     return computeContainerTotals(

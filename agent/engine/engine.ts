@@ -42,7 +42,10 @@ export interface EngineInfo {
   rootDir: string;
   /** The folder with the engine's images, which may be on another disk. */
   imagesDir: string;
-  /** Whether the engine pulls names without a registry straight from Docker Hub, with neither a mirror nor a proxy. */
+  /**
+   * Whether the engine pulls images whose names have no registry straight from Docker Hub, with neither a mirror nor a
+   * proxy.
+   */
   reachesHubDirectly: boolean;
   /**
    * The user on this host that is root in the containers. Differs from root if the engine remaps users
@@ -77,7 +80,8 @@ export interface ContainerHealthCheck {
   timeout: Nanos;
   startPeriod: Nanos;
   /**
-   * 0 if the engine may not apply a start interval: always before version 25, and before 27 unless the check sets one.
+   * The time between checks during the start period. 0 if the engine might not apply it: always before engine version
+   * 25, and before version 27 unless the check sets it explicitly.
    */
   startInterval: Nanos;
 }
@@ -203,7 +207,7 @@ export interface NetworkContainer extends NetworkEndpointInfo {
 export interface NetworkEvent {
   kind: 'create' | 'connect' | 'disconnect' | 'destroy';
   /**
-   * The network's id. "" means that any network may have changed, which is reported when a container starts that
+   * The network's id. "" means that any network may have changed, which is reported at the start of a container that
    * belongs to no task.
    */
   networkId: string;

@@ -16,6 +16,9 @@ import type { Cancel, Clock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { SYSTEMD_TIMEOUT, type RunProgram } from '../../lib/systemd.js';
 
+/**
+ * The lock's service. It prints "ready" at its start and "stop" on SIGTERM, and exits when its standard input closes.
+ */
 const SCRIPT = 'trap "echo stop; read -r line; exit 0" TERM; echo ready; read -r line; exit 0';
 
 export interface StopLock {

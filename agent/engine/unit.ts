@@ -1,4 +1,7 @@
-/** The engine as a service of the host's init system. `systemd-unit.ts` implements it. */
+/**
+ * Interface to the container engine's service in the host's init system (a systemd unit). It lets the agent notice that
+ * the engine is being stopped, and delay that stop. `systemd-unit.ts` implements it.
+ */
 import type { Cancel } from '../../lib/clock.js';
 import type { EngineGuard } from '../../engine/client.js';
 

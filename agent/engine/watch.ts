@@ -126,6 +126,7 @@ function watchPings({ engine, clock }: EngineWatchOptions, onFailure: (reason: E
  */
 function watchInfo({ engine, clock, log, onInfo }: EngineWatchOptions, initialInfo: EngineInfo): Cancel {
   let lastInfo = initialInfo;
+  /** Returns the delay until the next poll, or 'idle' to schedule none. */
   const run = async (signal: AbortSignal): Promise<NextRun> => {
     try {
       const info = await engine.info();

@@ -19,6 +19,7 @@ type EngineReader = Pick<EngineClient, 'find'>;
 export function createHostPathHandlers(engine: EngineReader, clock: Clock): NodeCallHandlers<keyof HostPathCalls> {
   const contentInspector = new PathInspector(clock);
   const socketInspector = new PathInspector(clock, SOCKET_PROBE);
+  /** Whether this process sees the same files as the engine. If not, it can say nothing about any path. */
   let sharesFilesystem = false;
   return {
     'host-paths': async ({ paths }) => {

@@ -20,7 +20,7 @@ const RETRY_AFTER_REJECTION: Millis = 60_000;
 export class CertificateInstaller {
   readonly #records: ProxyRecords;
   readonly #folder: ProxyFolder;
-  /** Why and when HAProxy has rejected a certificate, by the certificate's name. */
+  /** Why and when HAProxy has rejected a certificate, by the name under which the certificate is stored. */
   readonly #rejections = new Map<string, { reason: string; at: Millis }>();
   readonly #clock: Clock;
 

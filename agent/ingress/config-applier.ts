@@ -128,8 +128,9 @@ export class ProxyConfigApplier {
   }
 
   /**
-   * Writes the certificate files for a start without a running worker that could validate them. After a failed start it
-   * writes none: the next worker then gets the certificates by runtime commands, whose answers reveal the invalid ones.
+   * Writes the certificate files when HAProxy starts anew, so that no running worker can validate them first. If the
+   * previous such start has failed, writes no certificates. The new worker then gets them by runtime commands, and its
+   * answers show which ones are invalid.
    */
   async #writeUnverifiedCertificates(): Promise<CertificateNames> {
     return this.#mayUseUnverifiedCertificates ? this.#installer.writeUnverified() : new Map();

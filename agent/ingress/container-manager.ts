@@ -92,7 +92,8 @@ export class ProxyContainerManager {
       this.#image = image;
       return container;
     };
-    // After a reboot, the image that served before is started first, since the desired image may never arrive.
+    // If no container serves, as after a reboot, first start one with the image that served before, since the pull of
+    // the desired image may never succeed.
     const previous = containers.at(-1) ?? desired;
     if (!serving && previous.image !== desired.image)
       serving = await launch(previous).catch((error: unknown) => {

@@ -1,8 +1,9 @@
 /**
- * Decides how the reverse proxy (HAProxy) drains a "closed" server. Each backend server stands for one task. It is
- * closed, and so gets no new requests, when its task is about to stop or is lost (its node is down). The task's stop
- * waits until the server has no open requests, or until the proxy has "released" the task, that is, lets it stop
- * regardless. Pure.
+ * Decides how the reverse proxy (HAProxy) drains a backend server. Each server stands for one task. A server is
+ * "closed", so that it gets no new requests, when its task is about to stop or is lost (its node is down).
+ *
+ * The agent delays stopping the task until the server has no open requests, or until the proxy "releases" the task,
+ * that is, allows it to stop with requests still open. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -34,14 +35,18 @@ export interface ClosedServer {
  */
 export type DrainAction = 'wait' | 'release' | 'reset' | 'shutdown' | 'delete';
 /**
- * `gaps` has the ids of the services that have no serving task and are waiting for one. `lost` has the ids of the tasks
- * whose nodes are down.
+ * The state that the managers send to the proxy. `gaps` has the ids of the services that have no task to serve
+ * requests, and are waiting for one. `lost` has the ids of the tasks whose nodes are down.
  */
 export type DrainRecords = Pick<ProxyRecords, 'services' | 'gaps' | 'lost'>;
 
 /** The time that HAProxy has to move requests to other tasks, after their connections were reset. */
 const LOST_TASK_GRACE: Millis = 1_000;
 
+/**
+ * Returns what to do now with a closed server. WebSockets and event streams may never end, so a server that has only
+ * those open is shut down without waiting for the drain timeout.
+ */
 export function decideDrainAction(
   closed: ClosedServer,
   { services, gaps, lost }: DrainRecords,

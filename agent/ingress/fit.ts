@@ -24,9 +24,9 @@ export const needsNewBackends = (current: WorkerSetup, desired: WorkerSetup): bo
  * Returns the desired setup, changed to use only the backends that the worker already has.
  *
  * A route that needs a new backend keeps its current backend. If the current backend is no longer desired, it gets the
- * servers of the new backend. So a route that has moved to another port or service is served until the reload. Routes
- * that shared a backend and move to different backends have no servers until then, and a route that becomes private
- * responds with 503.
+ * servers of the new backend. So a route that has moved to another port or service is served until the reload. There
+ * are two exceptions. If routes that shared a backend move to different backends, they have no servers until the
+ * reload. A route that becomes private responds with 503 until the reload.
  */
 export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup): WorkerSetup {
   /** Maps each current backend to the new backend that its routes move to, or to "" if they move to several. */
@@ -46,7 +46,10 @@ export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup
   };
   const routes = { http: fitRoutes('http'), https: fitRoutes('https') };
   const backends = new Map<string, ServerWeights>();
-  /** For each backend whose service has no task: the time until which it queues requests. */
+  /**
+   * A backend whose service has no task may queue ("hold") requests. This maps its name to the time at which it stops
+   * doing so. `current.holds` is undefined if this HAProxy cannot queue requests.
+   */
   const holds = new Map<string, Millis>();
   for (const name of current.backends.keys()) {
     const sourceBackend = desired.backends.has(name) ? name : (successors.get(name) ?? '');

@@ -1,7 +1,7 @@
 /**
  * The tmpfs folder with the configuration files, certificates and sockets of this node's reverse proxy, HAProxy. Only
- * root may read the files: HAProxy's master process can, its workers cannot. Each HAProxy container is identified by a
- * sequence number (`number`).
+ * root may read the files: HAProxy's master process can, its workers cannot. The folder is shared with the HAProxy
+ * containers, of which several may run while one replaces another. Each is identified by a sequence number (`number`).
  *
  * Nothing is written before the folder is known to be a tmpfs, and files are replaced atomically.
  */

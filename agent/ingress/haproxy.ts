@@ -28,9 +28,15 @@ import { WorkerController } from './worker-controller.js';
 import { ProxyWatchdog } from './watchdog.js';
 
 const RETRY_BACKOFF = { first: 1_000, most: 30_000 };
-/** Firewalls change without an event, so they are polled. */
+/**
+ * How often to check whether the host's firewall blocks the proxy's ports. Firewalls change without an event, so they
+ * are polled.
+ */
 const RECHECK_INTERVAL: Millis = 60_000;
-/** Shorter, because a user who has just opened the ports is waiting for the problem to clear. */
+/**
+ * The interval while the firewall blocks the ports. It is shorter, because a user who has just opened the ports is
+ * waiting for the problem to clear.
+ */
 const BLOCKED_RECHECK_INTERVAL: Millis = 10_000;
 /** How long a busy or hung proxy may delay an acknowledgement to the manager, or a metrics sample. */
 const WAIT_TIMEOUT: Millis = 3_000;

@@ -26,6 +26,7 @@ export interface ProxyHost {
 
 /** The value of this label is the node's id. */
 export const OWNER_LABEL = 'swarm-ts.proxy.node';
+/** This label and the next store the two fields of `ProxyImage` on a proxy container. */
 export const IMAGE_LABEL = 'swarm-ts.proxy.image';
 export const PIN_LABEL = 'swarm-ts.proxy.pin';
 

@@ -47,12 +47,15 @@ export class ProxyOnDemand implements Proxy {
   get status(): ProxyStatus | undefined {
     return this.#loaded?.status;
   }
+  /** Returns the counts of HTTP requests since the last call, as metrics samples. */
   async takeSamples(): Promise<RequestSample[]> {
     return (await this.#loaded?.takeSamples()) ?? [];
   }
+  /** Returns the request counts of these services, for the last metrics sample and the time since. */
   async getRecentTotals(serviceIds: readonly string[]): Promise<RequestTotals[]> {
     return (await this.#loaded?.getRecentTotals(serviceIds)) ?? [];
   }
+  /** Whether this listening socket of the host belongs to the proxy. */
   ownsListener(listener: PortListener): boolean {
     return this.#loaded?.ownsListener(listener) ?? false;
   }

@@ -18,7 +18,10 @@ export const SETTINGS_FILE = 'settings.cfg';
 export const BACKENDS_FILE = 'backends.cfg';
 export const getRouteMapFile = (scheme: Scheme): string => `${scheme}.map`;
 
-/** Lists the backends that pause requests because their service has no task, each with its deadline. */
+/**
+ * The HAProxy map file of "holds": the backends that pause requests because their service has no task, each with its
+ * deadline.
+ */
 export const HOLDS_FILE = 'holds.map';
 export const CERTIFICATES_FILE = 'certificates.list';
 export const getCertificateFile = (name: string): string => `${name}.pem`;
@@ -31,7 +34,10 @@ export const WORKER_SOCKET = 'worker.sock';
 /** The socket on which the newest worker accepts the requests that old workers pass on. */
 export const getRelaySocketFile = (scheme: Scheme): string => `${scheme}.sock`;
 
-/** The socket of the newest worker's waiting room, where requests pause while their service has no task. */
+/**
+ * The socket of the newest worker's waiting room, the part of the proxy in which requests pause while their service has
+ * no task.
+ */
 export const WAITING_SOCKET = 'waiting.sock';
 /** The socket on which the agent receives the workers' request logs. */
 export const REQUESTS_SOCKET = 'requests.sock';

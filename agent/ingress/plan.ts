@@ -40,13 +40,16 @@ export function computeProxyPlan(
   const backends = new Map<string, ServerWeights>();
   const rules = new Map<string, BackendRules>();
   /**
-   * By backend: the time until which it queues requests, because its service has no task. A route with `hold_off`
-   * queues none.
+   * By backend: the time until which it queues ("holds") requests, because its service has no task. A route that has
+   * turned this off (`hold_off`) queues none.
    */
   const holds = new Map<string, Millis>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
   const targetsByService = groupBy(sortByKey(targets), (target) => target.service_id);
-  /** Until the cluster has an ACME account, challenges get `unknown`, which is a 404. */
+  /**
+   * The response to the HTTP-01 challenges of an ACME certificate authority. Until the cluster has an ACME account, it
+   * is the fixed response `unknown`, which is a 404.
+   */
   const acmeChallengeResponse = proxy?.acme_thumbprint
     ? toFixedResponse('challenge', proxy.acme_thumbprint)
     : toFixedResponse('unknown');
@@ -84,12 +87,17 @@ export function computeProxyPlan(
     for (const route of service.routes) {
       const { host } = route;
       const isHttpOnly = !tlsHosts.has(host);
-      // The backend stays during maintenance, so that neither the start nor the end of maintenance needs a reload.
+      // The backend is created even while the host shows a maintenance page, so that neither the start nor the end of
+      // maintenance needs a reload of HAProxy.
       const normalDestination = leadsToTasks(route)
         ? ensureBackend(service, route)
         : toFixedResponse('redirect', route.redirect);
       const page = maintenancePages.get(host);
       const [path, destination] = page === undefined ? [route.path, normalDestination] : ['', page];
+      /**
+       * For a TLS host, plain HTTP is redirected to HTTPS, or gets a 503 (`uncertified`) while the host has no
+       * certificate.
+       */
       const httpDestination = isHttpOnly
         ? destination
         : toFixedResponse(certifiedHosts.has(host) ? 'to_https' : 'uncertified');
@@ -132,8 +140,8 @@ function getRulesByRoute(service: RoutedService): ReadonlyMap<Route, BackendRule
 }
 
 /**
- * Omits the unreachable tasks, provided that a reachable task can take the requests. A canary cannot if its share of
- * the traffic (`canary_percent`) is 0.
+ * Omits the unreachable tasks, provided that a reachable task can take the requests. A canary task (one of a new
+ * version) cannot take them if its share of the traffic (`canary_percent`) is 0.
  */
 function preferReachable(targets: RouteTarget[], service: RoutedService, avoided: ReadonlySet<string>): RouteTarget[] {
   const reachable = targets.filter(({ key }) => !avoided.has(key));

@@ -12,9 +12,9 @@ import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 
 export interface Proxy {
   /**
-   * Applies the records in `changes`. Call it only after the node's network is set up to reach the tasks in those
-   * records. Resolves when each removed task gets no new requests, or has been reported to `onOpenRequests`. Never
-   * rejects, and never waits for a container or an image.
+   * Applies the records in `changes`, which replace all earlier records if `kind` is 'full'. Call it only after the
+   * node's network is set up to reach the tasks in those records. Resolves when each removed task gets no new requests,
+   * or has been reported to `onOpenRequests`. Never rejects, and never waits for a container or an image.
    */
   update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void>;
   /**
@@ -27,8 +27,8 @@ export interface Proxy {
   /** Returns the request counts since the last call, as metrics samples. */
   takeSamples(): Promise<RequestSample[]>;
   /**
-   * Returns the request counts of these services, in the same order. They cover the last metrics sample and the time
-   * since. Does not affect `takeSamples`.
+   * Returns the request counts of these services, in the order of `serviceIds`. They cover the period of the last
+   * metrics sample, and the time since then. Does not affect `takeSamples`.
    */
   getRecentTotals(serviceIds: readonly string[]): Promise<RequestTotals[]>;
   /** Whether this listening socket of the host belongs to the proxy. */
@@ -42,7 +42,10 @@ export interface Proxy {
 export interface ProxyEvents {
   /** Called when `status` has changed. */
   onStatus: () => void;
-  /** Called when the set of removed tasks that still have open requests has changed. See the message OpenRequests. */
+  /**
+   * Called when the set of removed tasks that still have open requests has changed. The agent reports them to the
+   * managers.
+   */
   onOpenRequests: (taskIds: readonly string[]) => void;
   /** Called with the request log lines of a service's routes. Their timestamps only increase. */
   onRequests: (
@@ -54,8 +57,8 @@ export interface ProxyEvents {
 export type CreateProxy = (events: ProxyEvents) => Proxy;
 
 /**
- * The part of the proxy's implementation whose code is loaded only when it is needed. The object that creates it also
- * keeps the records up to date; this part only reads them.
+ * The main part of the proxy's implementation, whose code is loaded only when it is needed. The `Proxy` that loads it
+ * keeps the managers' records up to date; a `LoadedProxy` only reads them.
  */
 export interface LoadedProxy extends Omit<Proxy, 'update' | 'setAvoidedTasks' | 'remove'> {
   /** Like `Proxy.update`, but the caller has already changed the records. */

@@ -1,7 +1,8 @@
 /**
- * Validates the records that the managers send for the node's reverse proxy. Their values end up in HAProxy's files and
- * commands, so they must not contain characters that are syntax there. A check returns the violation, or undefined if
- * the value is valid. Pure.
+ * Validates the records that the managers send for the node's reverse proxy, HAProxy. A route in them sends the HTTP
+ * requests for a host name and URL path to a service. The records' values end up in the proxy's files and commands, so
+ * they must not contain characters that are syntax there. A check returns the violation, or undefined if the value is
+ * valid. Pure.
  */
 import { limits } from '../../lib/limits.js';
 import { findHostProblem, findRouteProblem } from '../../model/route/check.js';
@@ -43,9 +44,11 @@ export const usersCheck: FieldCheck<UserList> = ({ secret_id, users }, field) =>
     : { field, value: formatForDisplay(secret_id), expected: 'a list of names with hashes' };
 
 /**
- * Checks the record of a service that has routes. Its routes and user lists are checked separately, one by one. `key`
- * is the service's id, unless the service has route rules or a host in maintenance. Its id is then in `guarded_id`, and
- * `key` matches no service.
+ * Checks the record of a service that has routes. Its routes and user lists are checked separately, one by one.
+ *
+ * `key` is normally the service's id. A service with route rules (such as a password) or a maintenance page has its id
+ * in `guarded_id` instead, and a `key` that matches no service. So an older proxy, which would ignore the rules, finds
+ * no tasks for it.
  */
 export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   key: id,

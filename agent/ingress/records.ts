@@ -1,7 +1,7 @@
 /**
  * The in-memory copy of the records that the managers send for this node's reverse proxy: its settings, the services
- * with routes, their serving tasks ("targets") and the certificates. An invalid record is omitted, without affecting
- * the others.
+ * with routes, the tasks that get their requests ("serving" tasks, or "targets") and the TLS certificates. An invalid
+ * record is omitted, without affecting the others.
  */
 import { createHash } from 'node:crypto';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -26,9 +26,9 @@ import {
 } from './record-check.js';
 
 export interface ProxyCertificate {
-  /** A digest of the host and the content. */
+  /** A digest of the host name and the content. */
   name: string;
-  /** Undefined if the PEM is invalid. The host then keeps its current certificate. */
+  /** Undefined if the PEM is invalid. The host name then keeps its current certificate. */
   pem: string | undefined;
 }
 
@@ -164,7 +164,7 @@ export class ProxyRecords {
   get logsRequests(): boolean {
     return [...this.#services.values()].some(({ routes }) => routes.some((route) => route.log_requests));
   }
-  /** By host. */
+  /** The TLS certificates, by host name. */
   get certificates(): ReadonlyMap<string, ProxyCertificate> {
     return this.#certificates;
   }
@@ -193,7 +193,8 @@ function validateProxy(record: ProxyRecord, accept: ValidationReporter): ProxyRe
     ...record,
     trusted_networks: networks.filter((network) => accept(subnet(network, 'trusted network'))),
     acme_thumbprint: accept(thumbprintCheck(thumbprint, 'account')) ? thumbprint : '',
-    // If a custom page is invalid, the host stays in maintenance, with the default page.
+    // A host name in maintenance mode answers requests with an HTML page. If its custom page is invalid, it stays in
+    // that mode, with the default page.
     maintenance: record.maintenance.map((entry) =>
       accept(pageCheck(entry.page, 'page')) ? entry : { ...entry, page: '' },
     ),
@@ -201,9 +202,9 @@ function validateProxy(record: ProxyRecord, accept: ValidationReporter): ProxyRe
 }
 
 /**
- * If a service has access rules or is in maintenance, the managers send it under a dummy `key`, and put its real id in
- * `guarded_id`. Proxies of older versions would ignore the rules; because of the dummy key, they find no tasks for the
- * service and cannot expose it.
+ * A service is "guarded" if it has access rules or is in maintenance mode. Then the managers send it under a dummy
+ * `key`, and put its real id in `guarded_id`. Proxies of older versions would ignore the rules; because of the dummy
+ * key, they find no tasks for the service and cannot expose it.
  */
 function validateService(record: RoutedService, accept: ValidationReporter): RoutedService | undefined {
   if (!accept(serviceCheck(record, ''))) return undefined;

@@ -1,9 +1,10 @@
 /**
  * Sums up the request statistics of all HAProxy worker processes for each service, and for its canary tasks. A period
- * is the time between two metrics samples. `records.targets` are the tasks that get requests.
+ * is the time between two metrics samples. `records` is the routing data from the managers: the services, and the tasks
+ * that get their requests (`targets`).
  *
- * While a service has no task, the proxy holds its requests in the "waiting room": an HAProxy `backup` server that
- * leads back into the proxy. The "disruptions" of a service count the requests that were served after waiting there
+ * While a service has no task, the proxy pauses its requests in the "waiting room": an HAProxy `backup` server that
+ * leads back into the proxy. A service's "disruptions" are three counts: requests that were served after waiting there
  * (`held`), that are still there (`waiting`), and that got a server error from the proxy itself (`lost`).
  */
 import type { Millis } from '../../lib/clock.js';

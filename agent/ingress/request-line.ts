@@ -1,6 +1,6 @@
 /**
- * Defines the report (log message) that HAProxy sends for each logged request, and converts a report to a line of the
- * request log. Pure.
+ * HAProxy is the node's reverse proxy for HTTP requests to services. This file defines the report (log message) that
+ * HAProxy sends for each logged request, and converts a report to a line of the request log. Pure.
  *
  * The query and the headers never leave HAProxy, except for the host. Text that the client controls is hex-encoded, so
  * it cannot inject a field or a line.

@@ -25,7 +25,10 @@ import { parseRequestReport, REPORT_BYTES_MAX, type LoggedRequest } from './requ
 const OUT_OF_ORDER_MAX: Millis = 5_000;
 
 export interface RequestLogOptions {
-  /** The proxy's configuration, as the managers have sent it. */
+  /**
+   * The proxy's configuration, as the managers have sent it. `logsRequests` is true if any route has request logging
+   * on.
+   */
   records: Pick<ProxyRecords, 'version' | 'services' | 'logsRequests'>;
   /** The folder on the host that has the proxy's files and sockets. */
   folder: Pick<ProxyFolder, 'getPath'>;
@@ -38,7 +41,10 @@ export class RequestLogListener {
   readonly #options: RequestLogOptions;
   readonly #connections = new Set<Socket>();
   #server: Server | undefined;
-  /** Whether any route logs requests, cached for one version of the managers' records. */
+  /**
+   * Whether any route logs requests, cached for one version of the proxy's configuration. Version -1 means not read
+   * yet.
+   */
   #loggingState = { version: -1, isOn: false };
   #problem = '';
   #lastTimestamp = FIRST_STAMP;
@@ -108,8 +114,8 @@ export class RequestLogListener {
   }
 
   /**
-   * Returns increasing timestamps, since clients that read the log resume after the last timestamp that they have seen.
-   * HAProxy's threads report in any order.
+   * Returns `at` as a log timestamp, raised if necessary so that it is later than the previous one. HAProxy's threads
+   * report in any order, but clients that read the log resume after the last timestamp that they have seen.
    */
   #assignTimestamp(at: Millis): LogStamp {
     const stamp = toLogStamp(at);

@@ -38,7 +38,7 @@ export function buildRouteRules(
     retry && RETRY_RULES,
     // `hold_off` means that requests fail at once while the service has no task. Other routes to this port may make
     // requests wait for a task instead, so this route needs a backend of its own. Routes with equal rules share a
-    // backend, so a comment line is added to make the rules differ.
+    // backend, so this adds an HAProxy comment whose only purpose is to make the rules differ.
     hold_off && { lines: ['# holds no requests'] },
   ];
   const used = fragments.flatMap((fragment) => fragment || []);
@@ -48,8 +48,9 @@ export function buildRouteRules(
     used.flatMap((fragment) => fragment.sections ?? []),
   ];
   const name = formatRulesName(isPrivateRoute(route), computeDigest([...lines, ...sections]));
-  // `failsFast` turns off the extra retries that wait for a replacement task. It is also set with `retry`, because a
-  // request that crashes its task would otherwise be repeated for all those extra retries.
+  // By default, a backend retries a request many times, to wait for a replacement task. `failsFast` turns off these
+  // extra retries. It is also set with `retry`, because a request that crashes its task would otherwise be repeated for
+  // all those extra retries.
   return { name, lines, sections, failsFast: retry || hold_off };
 }
 

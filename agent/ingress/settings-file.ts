@@ -283,6 +283,10 @@ const BALANCER_TLS_RULES = [
 
 const RESPONSE_ARGUMENT = '%[var(txn.to),field(2,|)]';
 
+/**
+ * The backends whose responses the proxy generates itself. `unknown`: no route matches. `uncertified`: the host name
+ * has no certificate yet. `closed`: the service is unavailable. `challenge` answers an ACME HTTP-01 challenge.
+ */
 const FIXED_RESPONSE_RULES: Record<FixedResponse, string[]> = {
   unknown: [`http-request ${formatTextResponse(404, 'No site is served at this address.')}`],
   uncertified: [`http-request ${formatTextResponse(503, 'This site has no certificate yet. Try again in a minute.')}`],

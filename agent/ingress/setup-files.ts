@@ -1,7 +1,7 @@
 /**
- * Renders the files that HAProxy loads: its backends, route maps, list of certificates, and "holds" (until when each
- * backend pauses requests, because its service has no task). The names of backends and servers encode their properties,
- * so those are parsed from the names. Pure.
+ * Renders the files that HAProxy loads: its backends, route maps, list of certificates, and "holds". A hold is the time
+ * until which a backend queues requests, because its service has no task. The names of backends and servers encode
+ * their properties, so those are parsed from the names. Pure.
  */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
@@ -39,7 +39,10 @@ export function buildSetupFiles(
   ]);
 }
 
-/** The certificate serves only this host, whatever other names it has. */
+/**
+ * Returns a line of HAProxy's certificate list. The line restricts the certificate to this host, whatever other names
+ * the certificate has.
+ */
 export const formatCertificateLine = (host: string, name: string): string =>
   `${toContainerPath(getCertificateFile(name))} ${host}`;
 
@@ -51,6 +54,7 @@ export const formatCertificateLine = (host: string, name: string): string =>
 function buildBackendsFile({ backends, rules, holds }: Omit<ProxyPlan, 'routes'>): string {
   const sections = [...backends].flatMap(([name, servers]) => {
     const rulesName = parseBackendName(name).rules;
+    /** With `failsFast`, a request gets only the usual few retries, even if its task may be about to be replaced. */
     const backendRules = rulesName === '' ? { lines: [], sections: [], failsFast: false } : rules.get(rulesName);
     if (!backendRules) return [];
     const lines = [
@@ -64,7 +68,10 @@ function buildBackendsFile({ backends, rules, holds }: Omit<ProxyPlan, 'routes'>
 
 function buildBackendSection(name: string, rules: readonly string[], servers: ServerWeights): string {
   const { isSticky, protocol, timeout } = parseBackendName(name);
-  /** 0 means that the backend has no timeout of its own, so the proxy's default applies. */
+  /**
+   * 0 means that the backend has no timeout of its own, so the proxy's default applies. Backends that speak HTTP/2
+   * (`h2c`) get the timeout for streams instead.
+   */
   const idleTimeout = timeout || (protocol === 'h2c' ? limits.route_stream_idle_ms : 0);
   return formatSection(`backend ${name}`, [
     ...(isSticky ? ['balance source', 'hash-type consistent'] : ['balance roundrobin']),

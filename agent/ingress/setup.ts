@@ -38,9 +38,14 @@ export interface ProxyPlan extends WorkerSetup {
 export interface BackendRules {
   name: string;
   lines: readonly string[];
-  /** The configuration sections that `lines` refer to. Several backends may share a section. */
+  /**
+   * The HAProxy configuration sections that the directives in `lines` refer to. Several backends may share a section.
+   */
   sections: readonly string[];
-  /** Whether a request gets only the usual few retries, even if its task may be about to be replaced. */
+  /**
+   * If true, a failed request gets only the usual few retries. If false, and the backend has only one server, the
+   * request gets extra retries, in case that task is about to be replaced.
+   */
   failsFast: boolean;
 }
 export const formatRulesName = (isPrivate: boolean, digest: string): string =>

@@ -23,8 +23,8 @@ const guardIfSupported = (lines: readonly string[]): string[] => guardByVersion(
 
 const PAUSE_STEP: Millis = 100;
 /**
- * How often a request may enter the waiting room. Each reload adds a visit, and so does each replacement task that dies
- * before it has taken the request.
+ * How often a request may enter the waiting room. Each reload of HAProxy adds a visit, and so does each replacement
+ * task that dies before it has taken the request.
  */
 const VISITS_MAX = 25;
 /**
@@ -96,8 +96,9 @@ const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }
 
 /**
  * The waiting room itself. It refuses a request, which then gets a 503, if too many requests wait or the deadline has
- * passed. `is_old` is true in an HAProxy worker process that a reload has replaced. Such a process passes its requests
- * to the waiting room of the newest worker.
+ * passed. Counter `sc0` counts the waiting requests of one backend, and `sc2` those of all backends. `is_old` is true
+ * in an HAProxy worker process that a reload has replaced. Such a process passes its requests to the waiting room of
+ * the newest worker.
  */
 const WAITING_ROOM_FRONTEND = [
   `bind unix@${toContainerPath(WAITING_SOCKET)} mode 666 accept-proxy`,

@@ -1,6 +1,7 @@
 /**
  * Installs and removes the TLS certificates of one HAProxy worker process, through HAProxy's runtime commands. A new
- * certificate is added before the old one is removed, so a host name is never without a certificate.
+ * certificate is added before the old one is removed, so a host name is never without a certificate. A certificate's
+ * `name` determines its file path, by which HAProxy identifies it.
  */
 import { parseCertificateList } from './command-output.js';
 import { CERTIFICATES_FILE, getCertificateFile, toContainerPath } from './paths.js';

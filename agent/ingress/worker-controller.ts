@@ -76,7 +76,7 @@ export class WorkerController implements HaproxyControl {
   get isServing(): boolean {
     return this.#workers.serving !== undefined;
   }
-  /** Whether a worker is being started. Its master may not respond meanwhile. */
+  /** Whether a worker process is being started. HAProxy's master process may not respond meanwhile. */
   get isLoading(): boolean {
     return this.#isLoading;
   }
@@ -145,7 +145,8 @@ export class WorkerController implements HaproxyControl {
 
   async #refreshWorkers(): Promise<void> {
     await this.#workers.refresh();
-    // The first counts are discarded, since they cover an unknown period.
+    // The first request counts that this agent reads from the workers are discarded, since they cover an unknown
+    // period.
     if (!this.#hasDiscardedOldCounts) await this.#workers.forEach(async (worker) => void (await worker.takeCounts()));
     this.#hasDiscardedOldCounts = true;
   }

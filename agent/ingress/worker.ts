@@ -1,11 +1,10 @@
 /**
  * A client of one HAProxy worker process: either the newest, or an old worker that only serves its remaining
- * connections.
+ * connections. It caches the worker's setup (backends, servers and routes), which it reads from the worker at first and
+ * after each failed command.
  *
- * It caches the worker's setup (backends, servers and routes), which it reads from the worker at first and after each
- * failed command. A "closed" server is in maintenance mode: it gets no new requests, and is drained. A backend "holds"
- * (pauses) requests in its backup server WAITING_ROOM while its service has no task. The error PROXY_GONE means that
- * nobody listens, and PROXY_SILENT that a response was late or incomplete.
+ * Each HAProxy server is a task. A "closed" server is in maintenance mode: it gets no new requests, and is drained.
+ * While a service has no task, its backend "holds" requests, that is, lets them wait in its backup server WAITING_ROOM.
  */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
@@ -67,7 +66,10 @@ export class HaproxyWorker {
     this.certificates = new WorkerCertificates((line) => this.#send(line));
   }
 
-  /** Throws PROXY_GONE or PROXY_SILENT if the worker does not respond. */
+  /**
+   * Connects to a worker and reads its setup. Throws PROXY_GONE if nobody listens, or PROXY_SILENT if a response is
+   * late or incomplete.
+   */
   static async read(sendToMaster: SendCommand, pid: number, clock: Clock): Promise<HaproxyWorker> {
     const worker = new HaproxyWorker(sendToMaster, pid, clock);
     await worker.#readSetup();
@@ -83,7 +85,10 @@ export class HaproxyWorker {
     return this.#setup;
   }
 
-  /** Returns the ids of the tasks that may get requests, or whose stop must still wait for open requests. */
+  /**
+   * Returns the ids of the tasks that may get requests, or whose stop must still wait for open requests. A closed
+   * server `isReleased` once its task may stop despite them.
+   */
   *listTasksInUse(): Iterable<string> {
     for (const servers of this.#setup.backends.values())
       for (const server of servers.keys()) yield parseServerName(server).taskId;
@@ -131,8 +136,9 @@ export class HaproxyWorker {
   }
 
   /**
-   * Takes the next step of draining for each closed server. `release` lets the server's task stop despite its open
-   * requests, `reset` also resets its connections in the kernel, and `shutdown` closes them in HAProxy.
+   * Takes the next step of draining for each closed server. The step `release` lets the server's task stop despite its
+   * open requests, `reset` also resets its connections in the kernel, `shutdown` closes them in HAProxy, and `delete`
+   * removes the server. `records` has what the managers have sent about the tasks, such as which are lost.
    */
   async drain(records: DrainRecords, reset: (connections: TaskConnection[]) => Promise<void>): Promise<void> {
     await this.#countOpenRequests();

@@ -1,11 +1,11 @@
 /**
- * The log lines that this node keeps for its tasks: those on disk, in compressed blocks, and those buffered in memory
- * until the next write. The archive owns the database, and enforces the managers' rules: how long lines are kept, for
- * which services, and purges (deletions of a service's lines up to a given time). An origin describes the task that
- * wrote a line. A gap records a period whose lines were lost.
+ * Stores the log lines of this node's tasks, so that they outlive the containers ("kept logs"). Lines are buffered in
+ * memory, and then written to a database in compressed blocks. The archive owns that database, and enforces the
+ * managers' rules: how long lines are kept, for which services, and purges (deletions of a service's lines up to a
+ * given time).
  *
  * No lines are written while the disk is short of space (`db.room()` is the number of bytes by which the database may
- * grow). They stay buffered, and the log of a task whose buffer has reached the size of a block is not read further.
+ * grow). They stay buffered. Once a task's buffer has reached the size of a block, its log is not read further.
  */
 import { HOUR, type Cancel, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -33,6 +33,7 @@ import { BlockStore, type BlockAddition } from './block-store.js';
 
 /** The lines of a task that are not on disk yet. */
 interface TaskBuffer {
+  /** Describes the task that wrote the lines. */
   origin: KeptLogOrigin;
   lines: KeptLine[];
   /** The estimated size of `lines` in memory, in bytes. */
@@ -55,6 +56,7 @@ export interface ArchiveMatches {
 }
 
 export class LogArchive {
+  /** Opens the database on demand. Its calls reject with HISTORY_UNAVAILABLE if the database cannot be used. */
   readonly #database: HistoryStore<BlockStore>;
   readonly #clock: Clock;
   readonly #log: Log;
@@ -66,6 +68,7 @@ export class LogArchive {
    * rewritten each time.
    */
   readonly #fullBufferWrites = new SingleFlight(() => this.#write(({ origin }) => this.isFull(origin.task_id)));
+  /** Periods whose lines were lost, and that are not recorded on disk yet. */
   #pendingGaps: readonly KeptLogGap[] = [];
   /** The rules that the managers have last sent. While undefined, the rules stored on disk apply. */
   #receivedRules: LogRules | undefined;
@@ -89,7 +92,10 @@ export class LogArchive {
     this.#clock = options.clock;
     this.#log = options.log;
     this.#listOrigins = options.origins;
-    /** Called when the database was damaged or deleted. The gap concerns all services. */
+    /**
+     * Called when the database was damaged or deleted. Records that the lines of all services are lost, from the
+     * earliest possible timestamp until now.
+     */
     const onLost = (): void => {
       const allServices = { service_name: '', stack: '', requests: false };
       this.#unconfirmedWrite = undefined;
@@ -142,7 +148,10 @@ export class LogArchive {
     this.#scheduleWrite();
     return position;
   }
-  /** Whether a task must wait for a write before it adds more. */
+  /**
+   * Whether the task's buffer has reached the size of `blocks` blocks, so that the task must wait for a write before it
+   * adds more.
+   */
   isFull(taskId: string, blocks = 1): boolean {
     return (this.#buffers.get(taskId)?.weight ?? 0) >= blocks * limits.log_block_bytes;
   }

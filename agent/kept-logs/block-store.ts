@@ -1,12 +1,12 @@
 /**
- * Stores the log lines of tasks on disk, in compressed blocks, with an index in memory. A "head" is the index entry of
- * a block, and its "origin" describes the task that wrote the lines. This database also holds the gaps (periods whose
- * lines were lost), the read position in each task's log, and the managers' rules: the retention, and purges, which
- * delete a service's lines up to a given time. Timestamps are strings that sort by time; "" is before all of them, and
- * "~" after.
+ * Stores the log lines of tasks on this node's disk ("kept logs"), in compressed blocks. Each block has a "head": its
+ * entry in an in-memory index, whose `origin` describes the task that wrote the lines. The database also holds the gaps
+ * (periods whose lines were lost), the read position in each task's log, and the managers' rules: the retention, and
+ * purges, which delete a service's lines up to a given time.
  *
  * A read position is written atomically with the lines before it, so a crash neither duplicates nor loses a line. A
- * write without a value deletes its key. Calls must not overlap. After a failure, the store must be loaded again.
+ * `HistoryWrite` is [key, value], or just [key] to delete the key. Calls must not overlap. After a failure, the store
+ * must be loaded again.
  */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -147,7 +147,10 @@ export class BlockStore {
     const purgeCutoffs = new Map(
       rules.purges.map(({ service_name: name }) => [name, findPurgeCutoff(rules.purges, name)]),
     );
-    /** Returns the time before which the block's lines must be deleted: "" for none of them, "~" for all. */
+    /**
+     * Returns the time before which the block's lines must be deleted. Timestamps are strings that sort by time, so ""
+     * (before all of them) deletes no line, and "~" (after all of them) deletes every line.
+     */
     const getCutoff = (head: BlockHead): string =>
       shouldKeepLogs(rules, head.origin) ? (purgeCutoffs.get(head.origin.service_name) ?? '') : '~';
     const affected = this.#blocks.heads.filter((head) => head.first < getCutoff(head));
@@ -160,8 +163,8 @@ export class BlockStore {
       this.positions.delete(id),
     );
     if (deletedPositionIds.length > 0) await this.#db.write(deletedPositionIds.map((id) => [POSITION_PREFIX + id]));
-    // New purges cause a compaction of the database even without affected blocks: an interrupted call may have deleted
-    // the blocks, but left their bytes in the files.
+    // A new purge compacts the database even if it affects no block. An earlier call may have been interrupted after it
+    // deleted the blocks, and before it removed their bytes from the files.
     const newPurges = rules.purges.filter(({ service_name: name, until }) =>
       this.#metadata.rules.purges.every((known) => known.service_name !== name || known.until !== until),
     );

@@ -1,8 +1,8 @@
 /**
- * The format in which a node keeps logs for later searches. A block contains log lines of one task, in order of
- * arrival, and is compressed as a whole. It consists of: the number of lines; three columns with the lines' seconds,
- * nanoseconds and lengths; then the text, with a newline after each line. So a search for a word scans the text in one
- * pass, and decodes no line that lacks the word.
+ * The format of "kept logs": the log lines that a node stores on its disk for later searches. A block contains log
+ * lines of one task, in order of arrival, and is compressed as a whole. It consists of: the number of lines; three
+ * columns with the lines' seconds, nanoseconds and lengths; then the text, with a newline after each line. So a search
+ * for a word scans the text in one pass, and decodes no line that lacks the word.
  */
 import type { EngineLogLine } from '../../engine/streams/logs.js';
 import { parseTime, formatRfc3339, SECOND, type Millis } from '../../lib/clock.js';

@@ -1,7 +1,8 @@
 /**
- * Searches the engine's own log of a container. A log search uses this for lines that the node has not copied into its
- * archive on disk, because they are too old or archiving is off for the service. Matches use the archive's types, such
- * as `KeptLine`.
+ * Searches the Docker engine's own log of a container. A node normally copies its containers' log lines into an archive
+ * on its disk (the "kept" logs), and a log search reads that archive. This file is used for lines that the archive
+ * lacks, because they are too old or archiving is off for the service. Matches use the archive's types, such as
+ * `KeptLine`.
  */
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
@@ -46,11 +47,15 @@ export class EngineLogSearch {
   async read(origin: KeptLogOrigin, containerId: string, period: LogTimeRange): Promise<void> {
     const { request, clock, signal } = this.#search;
     const { pattern = '', stdout = true, stderr = true } = request.filter ?? {};
-    /** Whether the request simply asks for the last lines. `spans` is above 0 in a request for a histogram. */
+    /**
+     * Whether the request simply asks for the last lines. `spans` is the number of time buckets in a request for a
+     * histogram, and 0 in a request for lines.
+     */
     const isTail = request.newest_first && request.spans === 0 && pattern === '' && stdout && stderr;
     /**
-     * How many last lines to ask the engine for. That works only if the period has no end (LAST_STAMP). `task_limit`
-     * limits the lines of each task, and `limit` all lines. 0 means no limit, which is -1 for the engine.
+     * How many last lines to ask the engine for. That works only if the period has no end (`until` is LAST_STAMP, the
+     * highest timestamp). `task_limit` limits the lines of each task, and `limit` all lines. 0 means no limit, which is
+     * -1 for the engine.
      */
     const tailSize = isTail && period.until === LAST_STAMP ? request.task_limit || request.limit : 0;
     const query = { follow: false, tail: tailSize || -1, since: period.since, stdout, stderr };

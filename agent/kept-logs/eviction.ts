@@ -8,7 +8,7 @@ import { limits } from '../../lib/limits.js';
 import type { LogGap } from '../../proto/gen/swarm/v1/LogGap.js';
 import type { KeptLogOrigin, StampRange } from './block.js';
 
-/** The index entry of a stored block. */
+/** The index entry ("head") of a stored block. */
 export interface BlockHead extends StampRange {
   /**
    * The service's name and an increasing number, so that a service's blocks are adjacent in the database, oldest first.

@@ -1,9 +1,10 @@
 /**
- * Copies the logs of this node's tasks into an archive on disk, and searches them for the managers. It runs one tailer,
- * which follows the engine's log stream, for each container whose lines the managers' rules say to keep. An origin
- * describes the task that wrote a line, and a gap records a period whose lines were lost.
+ * Copies the logs of this node's tasks into an archive on disk, where they outlive their containers ("kept logs"), and
+ * searches them for the managers. The managers send rules that say whose logs to keep. For each such container, a
+ * `Tailer` follows the engine's log stream. A `KeptLogOrigin` describes the task that wrote a line, and a gap records a
+ * period whose lines were lost.
  *
- * It never fails a task, and delays nothing but the removal of a container.
+ * Keeping logs never fails a task, and delays nothing but the removal of a container.
  */
 import type { Cancel, Clock } from '../../lib/clock.js';
 import type { OpenHistoryDb } from '../../lib/history/sealed-db.js';
@@ -27,7 +28,10 @@ import type { LogFileProbe } from './log-file.js';
 import { shouldKeepLogs } from './rules.js';
 import { LogSearcher, type LogSearcherDependencies, type TaskLogSource } from './searcher.js';
 
-/** What the host provides: access to log files, the database, and the program of the search thread. */
+/**
+ * What the host provides: access to the containers' log files, the archive's database (`openDb`), and the program of
+ * the thread that matches search patterns.
+ */
 export interface LogHost extends LogFileProbe, Pick<LogSearcherDependencies, 'patternProgram'> {
   openDb: OpenHistoryDb;
 }
@@ -109,6 +113,7 @@ export class LogKeeper {
     if (hasEnded) source.tailer?.handleContainerExit();
   }
 
+  /** Called when the engine is reachable again, so that the tailers resume at once. */
   handleEngineUp(): void {
     for (const { tailer } of this.#sources.values()) tailer?.wake();
   }
@@ -122,8 +127,8 @@ export class LogKeeper {
   }
 
   /**
-   * Call it when the task's container is gone. Its lines stay in the archive. Adding no lines and no read position
-   * makes the archive delete the task's read position.
+   * Call it when the task's container is gone. Its lines stay in the archive. The archive also remembers how far it has
+   * read the task's log; the final `add` with no lines makes it forget that position.
    */
   forgetTask(taskId: string): void {
     const source = this.#sources.get(taskId);
@@ -134,8 +139,8 @@ export class LogKeeper {
   }
 
   /**
-   * Stores lines of the reverse proxy's access log for a service, under a made-up task id. It never waits: lines that
-   * do not fit are dropped, and recorded as a gap.
+   * Stores lines of the reverse proxy's access log for a service, under a made-up task id, and marked with `requests:
+   * true`. It never waits: lines that do not fit are dropped, and recorded as a gap.
    */
   addRequests(
     { service_id, service_name, stack }: Pick<KeptLogOrigin, 'service_id' | 'service_name' | 'stack'>,

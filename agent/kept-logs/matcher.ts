@@ -1,7 +1,7 @@
 /**
- * Finds the lines of a block of logs that match a search pattern. Only short literal words are matched on the main
- * thread; other patterns run in a worker thread. Patterns are matched against the "visible" text, which is the text
- * without colour escape sequences.
+ * Finds the lines that match a search pattern in a block (a batch of consecutive lines) of the task logs that this node
+ * stores. Only short literal words are matched on the main thread; other patterns run in a worker thread. Patterns are
+ * matched against the "visible" text, which is the text without colour escape sequences.
  */
 import { once } from 'node:events';
 import { Worker, type MessagePort } from 'node:worker_threads';
@@ -22,7 +22,10 @@ export interface BlockMatcher {
   close(): void;
 }
 
-/** In the worst case, each byte of a block is compared with each byte of the word. */
+/**
+ * The longest word that is searched for on the main thread. In the worst case, each byte of a block is compared with
+ * each byte of the word.
+ */
 const WORD_LENGTH_MAX = 64;
 
 /** Returns undefined for a pattern that needs a thread. */
@@ -101,7 +104,7 @@ export function createThreadMatcher(
     }
   };
   // Every match contains one of these words. Checking here that a block has none of them is cheaper than copying the
-  // block to the thread.
+  // block to the thread. If the words are too long to check here, the empty word is used, which matches every line.
   const words = findRequiredWords(patternSource.pattern);
   const findCandidates = createCaseInsensitiveFinder(words.join('').length <= WORD_LENGTH_MAX ? words : ['']);
   return {

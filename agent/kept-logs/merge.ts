@@ -1,6 +1,6 @@
 /**
- * Merges the log lines of several pieces (blocks whose time ranges may overlap) by timestamp. Each piece is loaded only
- * shortly before its lines are needed.
+ * Merges blocks of stored container log lines ("pieces"), whose time ranges may overlap, into one stream that is sorted
+ * by timestamp. Each piece is loaded only shortly before its lines are needed.
  */
 import type { LogStamp } from '../../lib/log-stamp.js';
 import type { StampRange } from './block.js';

@@ -1,7 +1,7 @@
 /**
- * Tracks how far the agent has read a container's log, so that it can resume without storing a line twice. The engine
- * provides no offsets, so a position consists of timestamps. A `KeptLine` is a log line whose timestamp (`LogStamp`) is
- * normalized to sort as text. Pure.
+ * Tracks how far the agent has read a container's log, so that it can resume without storing a line twice. The agent
+ * keeps its own copy of each log on disk. The engine provides no offsets, so a position consists of timestamps. A
+ * `KeptLine` is a line of that copy, whose timestamp (`LogStamp`) is normalized to sort as text. Pure.
  */
 import type { LogStamp } from '../../lib/log-stamp.js';
 import type { KeptLine } from './block.js';

@@ -4,7 +4,9 @@
  * but cannot be read.
  *
  * The archive returns "pieces", which are references to blocks of lines. An origin describes the task that wrote the
- * lines, or has `requests` set for the proxy's request log. A purge has deleted a service's lines up to a given time.
+ * lines, or has `requests` set for the proxy's request log. The archive's `rules` say whose lines it keeps and for how
+ * long. They also list the purges, each of which has deleted a service's lines up to a given time. A "stamp" is a
+ * timestamp that sorts as text.
  */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
@@ -113,6 +115,7 @@ export class LogSearcher {
     const { requests } = request.filter ?? EMPTY_FILTER;
     const isInScope = (origin: KeptLogOrigin): boolean =>
       origin.requests === requests && scopeIncludesOrigin(scope, { ...origin, node_id: nodeId });
+    /** What the archive has for this search. `trouble` is set if its database could not be read. */
     const archiveMatches = await archive.find(
       (candidate) => overlaps(candidate, period) && isInScope(candidate.origin),
     );

@@ -5,12 +5,16 @@
 import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import type { KeptLine } from './block.js';
 
-/** A skipped file of a megabyte leaves at least this much time between two consecutive lines. */
+/**
+ * If the stream skips a log file of a megabyte, the timestamps of the lines before and after that file are at least
+ * this far apart.
+ */
 const SKIPPED_FILE_MIN_GAP: Millis = 20;
 
 /**
- * Returns a function that finds the index of the first suspicious line in each batch of a new stream, or -1. Lines that
- * are older than the stream are safe, since the engine opens all its files at the start.
+ * Returns a function that takes each batch of lines of a newly opened stream, and returns the index of the first line
+ * that may follow a skipped file or be a repeat, or -1. Lines that were written before the stream was opened are never
+ * reported, since the engine opens all existing log files at the start.
  *
  * `isFileReadable` says that this node can read the engine's log file directly. The caller can then rule out a false
  * alarm cheaply, so any time between two lines counts as a possible gap.

@@ -1,6 +1,7 @@
 /**
- * Copies one container's log from the engine into the node's archive on disk, beginning at the stored read position
- * (the timestamps of the last lines that were read).
+ * Copies one container's log from the engine into the node's archive on disk, where the lines are kept after the
+ * container is removed ("kept logs"). It begins at the stored read position (the timestamps of the last lines that were
+ * read).
  *
  * The engine's log stream fails silently: it skips or repeats files when the log rotates, and stays empty after the
  * file was truncated. So whenever that may have happened, the tailer opens another stream, which must overlap the lines
@@ -86,7 +87,7 @@ export class Tailer {
   #hasDroppedLines = false;
   /** Whether lines have arrived since the last check. */
   #hasReceivedLines = false;
-  /** The age of the last line when it was read. */
+  /** How old the last line was at the time when the tailer read it. */
   #lag: Millis = 0;
   /** When the current throttle window began (`since`), and how many bytes were read in it (`weight`). */
   #throttle = { since: -Infinity, weight: 0 };

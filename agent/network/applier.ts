@@ -3,8 +3,8 @@
  * this node. It writes the kernel's "entries" (nftables elements, neighbours, forwarding entries), updates the DNS
  * names, and ends connections to containers that are gone. Lasting problems are reported to the managers as "faults".
  *
- * Each call of `run` applies all records that have changed (are "dirty") since the last call, and retries what failed
- * then. Calls must not overlap. A separate reconciler creates the network devices. After it has worked,
+ * Each call of `run` (a "run") applies all records that have changed (are "dirty") since the last call, and retries
+ * what failed then. Calls must not overlap. A separate reconciler creates the network devices. After it has worked,
  * `syncFirewallAndDns` also updates the host's firewall and the DNS listeners.
  */
 import type { Clock } from '../../lib/clock.js';
@@ -80,8 +80,9 @@ const DNS_FAULT = createRetryingFault('network_failed', 'containers there cannot
 export class NetworkApplier {
   readonly #options: NetworkApplierOptions;
   /**
-   * The desired kernel entries. Each record, and a few other owners such as `host`, claims the entries that it needs.
-   * `claim` adds the keys of entries that may have changed to its last argument.
+   * The desired kernel entries, by the owner that needs them: a record, or one of `host` (this node's own ports),
+   * `engine` (the engine's subnets) and `clamps` (limits on the TCP MSS). `claim(owner, entries, keys)` sets an owner's
+   * entries, and adds to `keys` those that may have changed.
    */
   readonly #desiredEntries = new ClaimMap<EntryOwner>();
   readonly #goneAddresses: GoneAddressTracker;
@@ -171,8 +172,9 @@ export class NetworkApplier {
   }
 
   /**
-   * Call it after each change of the records. DNS names change at once, but include a new address only when packets can
-   * reach that address.
+   * Call it after each change of the records. It updates the DNS names at once. But a new address is left out of DNS
+   * answers until a run has written its kernel entries (until then it `isArriving`), since packets could not reach it.
+   * `before` returns the records as they were before the pending changes.
    */
   handleRecordsChanged(): void {
     const { nameServer, records, nodeId } = this.#options;
@@ -235,7 +237,8 @@ export class NetworkApplier {
     if (records.networks.size === 0 && mayRemove && (devices || kernel.isKnown))
       await collectError(errors, () => kernel.remove());
     this.#inProgress = undefined;
-    // While the kernel still has old entries, a deleted UDP flow may return.
+    // Stale UDP flows are deleted from conntrack next. While the kernel still has old entries, the next packet may
+    // create such a flow again.
     const areEntriesCurrent = errors.length === 0;
     await collectError(errors, () => this.#staleFlows.deleteStale(this.#devices, { areEntriesCurrent }));
     void this.#endConnections(goneEndpoints);
@@ -263,6 +266,9 @@ export class NetworkApplier {
     faults.reportError(DEVICES_FAULT, unusable.join('; '));
     faults.reportError(DNS_FAULT, listenError);
   }
+  /**
+   * Returns a fault if policy routing, such as that of a VPN, leads an overlay network's subnet away from its bridge.
+   */
   findDivertedRoutes(): Promise<KnownNodeFault[]> {
     return findDivertedRoutes(this.#options.commands, this.#listUpNetworks());
   }
@@ -327,7 +333,10 @@ export class NetworkApplier {
       await this.#repair(request);
     }
   }
-  /** Reads the kernel's entries, and corrects all differences from the desired entries. */
+  /**
+   * Reads the kernel's entries, and corrects all differences from the desired entries. If entries may have been
+   * missing, UDP flows may have bypassed them, so all flows are checked afterwards (`markAllSuspect`).
+   */
   async #repair(request: NetworkApplyRequest): Promise<void> {
     const { kernel, log, devices } = this.#options;
     this.#devices = await devices.listDevices(); // addresses may have changed since the last check
@@ -343,9 +352,9 @@ export class NetworkApplier {
     if (!kernel.isKnown) this.#staleFlows.markAllSuspect();
     const unexpected = await kernel.repair(this.#desiredEntries.toMap(), this.#devices);
     if (unexpected.length > 0) this.#staleFlows.markAllSuspect();
-    // The device reconciler changes devices, and with them their entries, concurrently with these runs. So a changed
-    // entry of a device proves another program's work only in a run that the device reconciler has requested and waits
-    // for, and only if it has not rebuilt that device.
+    // Only changes by another program are reported. But our own device reconciler also changes devices, and with them
+    // their entries, concurrently with these runs. So a changed entry of a device counts only if the reconciler has
+    // requested this run (it then waits for the run), and has not rebuilt that device.
     const isUntouched = (device: string): boolean => request.devices !== undefined && !this.#rebuiltDevices.has(device);
     const foreignChanges = unexpected.filter(
       (key) => parseEntryDevice(key) === '' || isUntouched(parseEntryDevice(key)),

@@ -91,7 +91,10 @@ export class NetworkCapabilityChecker {
     return [{ code: BRIDGE_FILTER_MISSING, text, detail: this.#bridgeFilterError, advice }];
   }
 
-  /** Runs a trial. Only an actual rejection counts against the host, not a trial that cannot run. */
+  /**
+   * Runs a trial of the two parts that every overlay network needs (ESSENTIAL_PARTS): its rules and its devices. Only a
+   * rejection by the kernel counts against the host. If the trial itself cannot run, the error is ignored.
+   */
   async runTrial(): Promise<void> {
     const { commands, applier } = this.#options;
     await collectError([], async () => {
@@ -124,6 +127,7 @@ export class NetworkCapabilityChecker {
     else if (this.#trialProblem !== '' || applier.hasFailed) await this.runTrial();
     this.reportChanges();
   }
+  /** Loads the kernel module br_netfilter if it is not loaded yet, and records the error if that fails. */
   async #loadBridgeFilter(): Promise<void> {
     if (this.#bridgeFilterError === '') return;
     const { commands } = this.#options;

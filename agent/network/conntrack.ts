@@ -77,8 +77,9 @@ export class StaleFlowCleaner {
     this.#detector.recordChanges(dirty);
   }
   /**
-   * Makes the next `deleteStale` check the flows to all virtual IPs and published ports. Call it when the kernel may
-   * have lacked some of our rules for a while, since flows that began in that time have bypassed them.
+   * Marks the flows to all virtual IPs and published ports as possibly stale, so that the next `deleteStale` checks
+   * them. Call it when the kernel may have lacked some of our rules for a while, since flows that began in that time
+   * have bypassed them.
    */
   markAllSuspect(): void {
     this.#detector.markAllSuspect();
@@ -158,7 +159,7 @@ export class GoneConnectionCleaner {
   readonly #commands: CommandRunner;
   readonly #log: Log;
   readonly #warning: DedupedWarning;
-  /** Whether the address is still unused. */
+  /** Whether no new container has taken the address since its container exited. */
   readonly #isAddressUnused: (address: string) => boolean;
   #pending = new Set<string>();
   #running: Promise<void> | undefined;

@@ -165,7 +165,8 @@ export class DeviceManager {
 
   /**
    * Creates the WireGuard device before the VXLAN devices that send through it. Returns this node's address in the
-   * tunnel, or why it has none ("" if no network needs the tunnel).
+   * tunnel, or the `problem` why it has none ("" if no network needs the tunnel). The underlay is the host's interface
+   * that has the node's address.
    */
   async #ensureTunnel(
     desired: readonly NodeNetwork[],
@@ -223,8 +224,9 @@ export class DeviceManager {
   }
 
   /**
-   * `evict` and `remove` are ids of the engine's networks. `clear` and `ip` are lines for `ip -batch`, which delete
-   * devices that are in the way, and configure the new ones.
+   * Creates or repairs one network, in this order: disconnects the containers from the engine networks in `evict`,
+   * removes the engine networks in `remove`, deletes the devices that are in the way (`clear`), creates the engine
+   * `network`, and configures its devices (`ip`). `clear` and `ip` are lines for `ip -batch`.
    */
   async #setUpNetwork(
     { evict, remove, clear, network, ip, sysctls }: NetworkSetupSteps,
@@ -237,6 +239,7 @@ export class DeviceManager {
     if (ip.length > 0) await this.#runIpBatch(ip);
     if (sysctls.length > 0) await this.#setSysctls(sysctls);
   }
+  /** Throws NETWORK_HIDDEN if the new network conflicts with one that the engine does not list. */
   async #createEngineNetwork(config: EngineNetworkConfig, networks: readonly EngineNetworkDetails[]): Promise<void> {
     try {
       await this.#options.engine.createNetwork(config);

@@ -21,7 +21,7 @@ import type { NetworkRecordIndex } from './records.js';
 export interface DeviceReconcilerOptions extends ReconcileConditions {
   devices: Pick<DeviceManager, 'reconcile'>;
   records: NetworkRecordIndex;
-  /** Applies the device state that a check has found. */
+  /** Is given the networks and devices that exist after a check, and writes their kernel entries. */
   recordReconciler: Pick<RecordReconciler, 'request'>;
   applier: Pick<NetworkApplier, 'syncFirewallAndDns' | 'problems'>;
   /** Called after each check with all remaining problems; "" for none. */
@@ -31,7 +31,7 @@ export interface DeviceReconcilerOptions extends ReconcileConditions {
 export class DeviceReconciler {
   readonly #options: DeviceReconcilerOptions;
   readonly #reconciliations = new SingleFlight(() => this.#reconcile());
-  /** Whether the next check also repairs what other programs have changed. */
+  /** Whether the next check also repairs the kernel's network settings that other programs have changed. */
   #isFullCheckPending = false;
   /** Networks that have changed since the last check began, and those that the current check covers. */
   #changedNetworkIds = new Set<string>();
@@ -55,7 +55,7 @@ export class DeviceReconciler {
   reconcile(): Promise<NetworkApplyResult> {
     return this.#reconciliations.request();
   }
-  /** Like `reconcile`, but also restores what somebody else has changed. */
+  /** Like `reconcile`, but also repairs the kernel's network settings that other programs have changed. */
   checkAll(): Promise<NetworkApplyResult> {
     this.#isFullCheckPending = true;
     return this.reconcile();

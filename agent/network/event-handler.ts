@@ -1,8 +1,8 @@
 /**
  * Handles the engine's network events. When a network is created or destroyed, it reconciles the Linux devices of this
  * node's overlay networks. It also reports containers that leave a network, and looks for standalone containers
- * (`docker run --network`), which belong to no task. Only attachable networks admit those. A network's `range` holds
- * the addresses for standalone containers, and is "" if the network is not attachable.
+ * (`docker run --network`), which belong to no task. Only attachable networks admit those. A network's `range` is its
+ * IP address range for standalone containers, and is "" if the network is not attachable.
  */
 import type { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Millis } from '../../lib/clock.js';
@@ -44,8 +44,9 @@ export class NetworkEventHandler {
   }
 
   /**
-   * Follows the engine's events until `signal` is aborted. After a resubscription, events may have been missed, so
-   * `onLeft(undefined)` reports that any container may have left its network.
+   * Follows the engine's events until `signal` is aborted. After a resubscription, events may have been missed, so the
+   * callback for disconnected containers is called without an id: `onLeft(undefined)` reports that any container may
+   * have left its network.
    */
   watch(backoff: Backoff, signal: AbortSignal): Promise<void> {
     const { engine, devices, records, deviceReconciler, onLeft, clock, log } = this.#options;

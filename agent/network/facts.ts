@@ -1,9 +1,10 @@
 /**
  * Converts the network state that was read from the kernel and the engine into "facts": one comparable statement for
  * each overlay network, remote container, virtual IP, published port, DNS name and so on. `swarm network verify`
- * compares them with the facts that the managers expect. `records` is the network configuration that the managers have
- * sent to this node. `entries` are the addresses, neighbours, forwarding entries and nftables set elements in the
- * kernel, each with a key such as "element members 10.0.0.2". Pure.
+ * compares them with the facts that the managers expect. `tunnel` is the state of WireGuard, which carries encrypted
+ * networks. `records` is the network configuration that the managers have sent to this node. `entries` are the
+ * addresses, neighbours, forwarding entries and nftables set elements in the kernel, each with a key such as "element
+ * members 10.0.0.2". Pure.
  */
 import { isEncrypted, getPeerTunnelAddress } from '../../model/network/encryption.js';
 import { createFact, buildNameTables, normalizeNetworkFacts } from '../../model/network/facts.js';
@@ -65,8 +66,9 @@ export function formatAppliedFacts(
   const tunnelPeers = [...records.peers.values()].filter(({ wireguard_key }) => tunnel?.peers.has(wireguard_key));
   if ([...records.networks.values()].some(isEncrypted))
     applied.push(...tunnelPeers.map(({ addr, wireguard_key }) => createFact.tunnel(addr, wireguard_key)));
-  // Managers do not know whether two nodes use WireGuard or plain VXLAN, so the peer is named by its host address in
-  // both cases. The nftables set `members`, which lists the other nodes, also has these host addresses.
+  // The host address of each WireGuard peer, by its address inside the tunnel (its VXLAN endpoint, or VTEP). Managers
+  // do not know whether two nodes use WireGuard or plain VXLAN, so facts name a peer by its host address in both cases.
+  // The nftables set `members`, which lists the other nodes, also has these host addresses.
   const peerAddrByVtep = new Map(tunnelPeers.map((peer) => [getPeerTunnelAddress(peer), peer.addr]));
   /** This node's own addresses in the ingress network. All other addresses in `entries` are virtual IPs. */
   const nodeAddresses = new Set<string>();

@@ -1,9 +1,11 @@
 /**
- * Our rules in the host's own firewall (iptables, and the nftables chains of other programs). They let published ports
- * lead into the ingress network, because the engine drops forwarded packets by default. Since a firewall may drop all
- * incoming packets, they also accept DNS queries of containers, VXLAN packets from the WireGuard tunnel, and replies to
- * the probes by which this node tests its connectivity to other nodes. Our own nftables table decides which container
- * may query which gateway. Each rule has a comment by which we find it again.
+ * Maintains our rules in the host's own firewall (iptables, and the nftables chains of other programs). Each rule has a
+ * comment by which we find it again.
+ *
+ * The engine drops forwarded packets by default, so some rules accept the traffic from published ports into the ingress
+ * network. A firewall may also drop all incoming packets, so other rules accept: DNS queries of containers, VXLAN
+ * packets from the WireGuard tunnel, and the ICMP replies to the probes by which this node tests its connectivity to
+ * other nodes. Which container may send DNS queries to which gateway is decided elsewhere, in our own nftables table.
  *
  * Users save their firewall with `nft list ruleset`. If one saved rule cannot be loaded again, none of their rules is
  * loaded. So no rule may need a device to exist, or use a match that nft cannot translate, such as an ICMP code.
@@ -53,6 +55,7 @@ export function buildIptablesRules(ingressBridges: readonly string[], hasNetwork
       `-i ${bridge} -m conntrack --ctstate DNAT --ctdir REPLY ${comment} -j ACCEPT`,
     ])
     .map((text): IptablesRule => ({ where: 'crossing', text }));
+  /** ICMP type 3 is "destination unreachable", the expected reply to a probe. */
   const probeReplyRule: IptablesRule = {
     where: 'INPUT',
     text: `-i ${BRIDGE_PREFIX}+ -p icmp -m icmp --icmp-type 3 ${comment} -j ACCEPT`,
@@ -130,7 +133,10 @@ function parseNftObjects<T>(json: string, kind: string): T[] {
 /** Tables that iptables keeps in nftables. iptables does not understand foreign rules there. */
 const IPTABLES_TABLES = new Set(['filter', 'mangle', 'raw', 'security']);
 
-/** Returns the chains of other programs that filter incoming packets. `json` is the output of `nft list chains`. */
+/**
+ * Returns the chains of other programs that filter incoming packets. SWARM_TABLE and FALLBACK_TABLE are our own tables.
+ * `json` is the output of `nft list chains`.
+ */
 export function parseForeignInputChains(json: string): NftChain[] {
   return parseNftObjects<NftChain>(json, 'chain').filter(({ family, table, name, type, hook }) => {
     const isForeign =
@@ -149,7 +155,10 @@ export interface FirewallOpening {
   match: string | undefined;
 }
 
-/** `port` is the VXLAN port within the tunnel, or undefined if there is no encrypted network. */
+/**
+ * Returns the openings for DNS queries (comment "names") and for the VXLAN packets of encrypted networks. `port` is the
+ * VXLAN port within the WireGuard tunnel, or undefined if there is no encrypted network.
+ */
 export const listOpenings = (hasNetworks: boolean, port: number | undefined): FirewallOpening[] => [
   // Deletes the rule by which earlier versions opened port 53, and which has this comment.
   { family: 'ip', comment: RULE_COMMENT, match: undefined },

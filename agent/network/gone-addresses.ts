@@ -45,10 +45,12 @@ export class GoneAddressTracker {
     return this.#addresses.has(address) && !this.#isAssigned(address);
   }
   /**
-   * Updates the gone addresses from the changed endpoints (attachments of containers to networks). In `desired`, the
-   * map of desired kernel entries, each gone address claims one element of the nftables set, and an expired address
-   * claims nothing. Adds the keys of entries that may have changed to `changedKeys`. Returns the newly gone addresses,
-   * each with its endpoint.
+   * Updates the gone addresses from the changed endpoints (attachments of containers to networks), and returns the
+   * newly gone addresses, each with its endpoint.
+   *
+   * `desired` holds the desired kernel entries. Its `claim` method replaces all entries that one owner needs, and adds
+   * the keys of entries that may have changed to `changedKeys`. A gone address needs one element of the nftables set
+   * (`gone`, or `gone6` for IPv6), and an expired address needs none.
    */
   update(
     { endpoints }: DirtyRecords,

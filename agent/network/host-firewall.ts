@@ -1,7 +1,7 @@
 /**
  * Keeps the host's own firewalls (iptables, firewalld, and other programs' nftables chains) open for this node's
- * overlay networks. A firewall that rejects our rules is reported to the managers as a fault. `records.mesh` has the
- * ingress network, and the networks that extend it with more addresses.
+ * overlay networks. If a firewall rejects our rules, the node reports that to the managers as a "fault": a problem of
+ * the node, with advice for the administrator.
  */
 import type { Log } from '../../lib/log.js';
 import { FIREWALLD_TABLE } from '../../model/firewall/firewalld.js';
@@ -33,6 +33,10 @@ const FIREWALL_FAULT: FaultKind = {
 
 interface HostFirewallOptions {
   commands: CommandRunner;
+  /**
+   * The overlay networks that the managers have sent to this node. `records.mesh` lists those of the routing mesh: the
+   * ingress network, and the networks that extend it with more addresses.
+   */
   records: NetworkRecordIndex;
   faults: FaultTracker;
   log: Log;

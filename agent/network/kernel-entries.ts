@@ -57,7 +57,7 @@ export function computeRecordEntries(
       ifDefined(records.networks.get(key), (network) => addNetworkEntries(entries, network));
       break;
     case 'pair':
-      break; // a peer's tunnel state; it only affects that peer's entries
+      break; // the state of the WireGuard tunnel to a peer; it only affects that peer's entries
     case 'peer':
       ifDefined(records.peers.get(key), (peer) => addPeerEntries(entries, peer, records));
       break;
@@ -171,8 +171,9 @@ function addEndpointEntries(
 }
 
 /**
- * The VXLAN device for a peer's packets, and the peer's VTEP address. `vtep` is undefined if the peer cannot be
- * reached.
+ * The VXLAN device for a peer's packets, and the peer's VTEP address. A network with "both transports" has two such
+ * devices: one for plain VXLAN, and one for VXLAN inside the WireGuard tunnel. `vtep` is undefined if the peer cannot
+ * be reached.
  */
 interface NextHop {
   device: string;

@@ -132,7 +132,10 @@ export class KernelWriter {
     );
   }
 
-  /** A new table is created with its elements in one transaction: without them, every connection would be refused. */
+  /**
+   * A new table is created with its elements in one transaction: a table without its elements would refuse every
+   * connection.
+   */
   async #createTable(elements: readonly string[]): Promise<void> {
     const failure = await catchCommandError(this.#runNft([buildTableScript(), ...elements]));
     // If the creation has failed, test separately whether the kernel supports `ct timeout`, and if it does not, create

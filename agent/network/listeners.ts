@@ -14,7 +14,7 @@ export async function findPortListeners(commands: CommandRunner, ports: readonly
 
 /**
  * Parses lines such as `tcp LISTEN 0 4096 127.0.0.1:9302 0.0.0.0:* users:(("python3",pid=12,fd=3))`. Omits this daemon
- * and the host's local resolver, because they keep their traffic even if a service publishes their port.
+ * and the host's local DNS resolver, because they still get their traffic when a service publishes their port.
  */
 export function parsePortListeners(text: string, ports: readonly string[], ownPid: number): PortListener[] {
   const listeners = new Map<string, PortListener>();

@@ -43,8 +43,8 @@ const listAttachedVnis = (devices: readonly HostDevice[]): number[] =>
   });
 
 /**
- * Returns the `ip` commands that create or repair a network's veth pair. Its other end, besides the inlet, is a port of
- * the bridge.
+ * Returns the `ip` commands that create or repair a network's veth pair. One end of the pair is the inlet for the ICMP
+ * errors, and the other end is a port of the bridge.
  */
 function planVethPair(vni: number, devices: ReadonlyMap<string, HostDevice>): string[] {
   const [port, inlet, bridge] = [getErrorPortName(vni), getErrorInletName(vni), getBridgeName(vni)];
@@ -56,7 +56,7 @@ function planVethPair(vni: number, devices: ReadonlyMap<string, HostDevice>): st
 
 /**
  * Returns the `ip` command that locks the MTU of a bridge's route. Returns none for other routes, for IPv6, or if the
- * route already has that MTU.
+ * route already has that MTU. The tag `safeLine` rejects values that are unsafe in a command line.
  */
 function planRouteMtuLock(
   { subnet, device, source, mtu }: HostRoute,
@@ -70,8 +70,9 @@ function planRouteMtuLock(
 }
 
 /**
- * Returns the `tc` commands for a network, unless all its filters exist. `listing` is the output of `tc filter show`. A
- * filter whose inlet was deleted names no device there.
+ * Returns the `tc` commands for a network, unless all its filters exist: one for each entry of TOO_BIG_MATCHES.
+ * `listing` is the output of `tc filter show`. It counts only the filters that name the inlet, since a filter whose
+ * inlet was deleted no longer names any device.
  */
 function planFilters(vni: number, listing: string): string[] {
   if (listing.split(`to device ${getErrorInletName(vni)})`).length - 1 === TOO_BIG_MATCHES.length) return [];

@@ -88,8 +88,9 @@ export function computeTunnelMtu(
 }
 
 /**
- * Returns the nftables chain that clamps the MSS, and the elements of the map `clamps` that apply it to the bridges of
- * the networks that use the tunnel.
+ * Returns the nftables objects that clamp the MSS: a chain, and for each network that uses the tunnel an element of the
+ * verdict map `clamps`, which sends the packets of the network's bridge to that chain. The result maps each object's
+ * key to its value, which is "" for a chain.
  */
 export function computeMssClampEntries(networks: Iterable<NodeNetwork>, underlay: Underlay): KernelEntries {
   const chain = formatClampChainName(computeTunnelPacketMax(underlay.mtu) - VXLAN_BYTES.ipv6);

@@ -61,7 +61,7 @@ import type { EncryptionStatus } from '../../proto/gen/swarm/v1/EncryptionStatus
 const RETRY_BACKOFF: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 
 export class NodeNetworkController {
-  /** Probes the network paths to other nodes. */
+  /** Probes whether packets of the overlay networks reach the other nodes. */
   readonly paths: PathController;
   readonly hostSubnets: HostSubnetWatcher;
   readonly #options: NetworksOptions;
@@ -77,10 +77,12 @@ export class NodeNetworkController {
    */
   readonly #tunnels: TunnelController;
   readonly #applier: NetworkApplier;
+  /** Checks whether this host can run overlay networks and WireGuard. A change is reported through `onAbility`. */
   readonly #capabilities: NetworkCapabilityChecker;
   readonly #standaloneTracker: StandaloneContainerTracker;
   readonly #recordReconciler: RecordReconciler;
   readonly #deviceReconciler: DeviceReconciler;
+  /** Turns on hairpin mode, so that each container can reach itself through its service's virtual IP. */
   readonly #hairpinUpdates = new SingleFlight(() => this.#applier.enableHairpins());
   readonly #retry: RetryTimer;
   readonly #kernelMonitor: KernelMonitor;
@@ -234,6 +236,10 @@ export class NodeNetworkController {
     this.#repairScheduler.start();
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
+  /**
+   * Loads the records that an earlier swarmd process has stored. `markInherited` notes that the earlier process has
+   * already applied them to the kernel.
+   */
   async #readDiskCopy(): Promise<void> {
     const stored = await this.#diskCopy.open();
     this.#records.putStages(this.#diskCopy.stages, this.#applier.dirty);
@@ -298,8 +304,9 @@ export class NodeNetworkController {
   }
 
   /**
-   * Resolves when the networks of a task exist here, and the kernel has its entries. Call it before its container
-   * starts. Throws NETWORK_MISSING and NETWORK_NOT_READY, which may be temporary, and NETWORK_UNUSABLE with the reason.
+   * Resolves when the networks of a task exist here, and the kernel has the forwarding and load-balancing entries for
+   * the task. Call it before its container starts. Throws NETWORK_MISSING and NETWORK_NOT_READY, which may be
+   * temporary, and NETWORK_UNUSABLE with the reason.
    */
   attach(task: Task): Promise<TaskNetworking> {
     return this.#attach(task, () => this.waitUntilApplied());
@@ -349,8 +356,8 @@ export class NodeNetworkController {
   }
 
   /**
-   * Returns the applied state, as read from the kernel and the engine: sorted facts (model/network/facts.ts). A repair
-   * begins only after the reading, so that the result still shows what was wrong.
+   * Returns the applied state, as read from the kernel and the engine: a sorted list of "facts", each a statement about
+   * one device, route or rule. A repair begins only after the reading, so that the result still shows what was wrong.
    */
   async readAppliedFacts(): Promise<NetworkFact[]> {
     const { engine, nodeId } = this.#options;
@@ -431,8 +438,8 @@ export class NodeNetworkController {
   }
 
   /**
-   * Other nodes learn about a container only when this node accepts its connections. Its address may have belonged to a
-   * container that has just exited.
+   * Reports the standalone containers only after this node accepts their connections, since other nodes begin to send
+   * once they learn of them. A new container's address may have belonged to a container that has just exited.
    */
   async #onAttached(containers: AttachedContainer[]): Promise<void> {
     this.#applier.standaloneAddresses = new Set(containers.flatMap(({ addresses }) => addresses));

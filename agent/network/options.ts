@@ -18,7 +18,10 @@ export interface NetworksOptions extends PathProbeOptions {
   nodeId: string;
   engine: Engine;
   commands: CommandRunner;
-  /** Used to reset TCP connections. Undefined for simulated hosts, which have none. */
+  /**
+   * Sends a TCP SYN packet, which is used to reset connections. Undefined for the simulated hosts of tests, which have
+   * no real connections.
+   */
   sendSyn?: SendSyn | undefined;
   /** The network configuration that the managers have sent is stored in `<stateDir>/networks`. */
   stateDir: string;
@@ -51,12 +54,13 @@ export interface NetworksOptions extends PathProbeOptions {
   /** Called when the list of network problems that this node reports to the managers has changed. */
   onFaults?: () => void;
   /**
-   * Called when somebody else had changed this node's network setup, and it was repaired, or the lost firewall rules
-   * needed no repair. Other things on this host may have been changed too.
+   * Called after another program has changed this node's network setup: either the setup has been repaired, or only
+   * firewall rules were lost that needed no repair. That program may have changed other things on this host too.
    */
   onRepaired?: (() => void) | undefined;
   clock: Clock;
   random: Random;
   log: Log;
+  /** The DNS server that answers the queries of this node's containers. */
   nameServer: Pick<NameServer, 'update' | 'listen' | 'close'>;
 }

@@ -7,9 +7,9 @@ import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { entryKey, type KernelEntries } from './kernel-entries.js';
 
 /**
- * `managerPort` is undefined on a worker. `listeners` are swarmd's other ports, where the address "" means all
- * addresses. Returns a map from each nftables element to its value. These elements belong to plain nftables sets and
- * have no value, so each value is "".
+ * `managerPort` is the port on which a manager accepts other nodes; it is undefined on a worker. `listeners` are
+ * swarmd's other ports, where the address "" means all addresses. Returns a map from each nftables element to its
+ * value. These elements belong to plain nftables sets and have no value, so each value is "".
  */
 export function computeOwnPortEntries(
   managerPort: number | undefined,
@@ -22,6 +22,10 @@ export function computeOwnPortEntries(
   return new Map(keys.map((key) => [key, '']));
 }
 
+/**
+ * Returns the listener's element in one of three nftables sets: `own_ports` has ports on all addresses, and
+ * `own_ports_at` and `own_ports_at6` have pairs of an IPv4 or IPv6 address and a port.
+ */
 function getListenerEntryKey({ address, port }: OwnListener): string {
   if (address === '') return entryKey.element('own_ports', port);
   return entryKey.element(address.includes(':') ? 'own_ports_at6' : 'own_ports_at', address, port);

@@ -3,7 +3,8 @@
  *
  * Each overlay network is one of the engine's bridge networks, with the same gateway on every node, and a VXLAN device
  * that is one more port of its bridge. Neither the device nor its port learns addresses from packets. While the swarm
- * encrypts all networks (`hasBothTransports`), a second VXLAN device leads into the WireGuard tunnel.
+ * encrypts all networks (`hasBothTransports`), a second VXLAN device leads into the WireGuard tunnel between the nodes.
+ * `safeLine` throws for a value that is unsafe in a command, and `catchUnsafeWord` returns that error's message.
  */
 import { hasBothTransports, isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
@@ -289,8 +290,8 @@ function listVxlanSpecs(
 
 /**
  * An engine that keeps its rules in nftables drops packets from outside, except to ports that it has published itself.
- * Other tables cannot accept what it drops. So the engine must leave the ingress network unprotected, and the chain
- * `arriving` of our table protects that network. If the engine uses iptables, our rules run before the engine's.
+ * Other tables cannot accept what it drops. So the engine must leave the ingress network unprotected, and our own
+ * nftables chain `arriving` protects that network. If the engine uses iptables, our rules run before the engine's.
  */
 const GATEWAY_MODE = 'com.docker.network.bridge.gateway_mode_ipv4';
 const GATEWAY_MODE6 = 'com.docker.network.bridge.gateway_mode_ipv6';

@@ -57,13 +57,17 @@ export class NetworkRecordFilter {
     return this.#errors.keys();
   }
   /**
-   * Describes the skipped records in the form that `swarm network verify` collects from each node
-   * (model/network/facts.ts).
+   * Describes each skipped record as a "fact": an entry in the report on a node's network state that `swarm network
+   * verify` collects from each node (model/network/facts.ts).
    */
   get facts(): NetworkFact[] {
     return [...this.#errors].map(([recordId, violation]) => createFact.unused(formatForDisplay(recordId), violation));
   }
 
+  /**
+   * Splits the changes to one kind of record into the valid updates (`used`) and the keys to remove, which include
+   * those of the invalid updates.
+   */
   #partition<K extends NetworkRecordKind>(
     kind: K,
     updates: readonly NetworkRecordKinds[K][],

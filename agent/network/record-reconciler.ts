@@ -1,7 +1,7 @@
 /**
  * The loop that applies the network records from the managers (endpoints, services, published ports and so on) to the
- * kernel and the DNS server. It runs the applier (applier.ts), one run at a time. All requests that arrive during a run
- * are merged into the next run.
+ * kernel and the DNS server. The `applier` makes the changes, and a "run" is one call of it. Runs never overlap: all
+ * requests that arrive during a run are merged into the next run.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { NetworkApplier, NetworkApplyRequest } from './applier.js';

@@ -45,7 +45,9 @@ export class NetworkRecordStore {
   #writer: BatchWriter;
   readonly #dirty = new Set<NetworkRecordId>();
   #writing: Promise<void> | undefined;
-  /** The stages of node pairs that `open` has found, by the peer's node id. */
+  /**
+   * The stage (WireGuard or plain VXLAN) of the connection to each peer, as `open` has read it, by the peer's node id.
+   */
   readonly stages = new Map<string, PairStage>();
 
   constructor(options: {

@@ -61,8 +61,8 @@ export const createDirtyRecords = (): DirtyRecords => ({
 });
 
 /**
- * Records that an earlier swarmd process has already applied these changes to the kernel. The records stay dirty, but
- * their current values count as the "before" of later changes.
+ * Call this if an earlier process of the node's daemon has already applied these changes to the kernel. The records
+ * stay dirty, but their current values count as the "before" of later changes.
  */
 export function markInherited(dirty: DirtyRecords): void {
   for (const change of dirty.endpoints.values()) change.before = change.after;
@@ -139,6 +139,10 @@ export class NetworkRecordIndex implements NetworkRecords {
       this.getTransport(nodeId) === 'plain' || (this.#encryption === 'on' && this.getPairStage(nodeId) === 'switching')
     );
   }
+  /**
+   * Stores the stages of these peers, by node id. `new` is the default, and is not stored. If too many stages are
+   * stored, forgets those of nodes that are no longer peers.
+   */
   putStages(stages: ReadonlyMap<string, PairStage>, dirty: DirtyRecords): void {
     for (const [id, stage] of stages) {
       this.#put('pair', this.#tunnelStages, id, stage === 'new' ? undefined : stage, dirty);
@@ -200,7 +204,10 @@ export class NetworkRecordIndex implements NetworkRecords {
     const reachable = endpoints.filter((endpoint) => !this.#unreachable.has(toDestinationKey(endpoint)));
     return reachable.length > 0 ? reachable : endpoints;
   }
-  /** Whether an endpoint has the address. A task that was `replaced`, because its node is lost, does not count. */
+  /**
+   * Whether an endpoint has the address. An endpoint does not count if it is `replaced`: its node is down, and its task
+   * has been replaced by another one.
+   */
   isAssigned(address: string): boolean {
     return this.#addressRefCounts.has(address);
   }
@@ -387,7 +394,10 @@ type Destination = Pick<NetworkEndpoint, 'node_id' | 'network_id'>;
 const toDestinationKey = ({ node_id, network_id }: Destination): string => `${node_id}/${network_id}`;
 const toServiceKey = ({ service_id, network_id }: NetworkEndpoint): string => `${service_id}/${network_id}`;
 
-/** Returns the addresses in the kernel's notation, sorted and without duplicates. */
+/**
+ * Returns the addresses of one IP family in the kernel's notation, sorted and without duplicates. An endpoint's first
+ * address is IPv4, and any further one is IPv6.
+ */
 function listAddresses(endpoints: readonly NetworkEndpoint[], family: IpFamily): string[] {
   const all = endpoints.flatMap(({ addresses }) =>
     family === 4 ? addresses.slice(0, 1) : addresses.slice(1).map(canonicalizeAddress),

@@ -14,7 +14,7 @@ export interface RepairSchedulerOptions {
   random: Random;
   kernelMonitor: Pick<KernelMonitor, 'consumeChange'>;
   hasNetworks: () => boolean;
-  /** Checks everything. Begins by asking the engine, which may take a minute. */
+  /** Checks everything. It first queries the container engine, which may take a minute. */
   checkAll: () => Promise<unknown>;
   /**
    * Checks our nftables table, neighbours and forwarding entries at once. The rest follows when the engine has
@@ -22,8 +22,8 @@ export interface RepairSchedulerOptions {
    */
   checkKernelFirst: () => Promise<unknown>;
   /**
-   * Checks the rest of the host's setup. It is called after a loss of rules on a node without overlay networks, where
-   * no network check would notice that the engine's own rules were flushed.
+   * Checks the rest of the host's setup. It is called after a loss of rules on a node without overlay networks, since
+   * no network check runs there that would notice that the engine's own rules were flushed.
    */
   checkHost: () => void;
 }

@@ -76,7 +76,7 @@ export class StaleFlowDetector {
     }
     this.#addPorts(ports);
   }
-  /** Makes the flows to all virtual IPs and published ports candidates for deletion. */
+  /** Makes the flows to all virtual IPs and published ports candidates for the staleness check. */
   markAllSuspect(): void {
     for (const { virtual_ip } of this.#records.services.values())
       if (virtual_ip !== '') this.#virtualIps.add(virtual_ip);

@@ -47,8 +47,8 @@ export function buildTaskNetworking(task: Task, networks: readonly NodeNetwork[]
     return [{ network: getEngineNetworkName(network), endpoint: { addresses: ipAddresses, mac, options } }];
   });
   /**
-   * Our DNS server listens at the gateway. The task's own name servers that only the container can reach (`byEngine`)
-   * are listed after it.
+   * The agent's DNS server listens at the gateway of the first network, and is the container's first name server. If
+   * the task configures name servers that only the container can reach, they are listed after it.
    */
   const gateway = networks[0]?.ipam.find(({ subnet }) => !subnet.includes(':'))?.gateway;
   const { byEngine } = splitUpstreams(task.spec.container_spec.dns_config?.nameservers ?? [], networks);

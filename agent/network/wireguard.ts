@@ -1,9 +1,10 @@
 /**
- * This node's WireGuard device and its key. Callers decide which peers it has.
+ * Manages this node's WireGuard device and its key pair. The device is the tunnel that carries encrypted overlay
+ * networks between nodes. Callers decide which peers it has.
  *
- * The private key is in the kernel while the device exists, so that connections survive a restart of swarmd. It is
- * never stored on disk, so a host has a new key after each boot. If the kernel has no WireGuard, the program
- * wireguard-go creates an equivalent device.
+ * The private key is in the kernel while the device exists, so that connections survive a restart of swarmd (this
+ * node's daemon). It is never stored on disk, so a host has a new key after each boot. If the kernel has no WireGuard,
+ * the program wireguard-go creates an equivalent device.
  */
 import { generateKeyPairSync } from 'node:crypto';
 import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
@@ -182,7 +183,10 @@ export class WireguardDevice {
     await this.#delete();
     return undefined;
   }
-  /** Returns new keys, if the device can be created, and can have an address and a key. */
+  /**
+   * Generates keys, and tests on a temporary device that this host can create the device, enable IPv6 on it and set the
+   * key. Throws if it cannot.
+   */
   async #generateAndTestKeys(): Promise<KeyPair> {
     const keys = generateKeyPair();
     await this.#create();
@@ -231,7 +235,10 @@ function generateKeyPair(): KeyPair {
   return { private: toBase64(d), public: toBase64(x) };
 }
 
-/** `wg` prints "(none)" if there is no key. `wireguardKey` is a check, which returns undefined for a valid key. */
+/**
+ * Whether `text` is a valid key; `wg` prints "(none)" if there is no key. The validator `wireguardKey` returns the
+ * problem that it finds, or undefined.
+ */
 const isKey = (text: string): boolean => wireguardKey(text, '') === undefined;
 
 export interface TunnelState {

@@ -2,7 +2,8 @@
  * Plans how a new version of a stack's project files (local files that a deploy uploads) is merged into a volume that
  * tasks also write to. This is a three-way merge, as in Git. A manifest lists the paths of one version with their
  * hashes. `base` is the manifest of the files that were last written into the volume, and `desired` is that of the new
- * version. `taskPaths` are the paths of `base` whose content a task wrote first.
+ * version. `taskPaths` are the paths of `base` whose content a task wrote first. `tree` reads the volume without
+ * following symlinks out of it.
  */
 import type { Millis } from '../../lib/clock.js';
 import { hasSameContent, type ManifestEntry, type FilesetManifest } from '../../model/project/manifest.js';
@@ -71,7 +72,10 @@ export async function planVolumeMerge(
     const blocksFile = entry?.kind === 'folder' && (desired.get(path)?.kind ?? 'folder') !== 'folder';
     if (entry) found.set(path, blocksFile && (await hasTaskFiles(tree, input, path)) ? { kind: 'other' } : entry);
   }
-  /** Folders in which the new version changes a binary file, and in which a task has also written a binary file. */
+  /**
+   * Folders in which the new version changes a binary file, and in which a task has also written a binary file. Such a
+   * folder holds a program's data, so the merge treats changes in it as conflicts.
+   */
   const dataFolders: string[] = [];
   for (const folder of listChangedBinaryFolders(base, desired))
     if (await hasWrittenBinary(tree, folder, base, desired)) dataFolders.push(folder);

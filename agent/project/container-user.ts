@@ -22,6 +22,7 @@ export async function resolveContainerUser(
   const [user = '', group = ''] = (container?.Config.User ?? '').split(':');
   if (user === '' && group === '') return { uid: 0, gid: 0 };
   if (isNumericId(user) && isNumericId(group)) return { uid: Number(user), gid: Number(group) };
+  /** Finds an account by its name (column 0) or its numeric id (column 2). */
   const findRow = async (path: string, key: string): Promise<string[]> =>
     (await readAccountFile(client, containerId, path)).find((row) => row[isNumericId(key) ? 2 : 0] === key) ?? [];
   const [, , uid = user, primaryGid = ''] = await findRow('/etc/passwd', user || '0');

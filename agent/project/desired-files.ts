@@ -1,9 +1,11 @@
 /**
- * Keeps the project folders of running tasks up to date. A project folder is a local folder that a stack file mounts,
- * and that each deploy uploads as a "fileset" with a digest. A task gets it as a read-only copy, or merged into a
- * volume. This class tracks which version the managers want on this node, and merges a changed version into the volumes
- * of running tasks. A merge normally happens when a task starts. That is not enough after a failed deploy: the old
- * tasks keep running, so no task start would restore their earlier files.
+ * Keeps the project folders of running tasks up to date. A project folder is a folder on the user's machine that a
+ * stack file mounts. Each deploy uploads its contents (a "fileset", identified by a digest), and a task gets them as a
+ * read-only copy, or merged into a volume.
+ *
+ * This class tracks which version the managers want on this node, and merges a changed version into the volumes of
+ * running tasks. A merge normally happens when a task starts. That is not enough after a failed deploy: the old tasks
+ * keep running, so no task start would restore their earlier files.
  */
 import { parseTime, type Cancel, type Clock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -25,7 +27,7 @@ import { getSubpath } from './subpaths.js';
 
 interface DesiredFilesOptions {
   cache: FilesetCache;
-  /** Returns the task's own folder. */
+  /** Returns the directory on this node that holds the task's files. */
   getTaskFolder: (task: Task) => string;
   engine: Pick<VolumeEngine, 'findVolume'>;
   /** Merges uploaded files into volumes. */
@@ -79,9 +81,11 @@ export class DesiredProjectFiles {
   }
 
   /**
-   * Returns the files that a mount should have (its "seed"). `isData` means that the folder began without files,
-   * `isFirst` that there is no earlier version, and `since` is when the version last changed. A task gets the version
-   * from its own spec for a read-only copy, and for a folder for which the managers name no version.
+   * Returns the version of the files that a mount should have (its "seed"). That is the version in the task's own spec
+   * if the mount is a read-only copy, or if the managers name no version for the folder.
+   *
+   * In the result, `isData` means that the folder began without files, `isFirst` that there is no earlier version, and
+   * `time` is when the version last changed.
    */
   getSeed(task: Task, mount: ProjectMount): VolumeSeed {
     const { cache, getTaskFolder } = this.#options;
@@ -134,7 +138,8 @@ export class DesiredProjectFiles {
   async #merge(task: Task, mount: ProjectMount): Promise<void> {
     const { engine, volumes } = this.#options;
     const volume = await engine.findVolume(mount.volume);
-    // Leave the volume alone once its tasks have terminated, since a move or a backup may rely on it staying unchanged.
+    // Leave the volume alone once its tasks have terminated, since a backup, or a move of the volume to another node,
+    // may rely on it staying unchanged.
     const isUsed = [...this.#runningTasks.values()].some(({ spec }) =>
       findFolderMount({ task_template: spec }, mount.volume),
     );

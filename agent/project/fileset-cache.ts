@@ -81,7 +81,7 @@ export class FilesetCache {
     this.#downloads.set(path, download);
     return download;
   }
-  /** The stack is a part of the name, so that a task cannot get a fileset that only another stack has uploaded. */
+  /** The stack is a part of the file name, so that a task cannot get a fileset that only another stack has uploaded. */
   #getPath({ stack, digest }: FilesetRef): string {
     return join(this.#options.folder, `${Buffer.from(stack).toString('base64url')}.${digest}`);
   }

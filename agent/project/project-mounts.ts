@@ -108,7 +108,10 @@ export class ProjectMountManager {
     return { mounts: [...byTarget.values()], files };
   }
 
-  /** Writes the files. The container must exist, and must not have run. */
+  /**
+   * Writes the project's files into the task's volumes and read-only copies. The container must exist, and must not
+   * have run.
+   */
   async beforeStart(task: Task, spec: ContainerSpec, containerId: string, host: HostInfo): Promise<void> {
     const { engine, volumes, random } = this.#options;
     let owner: Promise<FileOwnerIds> | undefined;
@@ -214,9 +217,10 @@ export class ProjectMountManager {
   }
 
   /**
-   * Prepares a writable mount's volume. Returns replacements for the subpath mounts that the engine is too old to
-   * support. Such an engine cannot safely mount a subfolder for a task of a user with the restricted role `deploy`
-   * (`task.confinement`).
+   * Prepares a writable mount's volume, and reserves it if it is empty, so that what is added here is not mistaken for
+   * a task's data. If the engine is too old to mount a subpath of a volume, returns bind mounts that replace those
+   * mounts. A bind mount of a subfolder is unsafe if the task belongs to a user with the restricted role `deploy`
+   * (`task.confinement` is set), so that case throws.
    */
   async #prepareVolume(
     task: Task,

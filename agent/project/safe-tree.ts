@@ -114,8 +114,8 @@ export class SafeTree {
   }
 
   /**
-   * Creates or replaces the file, folder or symbolic link that `entry` describes. A reader sees either the old file or
-   * the new file.
+   * Creates or replaces the file, folder or symbolic link that `entry` describes. A process that reads the file
+   * meanwhile sees either the old file or the new file.
    */
   async put(
     path: string,

@@ -1,8 +1,7 @@
 /**
  * Reads and writes a volume's seed record. A deploy can fill ("seed") a volume with files from the stack's directory on
  * the user's machine, and later merge new versions of these files into the volume. The record lists the files as they
- * were last deployed (`base`), and the files among them whose content a task had written before a deploy did
- * (`taskPaths`).
+ * were last deployed (`base`), and which of them a task had already written before a deploy brought them (`taskPaths`).
  *
  * The record is a file beside the volume's data folder, where no container sees it. It is valid only for the data
  * folder that it was written for, and is included when the volume is moved to another node or backed up.
@@ -19,10 +18,11 @@ import type { MergeInput, MergeStep, MergeBase } from '../../model/project/merge
 
 const SEED_FILE_NAME = 'swarm-seed';
 
+/** `replaced` has the entries that `base` had before the last merge, for the paths which that merge changed. */
 export interface SeedRecord extends MergeBase, Pick<MergeInput, 'replaced'> {
   /**
-   * The digest of the fileset (version of the files) that was merged last. "" means that the first fill is not
-   * complete, so no task has run yet.
+   * The digest of the version of the files that was merged last. "" means that the first fill is not complete, so no
+   * task has run yet.
    */
   digest: string;
   /** Whether the last merge had no conflicts. If so, `base` lists exactly the files of the version `digest`. */
@@ -81,7 +81,10 @@ export function readSeed(volume: EngineVolume): SeedRecord | undefined {
   }
 }
 
-/** Returns the record for a move or a backup. */
+/**
+ * Returns the record in the form that is sent along when the volume is moved or backed up. Undefined if there is none,
+ * or if the first fill is not complete.
+ */
 export function exportSeed(volume: EngineVolume): MovedSeed | undefined {
   const record = readSeed(volume);
   if (!record?.digest) return undefined;

@@ -1,11 +1,12 @@
 /**
- * Manages seeded volumes. When a Compose file has a writable bind mount of files beside it (the "project's" files), the
- * deploy uploads those files, and tasks mount a volume that is first filled with them. Later uploads (each a "fileset"
- * with a digest) are merged in without overwriting what tasks have written. "Data" here means what tasks have written.
+ * Manages seeded volumes, which stand in for writable bind mounts of files that lie beside a Compose file. A deploy
+ * uploads those files as a "fileset", identified by its digest. Tasks mount a volume that is first filled ("seeded")
+ * with the fileset. Later uploads are merged in without overwriting what tasks have written.
  *
- * Each volume has a seed record. In it, `base` lists the uploaded files that were last written, `taskPaths` those whose
- * content a task wrote first, and `pending` the merge steps that are not done yet. `isSettled` means that the last
- * merge had no conflicts, and an empty `digest` that the first fill is not complete.
+ * Each volume has a `SeedRecord`. In it, `base` lists the uploaded files that were last written, `taskPaths` those
+ * whose content a task wrote first, and `pending` the merge steps that are not done yet. `isWritten` means that tasks
+ * have written to the volume, `isSettled` that the last merge had no conflicts, and an empty `digest` that the first
+ * fill is not complete.
  */
 import { syncToDisk, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -37,7 +38,10 @@ const EMPTY_MANIFEST: FilesetManifest = new Map([['', { kind: 'folder', mode: 0o
 export interface VolumeSeed {
   /** The digest of the fileset, or "" if there are no files. */
   digest: string;
-  /** Whether this version has no real files, only empty folders and the like. */
+  /**
+   * Whether this upload has no real files, only empty folders and the like. The folder then exists only for what tasks
+   * write.
+   */
   isData: boolean;
   /** Whether the managers have no earlier version of the folder, so that a deletion could not be undone. */
   isFirst: boolean;
@@ -84,7 +88,8 @@ export class SeededVolumeManager {
 
   /**
    * Downloads the files, and reserves an empty volume for its first fill. Then calls `prepare`, which may add what
-   * Docker needs to create the container. Without the reservation, those additions would be mistaken for data.
+   * Docker needs to create the container. Without the reservation, those additions would be mistaken for files that a
+   * task has written.
    */
   reserve(
     volume: EngineVolume,
@@ -100,14 +105,14 @@ export class SeededVolumeManager {
     });
   }
 
-  /** Fills the volume with the project's files, or merges a new version of them. */
+  /** Fills the volume with the uploaded files, or merges a new version of them. */
   merge(volume: EngineVolume, seed: VolumeSeed, { getOwner, mounted }: MergeOptions): Promise<void> {
     return this.#withLockedTree(volume, async (tree, record) => {
       const { digest } = seed;
       if (record?.digest === '') return getOwner && this.#fill(volume, tree, seed, await getOwner());
       if (!needsMerge(seed, record) || (!getOwner && record?.digest === digest)) return;
       await seed.read(async (fileset) => {
-        // The volume has data but no record, because it was copied, or restored from a backup that had none. Leave it
+        // The volume has files but no record, because it was copied, or restored from a backup that had none. Leave it
         // unchanged, and record the new version's files as its `base`.
         if (!record)
           return writeSeed(volume, {
@@ -122,8 +127,8 @@ export class SeededVolumeManager {
         const time = seed.time !== undefined && seed.time > (record.time ?? 0) ? seed.time : this.#clock.now();
         await writeSeed(volume, { ...record, digest: UNFINISHED_DIGEST, pending: steps });
         await applyMergeSteps(tree, fileset, steps, { time, mounted });
-        // Give all files the same time as in a replica that is filled anew on another node. Leave a volume with data
-        // alone, since its times may matter.
+        // Give all files the same modification time that they would get in a freshly filled volume on another node.
+        // Skip this if tasks have written to the volume, since the times may matter to them.
         if (!record.isWritten) await updateFileTimes(tree, newBase.base, record.time, time);
         const pending = conflicts.flatMap(({ path }): MergeStep[] => {
           const entry = fileset.manifest.get(path);
@@ -144,8 +149,8 @@ export class SeededVolumeManager {
     });
   }
   /**
-   * Gives a root-owned volume to a non-root user that wants to write to it, as long as it holds no data. Otherwise the
-   * owner would depend on which of its services starts first.
+   * Gives a root-owned volume to a non-root user that wants to write to it, as long as no task has written to it.
+   * Otherwise the owner would depend on which of its services starts first.
    */
   chownIfUnwritten(volume: EngineVolume, owner: FileOwnerIds, root: FileOwnerIds): Promise<void> {
     return this.#withLockedTree(volume, async (tree, record) => {
@@ -171,9 +176,10 @@ export class SeededVolumeManager {
   }
 
   /**
-   * Returns whether the volume holds more than the project's files, or undefined if it has no record. At the first
-   * write, the volume gets a mark (a random id that identifies this copy of its data), so that the managers find it
-   * when they list the node's volumes, even if no task reports it. `stamps` is a cache that speeds up the next check.
+   * Returns whether the volume holds more than the uploaded files, or undefined if it has no record. When the first
+   * write is detected, the volume gets a mark (a random id that identifies this copy of the volume). The managers then
+   * find the volume when they list the node's volumes, even if no task reports it. `stamps` caches which files were
+   * found unchanged, to speed up the next check.
    */
   isWritten(volume: EngineVolume, stamps?: Map<string, string>): Promise<boolean | undefined> {
     if (!readSeed(volume)) return Promise.resolve(undefined);
@@ -186,7 +192,10 @@ export class SeededVolumeManager {
     });
   }
 
-  /** The handlers for the managers' requests about these volumes. */
+  /**
+   * The handlers for the managers' requests about these volumes ("project" is the Compose project): which volumes hold
+   * data of tasks, and which conflicts a merge would have.
+   */
   get calls(): NodeCallHandlers<keyof ProjectCalls> {
     const { engine } = this.#volumeGuard;
     return {

@@ -39,8 +39,8 @@ export async function ensureFile(tree: SafeTree, path: string): Promise<void> {
 }
 
 /**
- * Returns the bind mount that replaces a subpath mount. For a file, its source is an empty file until `pinBindSource`
- * replaces that with the hard link.
+ * Returns the bind mount that replaces a subpath mount. For a file, its source is an empty file until
+ * `refreshBindSource` replaces that with the hard link.
  */
 export async function toBindMount(mount: Mount, volume: EngineVolume, isFile: boolean): Promise<Mount> {
   const source = isFile ? getHardLinkPath(volume, getSubpath(mount)) : join(volume.Mountpoint, getSubpath(mount));

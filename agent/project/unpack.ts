@@ -1,7 +1,8 @@
 /**
- * Writes files that a deploy has uploaded with a stack into a folder on this node: either all at once, or as steps that
- * merge them with an earlier version. A fileset is the packed content of one mounted file or folder, and its manifest
- * lists its paths. `tree` is the target folder, and `time` the modification time that written files get.
+ * Writes a "fileset" into a folder on this node. A fileset is the packed content of a file or folder that a stack's
+ * compose file bind-mounts, which a deploy has uploaded from the user's machine. Its manifest lists its paths. It is
+ * written either all at once, or in steps that merge it with an earlier version. `tree` is the target folder, and
+ * `time` the modification time that written files get.
  */
 import { buffer } from 'node:stream/consumers';
 import type { Millis } from '../../lib/clock.js';
@@ -20,7 +21,10 @@ export async function unpackFileset(
   for await (const { path, entry, content } of files) await tree.put(path, entry, { owner, content, time });
 }
 
-/** Each step is flushed to disk before the next. `mounted` has the paths that running tasks mount individually. */
+/**
+ * Updates an earlier version of the fileset in `tree`. Each step is flushed to disk before the next. `mounted` has the
+ * paths of the files that running tasks bind-mount as single files.
+ */
 export async function applyMergeSteps(
   tree: SafeTree,
   { files }: Fileset,

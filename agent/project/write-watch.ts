@@ -39,8 +39,8 @@ export class VolumeWriteWatcher {
   }
 
   /**
-   * Starts polling; further calls change nothing. `seed_watch_ms` is the usual polling interval, and the first check
-   * comes sooner.
+   * Starts polling; further calls change nothing. The first check comes after a fifth of the usual polling interval
+   * (`seed_watch_ms`).
    */
   start(task: Task): void {
     if (!this.#hasUnwrittenVolumes(task)) return;
@@ -68,7 +68,10 @@ export class VolumeWriteWatcher {
     }
   }
 
-  /** `mayBeReproducible` selects the mounts whose volume counts as data only once a task has written to it. */
+  /**
+   * Whether any volume is left to watch. `mayBeReproducible` selects the mounts whose volume can be recreated from the
+   * uploaded files until a task writes to it.
+   */
   #hasUnwrittenVolumes({ spec }: Task): boolean {
     return spec.container_spec.project_mounts.filter(mayBeReproducible).length > this.#writtenCount;
   }

@@ -1,4 +1,4 @@
-/** Runs a task's readiness command in its container. */
+/** Runs the command of a task's readiness probe (`x-ready` in a stack file) in its container. */
 import { truncateToBytes } from '../../lib/truncate.js';
 import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

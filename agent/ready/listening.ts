@@ -31,6 +31,10 @@ async function waitForRoutedPort(deps: ReadinessCheckerDeps, task: Task, signal:
     await pause(clock, computePortPollDelay(clock.monotonic() - startedAt), signal);
 }
 
+/**
+ * Waits until the process listens on an address other than loopback, and then a little longer. The pause between polls
+ * grows to a tenth of the time waited so far.
+ */
 async function waitForAnyPort(
   { probes, clock }: ReadinessCheckerDeps,
   task: Task,

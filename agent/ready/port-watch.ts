@@ -19,7 +19,7 @@ export interface PortWaitStatus {
    * continues. `over`: the wait is over, and the task may be reported as running.
    */
   is: 'unknown' | 'waiting' | 'overdue' | 'over';
-  /** A message about a port that is still closed. "" if there is none, or the task has only just started. */
+  /** A message about a port that is still closed. "" if all ports are open, or the task has only just started. */
   why: string;
 }
 
@@ -44,8 +44,8 @@ export class RoutedPortWatcher {
     return this.#status;
   }
   /**
-   * Starts probing a running container, if the managers have enabled that for its task (`checks_ports`), and it has no
-   * check of its own. Later calls do nothing.
+   * Starts probing a running container, if the managers have enabled that for its task (`checks_ports`), and it has
+   * neither a readiness check (`spec.ready`) nor a health check. Later calls do nothing.
    */
   start(status: TaskStatus, { health, pid }: ContainerDetails): void {
     const { checks_ports, spec } = this.#getTask();
@@ -96,6 +96,7 @@ export class RoutedPortWatcher {
   }
 }
 
+/** Probing continues after the wait is over for as long as a port is closed, that is, while `why` has a message. */
 const isSettled = ({ is, why }: PortWaitStatus): boolean => is === 'over' && why === '';
 
 /** Continues from the task's last status, so that a restart of the daemon changes nothing. */

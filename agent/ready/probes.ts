@@ -1,8 +1,11 @@
 /**
  * Creates the probes with which the agent checks its containers on a real host (tests use fakes). A readiness check
  * with a URL `path` sends an HTTP request; one without runs a command in the container. The code for these checks is
- * loaded when the first task needs it. `unit` is the engine's unit in the init system, if known. Its `guard` refuses
- * requests while the engine is stopping or stopped.
+ * loaded when the first task needs it.
+ *
+ * `unit` is the container engine's service unit in the init system, such as docker.service, if known. `unit.guard`
+ * refuses requests to the engine while the engine is stopping or stopped. `redact` removes secret values from a check's
+ * output.
  */
 import { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';

@@ -25,8 +25,8 @@ export interface QuickCheckerDeps extends ReadinessCheckerDeps {
 
 /**
  * `unconfirmed`: the task counts as running because a quick check has passed, but the engine has not reported it
- * healthy yet. `head_start`: how long it was in that state. `passed_quick_checks`: the checks at the end of the trial
- * have passed.
+ * healthy yet. `head_start`: how long the task was unconfirmed. `passed_quick_checks`: the checks at the end of the
+ * trial have passed.
  */
 export type QuickCheckStatus = Pick<TaskStatus, 'unconfirmed' | 'head_start' | 'passed_quick_checks'>;
 
@@ -35,7 +35,7 @@ export type QuickCheckStatus = Pick<TaskStatus, 'unconfirmed' | 'head_start' | '
  * endpoint. Together they cover most of the time for which the reverse proxy holds requests while no task is ready.
  */
 const RETRY_DELAYS: readonly Millis[] = [1_000, 2_000, 5_000, 12_000, 25_000];
-/** A check that hangs releases its slot in the node's concurrency limiter after this time. */
+/** A check that hangs stops counting toward the node's limit of concurrent checks after this time. */
 const LIMITER_HOLD_MS: Millis = 3_000;
 
 export class QuickChecker {

@@ -19,8 +19,8 @@ import { waitUntilListening } from './listening.js';
 type StartupPhase =
   | { is: 'starting' }
   /**
-   * The engine has reported the container unhealthy, but the task has extra start time left. `since` is monotonic. Once
-   * that time is used up, the phase is `overdue`.
+   * The engine has reported the container unhealthy at the monotonic time `since`, but the task has extra start time
+   * left. Once that time is used up, the phase is `overdue`.
    */
   | { is: 'overrunning'; since: Millis }
   | { is: 'overdue' }
@@ -61,7 +61,10 @@ export class StartupHealthTracker {
     return container;
   }
 
-  /** Must be called with each inspection of the running container. */
+  /**
+   * Must be called with each inspection of the running container. If the engine reports no `startInterval` (0) for a
+   * check with a start period, this starts the agent's own early checks.
+   */
   observe(task: Task, container: ContainerDetails): void {
     const { health, check } = container;
     if (this.#stopController.signal.aborted) return;
@@ -112,8 +115,8 @@ export class StartupHealthTracker {
       signal,
     };
     const isStarting = (): boolean => this.#phase.is === 'starting' && !signal.aborted;
-    // Unless the user has set a start interval, wait until the program listens on a port, since an early check can do
-    // harm.
+    // Unless the user has set a start interval, wait until the program listens on a port before the first check, since
+    // a check that runs too early can do harm.
     const listenTimeout = { ms: limits.listener_wait_ms, signal };
     const listening =
       configuredInterval > 0

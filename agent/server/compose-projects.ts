@@ -46,6 +46,7 @@ export function createComposeHandlers(engine: Pick<EngineClient, 'get'>): NodeCa
   };
 }
 
+/** Groups containers and volumes by their Compose project. `node` stays empty: the manager fills in the node's name. */
 function groupIntoProjects(
   containers: readonly ListedComposeContainer[],
   volumes: readonly EngineVolume[],

@@ -15,8 +15,8 @@ import { checkBuiltName } from '../../model/image/built.js';
 
 /**
  * Returns the archive stream to pass to the engine. The stream fails with IMAGE_NOT_AS_NAMED if a name does not match.
- * For a multi-platform image, `platformImageNames` has the image names of the single platforms, separated by commas.
- * The sender is a manager (`isTrusted`), so names that cannot be verified are accepted.
+ * For a multi-platform image, `platformImageNames` has the image names of the single platforms, separated by commas
+ * (`variants`). The sender is a manager (`isTrusted`), so names that cannot be verified are accepted.
  */
 export const verifyImageArchive = (archive: Readable, platformImageNames: string | null): Readable =>
   inspectArchiveInTransit(archive, {

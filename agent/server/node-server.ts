@@ -31,7 +31,7 @@ import { TASK_LABEL } from '../../engine/labels.js';
 export interface NodeServerOptions {
   engine: EngineProxy;
   volumes: VolumeArchiveService;
-  /** Serves the managers' RPC calls. Default: no calls are served. */
+  /** Serves the managers' RPC calls. If unset, none are served. */
   calls?: NodeCallServer;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
@@ -127,8 +127,11 @@ export class NodeServer {
   }
 
   /**
-   * Serves an RPC call, or authorizes a Docker API request and answers it, mostly by forwarding it to the engine. An
-   * uploaded image archive is verified on its way, unless the query has the flag `checked`.
+   * Serves an RPC call, or authorizes a Docker API request and answers it, mostly by forwarding it to the engine. Some
+   * query parameters are swarm-ts's own:
+   *
+   * - An uploaded image archive is verified on its way to the engine, unless the flag `checked` is set.
+   * - The flag `content` adds the image's content digests to an image inspection.
    */
   async #handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { engine, calls, builtImages, clock } = this.#options;
@@ -169,7 +172,10 @@ export class NodeServer {
     });
   }
 
-  /** Adds the field `ContentDigests` to the engine's response about an image. */
+  /**
+   * Adds the field `ContentDigests` to the engine's response about an image. A content digest is a hash of an image's
+   * files and settings, without its build metadata.
+   */
   #respondWithDigests(context: EngineQueryContext): Promise<undefined> {
     return forwardTranslated(context, async (body) => {
       const image = body as { Id: string; ContentDigests?: string[] | undefined };
@@ -179,6 +185,11 @@ export class NodeServer {
     });
   }
 
+  /**
+   * Sends (GET) or receives (PUT) a volume's data as an archive. The flag `live` allows sending while a container with
+   * the volume runs. `isAwaited` tells whether the client still waits for the upload's result; if not, the old data is
+   * kept.
+   */
   async #copyVolume(
     name: string,
     query: URLSearchParams,
@@ -223,7 +234,7 @@ export class NodeServer {
   async #findExecContainer(exec: string): Promise<string> {
     const { client } = this.#options.engine;
     const instance = await client.find<{ ContainerID: string }>(`/exec/${encodeURIComponent(exec)}/json`);
-    return instance?.ContainerID ?? exec; // a forgotten exec id fails the container check
+    return instance?.ContainerID ?? exec; // an unknown exec id is no container id, so it is refused
   }
 
   #sendError(response: ServerResponse, error: unknown): void {

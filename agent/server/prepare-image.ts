@@ -7,9 +7,11 @@ import { isImmutableImage, isRegistryUnreachable, withoutDigest, type ImagePulle
 import type { NodeCallHandlers } from './calls.js';
 
 /**
- * Returns the handler of the managers' call `image-prepare`. Like the creation of a task's container, the call accepts
- * a local image if the pull finds none: either the same image, or, if the registry is unreachable, the same name
- * without its digest. `login` has the registry credentials. With `tagAs`, the image is also tagged with that name.
+ * Returns the handler of the managers' call `image-prepare`. `login` has the registry credentials. With `tagAs`, the
+ * image is also tagged with that name.
+ *
+ * If the pull fails, the call still succeeds where a task's container could be created: if the node already has the
+ * image, or if the registry is unreachable and the node has the image's name without its digest.
  */
 export function createImageHandlers(
   engine: Pick<EngineClient, 'find' | 'post'>,

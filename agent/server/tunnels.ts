@@ -51,6 +51,7 @@ export interface NodeTunnelsOptions {
   host: TaskRuntime;
   /**
    * Where this node keeps the files that were uploaded with a stack for its tasks' mounts, and how it downloads them.
+   * `faults` reports problems with these files to the managers.
    */
   projectFiles: { folder: string; fetch: FetchFileset; faults?: FaultTracker | undefined };
   /** Handlers for the managers' calls that other parts of the agent serve. */
@@ -70,7 +71,7 @@ export interface NodeTunnelsOptions {
 export class NodeTunnels {
   /** Applies the driver options of the volumes that tasks mount. */
   readonly driverOptions: VolumeDriverReconciler;
-  /** Keeps anonymous volumes with data for a while after their container is removed. */
+  /** Retains anonymous volumes that contain data for a while after their container is removed. */
   readonly keptVolumes: VolumeRetainer;
   readonly anonymousVolumes: AnonymousVolumeScanner;
   /** Provides the tasks' mounts of files that were uploaded with their stack. */

@@ -14,7 +14,7 @@ import type { EngineInfo } from '../engine/engine.js';
 
 /** A volume of a task, as it exists in the engine. */
 export interface InspectedVolume extends MountedVolume {
-  /** Whether the volume has a driver or driver options, even if the task's mount names none. */
+  /** Whether the volume has a driver or driver options, in the engine, even if the task's mount specifies neither. */
   hasDriver: boolean;
 }
 

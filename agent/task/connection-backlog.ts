@@ -12,6 +12,8 @@ import type { ReadinessCheckerDeps } from '../ready/checker.js';
 const POLL_PERIOD: Millis = 100;
 
 /**
+ * A connection is "queued" while it still waits for the program, even if the program has accepted it.
+ *
  * Resolves when no connection is queued, when the program makes no progress, or after the time limit. It does not wait
  * for requests that arrive later on connections that are already accepted, because their clients may never stop
  * sending.
@@ -42,6 +44,10 @@ export async function waitForBacklog(
   if (queued.length > 0) log.warn({ task: task.id, count: queued.length }, 'stopping a task with queued connections');
 }
 
+/**
+ * Returns how long the program may go without picking up a connection before the wait ends: the task's stop grace
+ * period, up to a limit.
+ */
 function computeStallTimeout(task: Task): Millis {
   const grace = task.stop_grace_period ?? task.spec.container_spec.stop_grace_period;
   return Math.min(grace === undefined ? Infinity : nanosToMillis(grace), limits.backlog_stall_ms);

@@ -31,13 +31,13 @@ export interface ContainerWatch {
   /** How long the engine took to answer the last inspection of the container. */
   readonly answeredIn: Millis;
   /**
-   * Who is assumed to have sent the next signal that the engine reports, since its events do not say: the agent
-   * ('ours'), or somebody else ('foreign').
+   * The engine's events do not say who sent a signal. This is the assumed sender of the next one: the agent ('ours'),
+   * or somebody else ('foreign').
    */
   readonly nextSignal: 'ours' | 'foreign';
   /**
    * Tracks whether somebody other than the agent may have stopped the container, and so may start it again, as `docker
-   * restart` does.
+   * restart` does. Its state 'ended' means that the container has exited after such a stop.
    */
   readonly outsideStop: OutsideStop;
   /**
@@ -176,8 +176,9 @@ export const hasRemovablePolicy = (watch: ContainerWatch): boolean =>
   getLastSeenContainer(watch)?.hasRestartPolicy === true && watch.restartPolicy === 'removable';
 
 /**
- * Returns how much longer the exited container may still come back (until `returnsUntil`), because its stop may be the
- * first half of somebody's `docker restart`. Returns 0 if its exit is final, or it has not exited.
+ * Returns how much longer to wait for the exited container to start again, because its stop may be the first half of
+ * somebody's `docker restart`. The wait ends at the monotonic time `returnsUntil`. Returns 0 if the exit is final, or
+ * the container has not exited.
  */
 export function getRemainingRestartWindow(watch: ContainerWatch, monotonic: Millis): Millis {
   const { outsideStop } = watch;

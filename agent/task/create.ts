@@ -67,8 +67,9 @@ async function createWithPull(
   pull: PullFunction,
 ): Promise<CreatedTaskContainer | undefined> {
   /**
-   * An image with a tag is pulled now. One with a digest is pulled only if the creation fails ('not yet'). If
-   * `pullResult` is an error, it is thrown later, and only if the node turns out to lack the image.
+   * An image with a tag is pulled now. An image with a digest is not pulled yet ('not yet'), but only if the creation
+   * fails for lack of it. 'called off' means that the task was cancelled. If `pullResult` is an error, it is thrown
+   * later, and only if the node turns out to lack the image.
    */
   const pullResult = deps.spec.never_pull
     ? createNotCopiedError(config.Image, deps)
@@ -91,7 +92,7 @@ async function createWithPull(
   }
 }
 
-/** Returns the error for a missing image that the service never pulls. */
+/** Returns the error for a missing image of a service with `never_pull`. Such an image must be copied to the node. */
 const createNotCopiedError = (image: string, { expectsImage }: ContainerCreationDeps): SwarmError =>
   expectsImage
     ? swarmError('IMAGE_AWAITED', { image })

@@ -3,8 +3,9 @@
  * that executes the task on this node) chooses each step and handles its errors. This class tells the runner what each
  * call revealed about the container.
  *
- * `await-return` waits in case somebody is restarting the container, `forbid-restart` removes its restart policy, and
- * `release` removes the task's files from the host.
+ * The effect `await-return` waits in case somebody is restarting the container. `forbid-restart` removes the
+ * container's restart policy, and `release` removes the task's files from the host. The runner executes the other steps
+ * itself: `wait`, `report` (a status) and `withdraw` (from load balancing).
  */
 import { assertNever } from '../../lib/assert.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
@@ -70,7 +71,7 @@ export interface TaskRunnerHandle {
   inspectAgain(): void;
   onCreated(created: CreatedTaskContainer): void;
   /**
-   * Reports the task's volumes that have a driver. The container keeps its volumes from being replaced, so the list
+   * Reports the task's volumes that have a driver. A volume cannot be replaced while a container uses it, so the list
    * stays valid.
    */
   onDriverVolumes(names: string[]): void;
@@ -155,7 +156,8 @@ export class TaskEffectExecutor {
   }
 
   /**
-   * Creates the container, and marks the volumes that get their first data from this task as the authoritative copies.
+   * Creates the container. Then marks the volumes that get their first data from this task, so that they count as
+   * authoritative if other nodes have volumes of the same names.
    */
   async #create(): Promise<void> {
     const { engine, gate, images, preparer, log } = this.#deps;
@@ -214,7 +216,10 @@ export class TaskEffectExecutor {
     runner.applyEvent({ is: 'outdated' });
     await preparer.handleStarted(runner.task());
   }
-  /** Runs until it has succeeded once. After an error of the engine, the next inspection tries again. */
+  /**
+   * Reports the task's volumes that have a driver. Does nothing once it has succeeded. After an error of the engine,
+   * the next inspection tries again.
+   */
   async #reportDriverVolumes(): Promise<void> {
     if (this.#hasInspectedVolumes) return;
     this.#hasInspectedVolumes = true;

@@ -1,7 +1,8 @@
 /**
  * A pure state machine that tells whether a container's exit is final. If somebody other than the agent has stopped a
- * task's container, it may be started again, since `docker restart` begins like `docker stop`. The agent learns of such
- * a stop from the engine's events. The state is `watched` as long as no event was missed.
+ * task's container (an "outside stop"), the container may be started again, since `docker restart` begins like `docker
+ * stop`. The agent learns of such a stop from the engine's events. The state is `watched` as long as no event was
+ * missed.
  *
  *      watched ── events were missed ──> unwatched ── seen running ──> watched
  *      watched, unwatched ── a signal from somebody else ──> signalled

@@ -1,8 +1,8 @@
 /**
  * Coordinates "pods": tasks on this node that share a network namespace. The "owner" task has the namespace, and
- * "member" tasks join it. A member runs only while its owner does, whether or not a manager is reachable, since the
- * engine would leave the member in a namespace without interfaces. The owner stops last, so that no member runs without
- * the protection of an owner that is a VPN client.
+ * "member" tasks join it. If the owner ended, the engine would leave the members in a namespace without interfaces. So
+ * the agent stops them itself, even if no manager is reachable. In a planned stop, the owner stops last: it may be a
+ * VPN client, without which no member may run.
  */
 import { createOwnerEndedError } from '../../model/task/pod.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
@@ -76,7 +76,7 @@ export class PodCoordinator {
  * Decides a member's step from the state of its owner's namespace: wait while the namespace is `coming`, and stop when
  * it is `ending`. Before the stop, the member is "withdrawn": it reports that it must get no new connections. Returns
  * undefined (the ordinary step) if the container must be inspected first ('unknown'), if the engine itself restarts it
- * (`hasRestartPolicy`), or if the task ends anyway.
+ * (`hasRestartPolicy`), or if the task ends anyway. A stop with an empty `cause` is not due to a failure.
  */
 function decideStepFromOwner(input: TaskStepInput, namespace: PodNamespaceState, err: string): TaskStep | undefined {
   const { state, desired, container, reason, isWithdrawn } = input;

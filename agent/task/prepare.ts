@@ -1,8 +1,7 @@
 /**
  * Prepares everything that a task's container needs on this node: admission checks, templates, files of secrets and
- * configs, networks and volumes. A volume's "mark" is a random id that identifies the authoritative copy of its data.
- * "Project" files are local files that were uploaded with the stack. A task is "confined" if a user with the restricted
- * role `deploy` has deployed it.
+ * configs, networks and volumes. "Project files" are local files that a deploy has uploaded with the stack, for tasks
+ * to mount.
  */
 import { createLinkArchive } from '../../engine/docker-socket.js';
 import { SwarmError } from '../../lib/errors.js';
@@ -45,12 +44,19 @@ export interface TaskPreparerOptions {
   networks?: TaskNetworks;
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string | undefined;
+  /**
+   * Checks and writes volume marks. A mark is a random id that tells the authoritative copy of a volume from other
+   * volumes of the same name.
+   */
   volumes?: Pick<VolumeGuard, 'check' | 'mark'> | undefined;
   /** Returns the component that applies the driver options of the task's volumes. */
   driverOptions?: () => TaskMountResolver | undefined;
   projectMounts?: TaskProjectMounts | undefined;
   chownClone?: ChownClone | undefined;
-  /** Throws if the task must not start on its data directories. */
+  /**
+   * Throws if the task must not start on the directories that hold its data: they are in use, or their data is
+   * outdated.
+   */
   checkDirectories?: (task: Task) => Promise<void>;
 }
 
@@ -79,8 +85,8 @@ export class TaskPreparer {
    * Writes the task's files, waits for its networks, and returns its container's configuration. `ownerContainerId` is
    * the container whose network namespace the task joins, if any. Throws if the task cannot run here: NOT_ALLOWED,
    * UNCONFINED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC, DEPENDENCY_MISSING, SECRETS_UNAVAILABLE,
-   * NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws NETWORK_MISSING, NETWORK_NOT_READY, VOLUME_AWAITED or
-   * VOLUME_UNFILLED if it cannot run yet.
+   * NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws if it cannot run yet: NETWORK_MISSING, NETWORK_NOT_READY,
+   * and VOLUME_AWAITED or VOLUME_UNFILLED (data has yet to be copied into a volume).
    */
   async buildConfig(task: Task, ownerContainerId?: string): Promise<ContainerConfig> {
     const { nodeId, allowed, info, networks, dockerApi } = this.#options;
@@ -177,8 +183,9 @@ export class TaskPreparer {
     return (await this.#findProjectMounts(task)?.listWrittenVolumes(task)) ?? [];
   }
   /**
-   * Marks the volumes that get their first data from the task. `expected_volumes` must already exist with data, and are
-   * left alone. Call this once the task's container has been created.
+   * Writes the mark (the id of the authoritative copy) to each volume that gets its first data from the task.
+   * `expected_volumes` must already exist with data, and are left alone. Call this once the task's container has been
+   * created.
    */
   async markVolumes({ expected_volumes, volume_marks }: Task): Promise<void> {
     for (const [name, mark] of Object.entries(volume_marks))
@@ -233,6 +240,10 @@ export class TaskPreparer {
   #findProjectMounts({ spec }: Task): TaskProjectMounts | undefined {
     return spec.container_spec.project_mounts.length > 0 ? this.#options.projectMounts : undefined;
   }
+  /**
+   * A task is "confined" if a user with the restricted role `deploy` has deployed it. Throws UNCONFINED if such a task
+   * would exceed that role's rights.
+   */
   async #checkConfined(task: Task): Promise<void> {
     if (task.confinement) checkConfined(task, await this.inspectVolumes(task));
   }

@@ -5,8 +5,8 @@ import type { TaskEffectDeps } from './effects.js';
 
 /**
  * Keeps passwords out of a task's status and error messages. A task's `variables` are secret values that the cluster
- * stores for its stack. This function wraps the engine and the readiness probes, so that these values are removed from
- * all text that they return. The code that runs a task gets text from its container in no other way.
+ * stores for its stack. This function wraps the engine client and the readiness probes, so that no text that they
+ * return contains these values. The code that runs a task gets text from its container in no other way.
  */
 export function addRedaction<Deps extends TaskEffectDeps & ReadinessCheckerDeps>(deps: Deps, task: Task): Deps {
   if (task.spec.container_spec.variables.length === 0) return deps;

@@ -6,7 +6,10 @@ import type { VolumeRetainer } from '../volumes/retained-volumes.js';
 export interface RemovalHooks {
   /** Copies the container's remaining log lines to the node's log archive. */
   logs?: Pick<TaskLogs, 'flushBeforeRemoval'> | undefined;
-  /** Runs the removal of the container, and decides whether its anonymous volumes are kept. */
+  /**
+   * Decides whether the container's anonymous volumes are kept or removed with it. `withRetention` passes that decision
+   * to the given function, as the options for the removal.
+   */
   keptVolumes?: Pick<VolumeRetainer, 'withRetention'> | undefined;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Chooses how long the report of a task's status may be delayed, so that managers store fewer statuses, in fewer
+ * Chooses how long the report of a task's status may be delayed, so that managers store fewer statuses, in fewer raft
  * commits. Pure.
  */
 import type { Millis } from '../../lib/clock.js';

@@ -6,7 +6,10 @@ import type { Log } from '../../lib/log.js';
 /** An error is shown to users only after this long. Most errors go away sooner, and are not worth reporting. */
 const REPORT_AFTER: Millis = 5_000;
 
-/** By error code: how long a task retries before it fails. Other retryable errors have no limit. */
+/**
+ * By error code: how long a task retries before it fails. These codes mean that the task waits for its IP address or
+ * container name to become free, or for the managers to send its image. Other retryable errors have no limit.
+ */
 const RETRY_TIMEOUTS: Partial<Record<SwarmError['code'], Millis>> = {
   ADDRESS_STILL_USED: limits.address_release_ms,
   NAME_STILL_USED: limits.engine_act_ms,

@@ -40,8 +40,8 @@ export interface TaskStepInput {
   /** Whether the task was reported as waiting for a routed port (a port to which the reverse proxy sends requests). */
   awaitsPort: boolean;
   /**
-   * The result of probing those ports. `is: 'over'` means that the task no longer waits for them, 'overdue' that it has
-   * waited too long, and `why` describes a closed port.
+   * The result of probing those ports. `is` is 'over' if the task no longer waits for them, 'overdue' if it has waited
+   * too long, and 'unknown' while the first probe runs. `why` describes a closed port, or is "".
    */
   ports: PortWaitStatus;
   /** Whether the health check has passed at least once. */
@@ -84,8 +84,8 @@ export type TaskStep =
   /** Removes the files of the task's secrets and configs. */
   | { do: 'release' }
   /**
-   * Reports a new status. `unheard` marks a task that was lost with its engine or host, so the exit was not the task's
-   * own fault.
+   * Reports a new status. `unheard` is set if the container exited because its engine or host was stopped, so that the
+   * exit was not the task's own fault.
    */
   | {
       do: 'report';
@@ -126,7 +126,8 @@ export function decideNextStep(input: TaskStepInput): TaskStep {
   if (isAtLeast(desired, 'shutdown')) {
     if (isRunning(container)) return { do: 'stop', cause: '' };
     if (input.mayBeRestarted) return { do: 'await-return' };
-    // Keep the error, since it explains why the service's update has failed.
+    // The task did not open its routed port in time. Keep that error, since it explains why the service's update has
+    // failed.
     if (input.reason === 'port_overdue')
       return { ...reportStep('shutdown', 'shutdown', input.err), reason_code: input.reason };
     return reportStep('shutdown', 'shutdown');
@@ -143,8 +144,8 @@ export function decideNextStep(input: TaskStepInput): TaskStep {
         ? decideWithoutContainer(input, 'preparing')
         : reportStep('ready', `prepared${input.note}`);
     case 'ready':
-      // The container never ran, so it can be created again. `docker container prune` removes containers that are
-      // waiting for their predecessors to exit.
+      // `docker container prune` may have removed the container while the task waited for its predecessor to exit. The
+      // container never ran, so it can be created again.
       if (container === 'absent') return decideWithoutContainer(input, 'prepared');
       return isAtLeast(desired, 'running') || container.state !== 'created'
         ? reportStep('starting', input.obstacle === '' ? 'starting' : `waits until ${input.obstacle} has ended`)
@@ -174,7 +175,8 @@ function decideAfterStart(input: TaskStepInput, container: ContainerDetails): Ta
   // A withdrawn task does not recover, even if its container becomes healthy again.
   const withdrawalReason = isWithdrawn ? err : undefined;
   const stopReason = findStopReason(input, container) ?? withdrawalReason;
-  // If the agent restarted while the container stopped, only the status still has the reason.
+  // `input.cause` is lost if the agent restarts while the container stops. The reason for the withdrawal, in the task's
+  // last status, is then used instead.
   const cause =
     input.cause || (withdrawalReason !== undefined && input.reason !== 'container_ended' ? withdrawalReason : '');
   switch (container.state) {
@@ -204,6 +206,7 @@ function decideAfterStart(input: TaskStepInput, container: ContainerDetails): Ta
   }
 }
 
+/** Reports that a starting task still waits for a routed port to open, unless its last status already says the same. */
 function decidePortWait({ ports: { is, why }, awaitsPort, reason, err }: TaskStepInput): TaskStep {
   const reason_code = is === 'overdue' ? 'port_overdue' : 'port_closed';
   if (is === 'unknown' || (awaitsPort && reason === reason_code && err === why)) return { do: 'wait' };

@@ -6,8 +6,8 @@ import type { ContainerSpec, Task } from '../../proto/types.js';
 type Mount = ContainerSpec['mounts'][number];
 
 /**
- * Whether `task` must wait until the container of `previous` has exited. The task `previous` is over, but its container
- * may still run.
+ * Whether `task` must wait until the container of `previous` has exited. The task `previous` has ended or been told to
+ * stop, but its container may still run.
  *
  * Normally two tasks of one service may overlap: the update logic controls that, and start-first updates need it. This
  * check covers three cases that the managers cannot see:
@@ -18,8 +18,8 @@ type Mount = ContainerSpec['mounts'][number];
 export function mustAwaitTask(task: Task, previous: Task, previousState: Task['status']['state']): boolean {
   if (task.id === previous.id) return false;
   /**
-   * 'server' and 'copy' both mean that two instances of a database or other stateful program would use the same data
-   * directory.
+   * Compares the two tasks' mounts. The verdicts 'server' and 'copy' both mean that two instances of a database or
+   * other stateful program would use the same data directory.
    */
   const overlaps = findMountOverlaps(toWorkload(task), toWorkload(previous));
   if (overlaps.some(({ verdict }) => verdict === 'server' || verdict === 'copy')) return true;

@@ -4,9 +4,8 @@
  * the container, and the task's status from `assigned` on. It never moves a task to an earlier state, never fails a
  * task because the engine is unreachable, and never starts a container twice.
  *
- * A "withdrawn" task gets no new connections, and is about to stop. `unheard` means that its container stopped together
- * with the engine. "Quick checks" are extra health checks that let a new task serve sooner. A "pod" is a group of tasks
- * that share a network namespace. The journal records which services have had writable directories on this node.
+ * A "pod" is a group of tasks that share the network namespace of one of them, its owner. "Project" files and mounts
+ * are local files that were uploaded with the stack.
  */
 import type { Backoff } from '../../lib/backoff.js';
 import { formatRfc3339 } from '../../lib/clock.js';
@@ -57,6 +56,7 @@ export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps {
   /** Called when the container of a task that has ended or is meant to stop has stopped running. */
   onFreed: () => void;
   pods: PodCoordinator;
+  /** Records which services have run on this node with a writable volume or host folder. */
   journal?: Pick<WriteJournal, 'recordTask'> | undefined;
 }
 
@@ -76,6 +76,10 @@ export interface TaskRunnerInit {
   isAwaited: boolean;
 }
 
+/**
+ * `withdrawn`: the task gets no new connections, and is about to stop. `unheard`: its container stopped together with
+ * the engine. `awaits_port`: it does not listen yet on a port that the reverse proxy routes to.
+ */
 type StatusUpdate = Pick<TaskStatus, 'state' | 'message' | 'err'> &
   Partial<Pick<TaskStatus, 'reason_code' | 'withdrawn' | 'unheard' | 'not_ready' | 'awaits_port'>>;
 /** What managers have said about the task since the daemon's start. It only moves forward. */
@@ -89,6 +93,7 @@ export class TaskRunner implements PodTask {
   readonly #readiness: ReadinessChecker;
   readonly #ports: RoutedPortWatcher;
   readonly #startupHealth: StartupHealthTracker;
+  /** Runs extra ("quick") health checks ahead of the engine's interval, so that a new task serves sooner. */
   readonly #quickChecks: QuickChecker;
   readonly #writeWatcher: VolumeWriteWatcher;
   readonly #oomKills: OomKillTracker;
@@ -97,7 +102,7 @@ export class TaskRunner implements PodTask {
   #assignment: AssignmentState;
   #status: TaskStatus;
   #watch: ContainerWatch;
-  /** The state that earlier steps pass on to the next decision. */
+  /** What earlier steps pass on to the next decision. `cause` is why the task cannot continue, or "". */
   readonly #stepState: Pick<TaskStepInput, 'cause' | 'note' | 'hasFiles' | 'obstacle'>;
   /** Whether the status must be sent to the manager again. */
   #needsResend: boolean;

@@ -4,8 +4,8 @@ import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Task } from '../../proto/types.js';
 
 /**
- * One measurement of the resource usage of this node and its tasks. `use` has the current rates, and `totals` the
- * cumulative counters.
+ * One measurement of the resource usage of this node and its tasks. For each task, `use` has the current usage, such as
+ * CPU and memory, and `totals` the cumulative counters.
  */
 export interface NodeUsageSample {
   host: HostSample;

@@ -9,7 +9,7 @@ export interface MeteredContainer {
 }
 
 export interface MeterReading {
-  /** Its `use` field holds cumulative totals, not rates. */
+  /** The counters of the whole host. Its `use` field (resource usage) holds cumulative totals, not rates. */
   host: HostSample;
   /** By container id. Containers whose cgroups were not found are left out. */
   containers: ReadonlyMap<string, CounterReading>;

@@ -1,6 +1,7 @@
 /**
  * Exposes a node's last measurement of resource usage (CPU, memory, network and disk) as Prometheus metrics, for the
- * host and for each task slot.
+ * host and for each task slot. The label `canary` marks a task of a new version that runs beside the old tasks on
+ * trial.
  */
 import { groupBy } from '../../lib/group-by.js';
 import {

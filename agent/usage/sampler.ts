@@ -27,10 +27,12 @@ export interface RunningTask {
 }
 
 export interface UsageSamplerOptions {
+  /** Reads the kernel's counters for the host and its containers. */
   meter: UsageMeter;
   engine: Pick<Engine, 'getContainerTotals'>;
   /** This node's reverse proxy, whose request counts go into each sample. */
   proxy?: Pick<Proxy, 'takeSamples'> | undefined;
+  /** Finds the anonymous volumes to which containers have written. Each sample lists them. */
   anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
   tasks: () => readonly RunningTask[];
   /** Returns the folders whose disk usage is measured. */

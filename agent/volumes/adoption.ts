@@ -37,9 +37,9 @@ export class StagingAdopter {
   }
 
   /**
-   * Returns the name of the volume with the old data, or "" if there was none. If a failed copy had left the target
-   * without its data ("unfilled"), that record is cleared. Throws IN_USE, or VOLUME_ELSEWHERE if the target is not a
-   * plain local volume.
+   * Returns the name of the volume with the old data, or "" if there was none. The volume guard records a volume as
+   * "unfilled" if a failed copy has left it without its data; a successful adoption clears that record. Throws IN_USE,
+   * or VOLUME_ELSEWHERE if the target is not a plain local volume.
    */
   async adopt(staging: EngineVolume, target: CopyTarget, signal: AbortSignal): Promise<string> {
     const { name } = target;

@@ -1,6 +1,6 @@
 /**
  * Reports to the managers which anonymous volumes this node's tasks have, and how much the tasks have written to them.
- * Such data is not passed on to a task's successor. This file also reports which volumes an image declares. It changes
+ * A task's replacement does not get such data. This file also reports which volumes an image declares. It changes
  * nothing.
  */
 import type { EngineClient } from '../../engine/client.js';
@@ -46,6 +46,7 @@ interface WatchedContainer {
   /** Undefined if the container is gone. */
   task: TaskContainerVolumes | undefined;
   written: AnonymousVolume[];
+  /** The earliest monotonic time for the next scan. */
   dueAt: Millis;
 }
 
@@ -59,6 +60,7 @@ export class AnonymousVolumeScanner {
     this.#options = options;
   }
 
+  /** The RPC handlers that the managers call. */
   readonly calls: NodeCallHandlers<keyof AnonymousCalls> = {
     'anonymous-volumes': async ({ services }) => ({ volumes: await this.#list(services) }),
     'image-volumes': async ({ images }) => {

@@ -14,8 +14,9 @@ import type { FileOwnerIds } from '../project/safe-tree.js';
 import type { VolumeEngine } from './engine.js';
 
 /**
- * Does nothing unless both the labels and the name prefix of the task's service are those of a standby. `root` has the
- * host's ids for the containers' root user, which are not 0 with user namespaces. Throws STANDBY_FAILED.
+ * Changes the owner, if the task is a standby: both the labels and the name prefix of its service must say so. `root`
+ * has the host's uid and gid for the containers' root user, which are not 0 with user namespaces. Throws
+ * STANDBY_FAILED.
  */
 export type ChownClone = (task: Task, containerId: string, root: FileOwnerIds) => Promise<void>;
 

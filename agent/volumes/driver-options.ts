@@ -30,7 +30,7 @@ type EngineAccess = Pick<
   'findVolume' | 'listLocalVolumes' | 'create' | 'remove' | 'removeUnused' | 'listContainers' | 'removePlaceholder'
 >;
 
-/** A volume whose settings differ from the mount's, and the containers that keep it from being recreated. */
+/** A volume whose settings differ from the mount's, and the containers (`users`) that keep it from being recreated. */
 interface BlockedVolume {
   current: DriverSettings;
   users: VolumeUserContainer[];
@@ -100,7 +100,8 @@ export class VolumeDriverReconciler {
 
   /**
    * Recreates the volume if its settings differ and no container needs it. Returns undefined if the volume matches the
-   * mount, or will match once it is created. Otherwise returns what blocks the recreation.
+   * mount, or will match once it is created. Otherwise returns what blocks the recreation. Exited task containers do
+   * not block it: they are removed (`removePlaceholder`).
    */
   async #recreateIfChanged(mount: Mount, desired: DriverSettings): Promise<BlockedVolume | undefined> {
     const name = mount.source;

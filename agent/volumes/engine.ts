@@ -18,7 +18,10 @@ import type { OpenedArchive } from '../../engine/archives/volume-root.js';
 export const PLACEHOLDER_MOUNT_PATH = 'volume';
 const EMPTY_TAR = Buffer.alloc(1024);
 
-/** The part of the engine client that copies need. */
+/**
+ * The part of the engine client that volume copies need. `guard` rejects requests while none may be sent to the engine,
+ * as when it was stopped on purpose.
+ */
 export type VolumeClient = Pick<EngineClient, 'addr' | 'guard' | 'fetch' | 'find'> & {
   open: (...args: Parameters<EngineClient['open']>) => Promise<Readable & { statusCode?: number | undefined }>;
 };
@@ -170,7 +173,7 @@ export class VolumeEngine {
 
 /**
  * Runs `use`, and then `cleanup`. If both fail, as when the engine is unreachable, the error of `use` is thrown, since
- * it says more. `VolumeGuard.removeLeftovers` later removes what `cleanup` has left.
+ * it says more. What a failed `cleanup` leaves behind is removed later, by `VolumeGuard.removeLeftovers`.
  */
 export async function withCleanup<Result>(
   use: () => Promise<Result>,
@@ -187,6 +190,7 @@ export async function withCleanup<Result>(
   return result;
 }
 
+/** Returns the error for a volume that the containers `users` still mount. */
 export const createInUseError = (name: string, users: readonly VolumeUserContainer[], suggestion = ''): SwarmError =>
   swarmError('IN_USE', { kind: 'volume', name, users: `containers: ${formatContainerNames(users)}` }, { suggestion });
 

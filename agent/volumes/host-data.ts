@@ -22,7 +22,11 @@ interface ListedTaskContainer {
   Mounts: { Type: string; Name?: string; Source: string; RW: boolean }[] | null;
 }
 
-/** Call this while the node's containers still exist. Throws the errors of the client, and FILE_UNREADABLE. */
+/**
+ * Returns the local `volumes` and the bind-mounted `folders` that have data of services, the stacks' `otherVolumes`,
+ * and whether the host has built images. Call this while the node's containers still exist. Throws the errors of the
+ * client, and FILE_UNREADABLE.
+ */
 export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: string | undefined): Promise<HostData> {
   const toFilterQuery = (key: string, value: string) => ({ filters: formatFilters({ [key]: { values: [value] } }) });
   // Without the filter, the engine would wait for its volume plugins.
@@ -40,8 +44,8 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
     if (usesCustomDriver(volume) || isAnonymousName(volume.Name)) return false;
     const { mark } = readMark(volume);
     // A volume with a mark has data. An unmarked volume counts only if a running task uses it: a volume whose data has
-    // been moved to another node has no mark, but stopped containers still mount it. If marks cannot be read, stopped
-    // containers count too.
+    // been moved to another node has no mark, but stopped containers still mount it. If marks cannot be read (`mark` is
+    // undefined), stopped containers count too.
     return (
       Boolean(mark) || listMounts(mark === undefined ? containers : running).some(({ Name }) => Name === volume.Name)
     );

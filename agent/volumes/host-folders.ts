@@ -42,7 +42,10 @@ export class HostFolderCopier {
   readonly #staging: StagingVolumeManager;
   readonly #engine: VolumeEngine;
   readonly #clock: Clock;
-  /** By the volume's name. */
+  /**
+   * The result of the latest pass, by the volume's name. `staging` is the name of the staging volume that the pass has
+   * filled.
+   */
   readonly #lastPasses = new Map<string, { staging: string; manifest: VolumeManifest }>();
 
   constructor(staging: StagingVolumeManager, engine: VolumeEngine, clock: Clock) {
@@ -84,6 +87,10 @@ export class HostFolderCopier {
     return { isFile: original.file !== '', bytes, freeBytes: readDiskSpace(join(root, 'volumes')).free };
   }
 
+  /**
+   * Copies what has changed since `previousManifest` into `target`, and returns the new manifest. `file` is the name
+   * that a single mounted file gets in the volume, or "" if a folder is mounted. The last pass also verifies the copy.
+   */
   async #copyPass(
     { path, file, last: isLastPass }: NodeCallRequest<'folder-copy'>,
     target: EngineVolume,

@@ -15,6 +15,7 @@ export interface VolumeManifest {
   hasHardLinks: boolean;
 }
 
+/** One file, folder or other entry of the volume. `path` is relative to the volume's root. */
 interface ManifestItem {
   path: TreePath;
   kind: 'file' | 'folder' | 'other';
@@ -28,7 +29,10 @@ interface ManifestItem {
   link: string;
 }
 
-/** The changes that turn a copy of one state into a copy of the next. Both lists are in tree order. */
+/**
+ * The changes that turn a copy of one state into a copy of the next. Both lists have file paths, in the order in which
+ * the folder tree is walked.
+ */
 export interface ManifestDiff extends TransferChanges {
   /** These paths are removed first, recursively. */
   removed: PackedList;

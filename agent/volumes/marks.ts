@@ -30,7 +30,10 @@ function findMarkPath(volume: EngineVolume): string | undefined {
   return trySystemCall(getPathIfWritable, () => undefined);
 }
 
-/** The result's `mark` is "" if the volume has none, and undefined if this node cannot tell. Throws FILE_UNREADABLE. */
+/**
+ * The result's `mark` is "" if the volume has none, and undefined if this node cannot access the volume's folder.
+ * Throws FILE_UNREADABLE.
+ */
 export function readMark(volume: EngineVolume): VolumeMarkResult {
   const path = findMarkPath(volume);
   if (path === undefined) return {};

@@ -5,8 +5,9 @@ const [deflate, inflate] = [promisify(deflateRaw), promisify(inflateRaw)];
 const CHUNK_CHARACTERS = 64 * 1024;
 
 /**
- * An append-only list of latin1 strings that contain no zero byte. The list is compressed, since a volume may have
- * millions of files. It stays in memory, since a full disk is a common reason to move a volume.
+ * An append-only list of latin1 strings that contain no zero byte. It lists a volume's files while the volume is moved
+ * to another node. The list is compressed, since a volume may have millions of files. It is kept in memory and not on
+ * disk, since a full disk is a common reason for the move.
  */
 export class PackedList {
   /** The size of the compressed chunks in memory. */

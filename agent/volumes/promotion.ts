@@ -1,10 +1,10 @@
 /**
  * Promotes a PostgreSQL standby on this node to be the primary (model/volume/calls/standby.ts). The standby has its own
  * volume (`clone`). After the promotion, the database's volume on this node "adopts" that data: the data is moved into
- * it. Any data that it had before is kept in a new volume, whose name is returned as `setAside`.
+ * it. Any data that the database's volume had before is kept in a new volume, whose name is returned as `setAside`.
  *
- * A volume's "mark" is an id that identifies the authoritative copy of its data. It contains an epoch, a number that
- * rises with each new primary, so an outdated request is refused.
+ * A volume's "mark" is an id that identifies the authoritative copy of its data; `volumeGuard` writes it. The mark
+ * contains an epoch, a number that rises with each new primary, so an outdated request is refused.
  */
 import { existsSync } from 'node:fs';
 import type { Clock } from '../../lib/clock.js';
@@ -24,6 +24,7 @@ export function createPromotionHandlers(
   clock: Clock,
   commands: NodeCallHandlers<'archive-command'>,
 ): Handlers {
+  /** Moves the data of a temporary ("staging") volume, here the standby's, into another volume. */
   const adopter = new StagingAdopter(volumeGuard, clock);
   const mutex = new Mutex();
   /**

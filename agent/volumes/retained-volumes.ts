@@ -1,8 +1,8 @@
 /**
  * Retains the anonymous volumes that tasks have written to, for some days after their containers are removed. Each such
- * volume gets a retention record (see `getRecordPath`). The engine keeps either all of a container's anonymous volumes
- * or none. So volumes without useful data may be left too: their records have `isWanted` false, and the next sweep
- * removes them.
+ * volume gets a retention record (see `getRecordPath`). When the engine removes a container, it keeps either all of its
+ * anonymous volumes or none. So volumes without useful data may be left too. Their records have `isWanted` false, and
+ * the next periodic cleanup (`sweep`) removes them.
  *
  * This class never removes a volume that has no record or that a container uses, and never keeps a container from being
  * removed.
@@ -121,9 +121,9 @@ export class VolumeRetainer {
   }
 
   /**
-   * Writes the retention records, and returns whether any of the volumes must outlast the container. `task.adopted` are
-   * anonymous volumes of earlier tasks that this task has mounted by name. They lose their records, so they are never
-   * removed.
+   * Writes the retention records, and returns whether any of the volumes must outlast the container. `task.adopted`
+   * lists the anonymous volumes of earlier tasks that this task has mounted by name. Their records are deleted, so that
+   * these volumes are never removed.
    */
   async #writeRecords(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
     const { engine, clock } = this.#options;

@@ -37,6 +37,7 @@ interface OutgoingTransfer {
 }
 
 export class VolumeSender {
+  /** Checks that a volume is the right copy, and gives access to the engine and to temporary containers. */
   readonly #volumeGuard: VolumeGuard;
   readonly #clock: Clock;
   /** By the volume's name. */
@@ -48,8 +49,9 @@ export class VolumeSender {
   }
 
   /**
-   * The handlers of the leader's calls. `mark` is the id that the volume must have to be the authoritative copy. In the
-   * response to the last pass, `seed` lists the files that a deploy has put into the volume.
+   * The handlers of the leader's calls. `mark` is the id that the volume must have beside its files to be the
+   * authoritative copy. `root` has the host's uid and gid for the containers' root user. In the response to the last
+   * pass, `seed` lists the files that a deploy has put into the volume.
    */
   get calls(): NodeCallHandlers<'transfer-scan' | 'transfer-send' | 'transfer-close'> {
     return {
@@ -80,6 +82,10 @@ export class VolumeSender {
     for (const [volume, { staging }] of this.#transfers) this.#forget({ volume, staging });
   }
 
+  /**
+   * Scans the volume. Returns what the next pass would send: the size and number of the changed files, and the number
+   * of entries that are not regular files (`others`).
+   */
   async #scan(transfer: TransferRef, isLastPass: boolean, signal: AbortSignal): Promise<TransferChanges> {
     const outgoing = this.#find(transfer) ?? (await this.#begin(transfer, isLastPass));
     const { path } = outgoing.folder;

@@ -1,6 +1,7 @@
 /**
- * Manages this node's staging volumes (model/volume/calls/staging.ts). A staging volume receives the data of a move or
- * a restore. No task sees it until it is complete and is "adopted": its data replaces the data of the real volume.
+ * Manages this node's staging volumes (model/volume/calls/staging.ts). A staging volume receives the data of a volume
+ * that is moved from another node or restored from a backup. No task sees it until it is complete and is "adopted": its
+ * data replaces the data of the real volume.
  *
  * This class owns the volumes with STAGING_LABEL, and all containers that mount such a volume.
  * The managers drive it by remote calls, and it never removes a staging volume that such a call is using.
@@ -30,6 +31,7 @@ export interface StagingNames {
 export class StagingVolumeManager {
   /** Resolves when the removals that run in the background have finished. */
   pendingRemovals = Promise.resolve();
+  /** Writes the marks of volumes, and tracks copies into volumes that were interrupted. */
   readonly #volumeGuard: VolumeGuard;
   readonly #engine: VolumeEngine;
   readonly #adopter: StagingAdopter;
@@ -49,8 +51,9 @@ export class StagingVolumeManager {
   }
 
   /**
-   * `staging-adopt` also writes the volume's `mark` (the id of the authoritative copy) and its `seed` (the list of the
-   * files that a deploy has put into it). It returns as `setAside` the name of the volume that keeps the old data.
+   * The handlers of the managers' remote calls. `staging-adopt` replaces the real volume's data, and returns as
+   * `setAside` the name of the volume that keeps the old data. It also writes the volume's `mark` (the id of the
+   * authoritative copy) and its `seed` (the list of the files that a deploy has put into it).
    */
   get calls(): NodeCallHandlers<keyof StagingCalls> {
     return {

@@ -24,12 +24,14 @@ const BLOCK_BYTES = 512;
 const SEPARATOR = Buffer.from('/');
 
 /**
- * Creates the handlers. `isWritten` tells whether a task has written to a volume that a deploy has filled with files.
- * If not, the volume is "reproducible", and is reported as empty. As a side effect, `isWritten` gives a written volume
- * a mark.
+ * Creates the handlers. `volumeGuard` protects volumes while their data is replaced, and sets their marks. `isWritten`
+ * tells whether a task has written to a volume that a deploy has filled with files. If not, the volume is
+ * "reproducible", and is reported as empty. As a side effect, `isWritten` gives a written volume a mark.
  *
  * `volume-survey` reports the volumes in `names`, or all. With `marked`, it adds all volumes that have a mark. It does
  * not scan the files of those in `unread`, and scans without a time limit if `whole` is set.
+ *
+ * `volume-mark` sets or removes a mark. With `replaces`, it does so only if that is the current mark.
  */
 export function createSurveyHandlers(
   volumeGuard: VolumeGuard,
@@ -64,9 +66,9 @@ export function createSurveyHandlers(
       return { found: await Promise.all(existing.filter(isSelected).map(surveyVolume)), now };
     },
     'volume-mark': async ({ name, mark, replaces }) => {
-      // Before removing the mark, record any writes so far, which were made to the true copy. If a later survey were
-      // the first to find them, it would mark the replaced copy again, and the managers would conclude that the copies
-      // have diverged.
+      // A volume loses its mark when another copy becomes the true copy. Before that, let `isWritten` record the writes
+      // so far, which were made while this was the true copy. Otherwise a later survey would take them for new writes
+      // and mark this volume again, and the managers would conclude that the copies have diverged.
       const replaced = mark === '' ? await engine.findVolume(name) : undefined;
       if (replaced && readMark(replaced).mark) await isWritten(replaced).catch(rethrowFileError);
       const marked = await volumeGuard.mark(name, mark, replaces);

@@ -100,9 +100,9 @@ export class VolumeGuard {
   }
 
   /**
-   * Checks that a volume may be used. Throws VOLUME_AWAITED or VOLUME_UNFILLED if it may have only a part of its data.
-   * With `mustExist`, throws VOLUME_MISSING unless it exists and has this `mark`, the random id that identifies the
-   * authoritative copy of a volume.
+   * Checks that a volume may be used. Throws VOLUME_AWAITED while it is being filled, and VOLUME_UNFILLED if filling it
+   * has failed. With `mustExist`, throws VOLUME_MISSING unless it exists and has this `mark`, the random id that
+   * identifies the authoritative copy of a volume.
    */
   async check(name: string, { mustExist = false, mark }: ExpectedVolume = {}): Promise<void> {
     const unfilled = await this.findUnfilled(name);
@@ -157,8 +157,8 @@ export class VolumeGuard {
   }
 
   /**
-   * Creates the temporary volume `from`, and runs `fill` while a placeholder mounts it. Then does what the result's
-   * `next` says. Throws VOLUME_NOT_FILLED.
+   * Creates the temporary volume, and runs `fill` while a placeholder mounts it. Then does what the result's `next`
+   * says. Throws VOLUME_NOT_FILLED.
    */
   fillTemporaryVolume<Result extends { next: AfterFillAction }>(
     from: string,

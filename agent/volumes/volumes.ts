@@ -1,7 +1,8 @@
 /**
  * Sends and receives this node's volumes as archives, for `swarm volume cp`. An archive is a tar file whose first entry
  * is the volume's own folder, "./". This host's tar packs and unpacks archives if it can access the volume. Otherwise
- * the engine does, through a placeholder container that mounts the volume.
+ * the engine does, through a placeholder container, which exists only to mount the volume. A "copy" is one such
+ * transfer, and to "fill" a volume is to write the archive's data into it.
  */
 import type { Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
@@ -41,7 +42,7 @@ interface VolumeUpload {
   replace: boolean;
   labels: Record<string, string>;
   archive: Readable;
-  /** Whether the client is still waiting. If not, the old data is kept. */
+  /** Whether the client is still waiting for the result. If not, the volume keeps its old data. */
   isAwaited: () => boolean;
 }
 
@@ -73,8 +74,9 @@ export class VolumeArchiveService {
   }
 
   /**
-   * Sends a volume. Throws NOT_FOUND, VOLUME_AWAITED, VOLUME_UNFILLED, and without `live` also IN_USE while a container
-   * with the volume runs.
+   * Sends a volume. Throws NOT_FOUND, VOLUME_AWAITED if the volume is still receiving data, and VOLUME_UNFILLED if a
+   * failed copy has left it without its data. Without `live`, also throws IN_USE while a container with the volume
+   * runs.
    */
   send(name: string, options: { live: boolean; response: ArchiveResponse }): Promise<void> {
     return this.work.runCopy(() => this.#send(name, options));
@@ -89,7 +91,7 @@ export class VolumeArchiveService {
     };
     await assertNotInUse();
     await this.work.withPlaceholder(name, async (container) => {
-      await this.work.check(name); // again: from now on, an incoming copy finds our container before it removes data
+      await this.work.check(name); // again: a copy that begins later sees the placeholder, and removes no data
       const folder = await findVolumeFolder(this.#engine.client, volume, container);
       const archive = folder
         ? packFolder(folder, { mayChange: live, check: assertNotInUse })
@@ -105,7 +107,8 @@ export class VolumeArchiveService {
   /**
    * Creates the volume, or replaces its data, once the whole archive has arrived. Throws INVALID_FIELD,
    * ARCHIVE_UNREADABLE, TAR_FAILED, ENGINE_REFUSED, VOLUME_AWAITED, VOLUME_NOT_FILLED, CANCELLED. If the volume exists,
-   * throws NAME_CONFLICT without `replace`, and IN_USE or VOLUME_ELSEWHERE with it.
+   * throws NAME_CONFLICT without `replace`, and with `replace` IN_USE, or VOLUME_ELSEWHERE if it is not a plain local
+   * volume.
    */
   receive(name: string, upload: VolumeUpload): Promise<VolumeCopyResult> {
     const copy = async (): Promise<VolumeCopyResult> => {
@@ -133,7 +136,10 @@ export class VolumeArchiveService {
     }
   }
 
-  /** Fills a volume that a failed copy has removed. There is nothing to protect, so the data needs space only once. */
+  /**
+   * Fills a volume that a failed copy has removed. There is no old data to protect, so the archive is unpacked straight
+   * into the volume, without a temporary volume.
+   */
   async #fillMissing(target: CopyTarget, archive: Readable): Promise<VolumeCopyResult> {
     const content = await openArchive(archive, PLACEHOLDER_MOUNT_PATH);
     await this.work.fillMissing(target, (container) => this.#engine.unpack(container, content));
@@ -149,8 +155,8 @@ export class VolumeArchiveService {
    *   temporary volume stays, with the old data.
    */
   async #fill(name: string, { labels, replace, archive, isAwaited }: VolumeUpload): Promise<VolumeCopyResult> {
-    // The volume gets a name because it may hold the only copy of the data, and `docker volume prune` deletes unused
-    // anonymous volumes.
+    // The temporary volume gets a name because it may hold the only copy of the data, and `docker volume prune` deletes
+    // unused anonymous volumes.
     const temporaryName = `copy-${generateId(this.#random)}`;
     const fill = async (container: string): Promise<VolumeCopyResult & { next: AfterFillAction }> => {
       const volume = await this.#engine.create({ Name: temporaryName }); // exists, since the container mounts it
@@ -181,7 +187,10 @@ export class VolumeArchiveService {
     return received;
   }
 
-  /** Swaps the folders. `isNew` means that the target was created for this copy, so it is removed after a failure. */
+  /**
+   * Exchanges `folder` with the target volume's folder. `isNew` means that the target was created for this copy, so it
+   * is removed after a failure.
+   */
   async #swapFolders(
     folder: string,
     { Name: name, Mountpoint: targetFolder }: EngineVolume,

@@ -1,4 +1,7 @@
-/** `/events`: events of the cluster and of this host's engine in one stream. */
+/**
+ * The Docker API's `/events`: events of the cluster and of this host's engine in one stream. API versions are given as
+ * their minor number, such as 51 for 1.51.
+ */
 import type { ServerResponse } from 'node:http';
 import { millisToNanos, nanosToMillis, parseTime, type Cancel, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -23,8 +26,8 @@ const OVERLAP_EVENTS_MAX = 5_000;
 
 /**
  * Subscribes to live events first, then sends the past events if the client has asked for them, and then the live ones.
- * Where a call to the engine does not return a cancel function or a list, it returns the engine's error reply, which is
- * passed on.
+ * If the engine answers the subscription or the query for past events with an error, the result is that error reply
+ * instead of a cancel function or a list. The reply is passed on to the client.
  */
 export const streamEvents: RouteHandler = async (exchange) => {
   const { query, response, events, engineEvents, clock } = exchange;

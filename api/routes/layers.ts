@@ -72,7 +72,10 @@ export const loadLayers: RouteHandler = async (exchange) => {
   return undefined;
 };
 
-/** Sends empty lines while engines unpack a large image, since routers drop idle connections. */
+/**
+ * Sends empty lines while engines unpack a large image, since network routers drop idle connections. Returns a function
+ * that stops it.
+ */
 function startKeepAlive({ response, clock }: ApiExchange): Cancel {
   const sendKeepAlive = (): void => {
     response.write('\n');

@@ -62,8 +62,9 @@ async function streamLogs(exchange: ApiExchange, source: LogSource): Promise<und
   try {
     await reads().serviceLogs({ ref: source.id, options, stack: null }, call, {
       write: ({ lines = [], notice = '', is_removed = false }) => {
-        // A notice says why lines are missing, such as an unreachable node. It is dropped if the container was removed:
-        // `docker container prune` removes the containers of terminated tasks, and Docker does not report those either.
+        // A notice says why lines are missing, such as an unreachable node. A notice about a removed container is
+        // dropped: `docker container prune` removes the containers of terminated tasks, and Docker does not report
+        // their missing logs either.
         if (notice !== '' && !is_removed) notices.push(notice);
         const encodedLines = (lines as LogLine[]).map((line) =>
           buildFrame(STREAM_IDS[line.stream], formatLine(line), source.tty),
@@ -89,6 +90,7 @@ async function streamLogs(exchange: ApiExchange, source: LogSource): Promise<und
 const buildErrorFrame = (reason: string): Buffer =>
   buildFrame(STREAM_IDS.system, Buffer.from(`Error grabbing logs: ${reason}`), false);
 
+/** Returns the number of last lines to send, or -1 for all lines. */
 function parseTail(text: string): number {
   if (text === 'all' || text === '') return -1;
   if (/^\d{1,9}$/.test(text)) return Number(text);

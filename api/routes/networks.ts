@@ -1,6 +1,7 @@
 /**
  * `/networks`: merges the cluster's overlay networks with the local networks of this host's engine. The bridges that
- * back overlays in the engine are hidden from clients.
+ * back overlays in the engine are hidden from clients. In each handler, `cluster()` returns the managers' API, and
+ * throws if this host is no manager. `reads()` returns the read-only part of that API, which some workers serve too.
  */
 import { sleep } from '../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
@@ -95,10 +96,12 @@ function matchesFilters({ Id, Name, Labels }: InspectedNetwork, networkFilters: 
 }
 
 /**
- * Where a network that a client names was found: among the engine's local networks (`own`), in the cluster's store
- * (`stored`), or only as an overlay's bridge in the engine (`overlay`), if this host cannot read the cluster's state.
- * In that case `findClusterNetwork` returns `'nobody can say'`. The search has Docker's order: a full id or name on
- * this host, an id or name in the cluster, an id prefix on this host.
+ * Where a network that a client names was found. `own`: among the engine's local networks. `stored`: in the cluster's
+ * store. `overlay`: only as an overlay's bridge in the engine, because this host cannot read the cluster's state
+ * (`findClusterNetwork` then returns `'nobody can say'`).
+ *
+ * The search has Docker's order: a full id or name on this host, an id or name in the cluster, an id prefix on this
+ * host.
  */
 type NetworkLocation = { own: InspectedNetwork } | { stored: Network } | { overlay: Overlay } | undefined;
 

@@ -45,8 +45,9 @@ export const createService: RouteHandler = async (exchange) => {
  * Updates or rolls back a service. Options that the client cannot know keep their stored values: our extensions of
  * Docker's service spec, and options that are newer than the client's API version.
  *
- * `withAllRoutes` adds the HTTP routes that a label defines, as the managers will do. `note_reapplied` makes the
- * managers record even an update that changes nothing, since Docker's clients look for that record.
+ * `withAllRoutes` adds the reverse proxy's HTTP routes that a service label defines, as the managers will do when they
+ * store the spec. `note_reapplied` makes the managers record even an update that changes nothing, since Docker's
+ * clients check the service afterwards for a sign of the update.
  */
 export const updateService: RouteHandler = async (exchange) => {
   const { cluster, params, query, call } = exchange;

@@ -121,8 +121,8 @@ export const updateSwarm: RouteHandler = async (exchange) => {
 
 /**
  * Returns the root CA for a new rotation, or null if none is requested. `docker swarm ca --rotate` raises the counter
- * `force_rotate`, or sends its own root certificate. Tools send their root with every update, so the current root, or
- * the target of a running rotation, starts no rotation.
+ * `force_rotate`, or sends its own root certificate. Some tools send their root certificate with every update. So a
+ * certificate starts no rotation if it is already the current root, or the target of a running rotation.
  */
 function findNewRoot(body: unknown, ca: Cluster['root_ca'], isCounterRaised: boolean): NewRoot | null {
   const { certificate, key } = parseSigningCa(body);
@@ -151,5 +151,8 @@ export const unlockSwarm: RouteHandler = async (exchange) => {
   return createOkResponse();
 };
 
-/** Returns the cluster object, which all responses about the swarm need. */
+/**
+ * Returns the cluster object, which all responses about the swarm need. `reads()` is the read-only part of the
+ * cluster's API, which some workers serve too.
+ */
 export const fetchCluster = ({ reads, call }: ApiExchange) => reads().getCluster({}, call);

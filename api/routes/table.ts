@@ -1,5 +1,7 @@
 /**
  * The route table: the Docker API requests that swarmd handles itself. All other requests are forwarded to the engine.
+ * `payloads` has the handlers for secrets and configs, and `layers` those for copying image layers to the nodes without
+ * a registry.
  */
 import { CLEAR_LOGS_PATH } from '../../engine/log-files.js';
 import type { RouteHandler } from '../exchange.js';

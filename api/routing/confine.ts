@@ -30,8 +30,9 @@ interface ConfinementContext {
 }
 
 /**
- * Throws ACCESS_REFUSED if the container belongs to no task, and STACK_REFUSED or UNCONFINED if the user may not access
- * this task or image. Requests that only need the role `view` are allowed for all tasks.
+ * Throws ACCESS_REFUSED if the container belongs to no task, and STACK_REFUSED (another stack) or UNCONFINED (access
+ * beyond the user's stacks) if the user may not access this task or image. Requests that only need the role `view` are
+ * allowed for all tasks.
  */
 export async function enforceConfinement(destination: RequestDestination, context: ConfinementContext): Promise<void> {
   const { holder, endpoint, cluster } = context;

@@ -16,7 +16,10 @@ export interface NamedNode {
   name: string;
 }
 
-/** The object that a request accesses, for the kinds of access that are authorized or audited. */
+/**
+ * The object that a request accesses, for the kinds of access that are authorized or audited. `call` is the operation
+ * on a container, and `isStart` says that the request starts an exec instance.
+ */
 export type AccessedObject =
   | { kind: 'container'; container: TaskContainer; call: ContainerCall }
   | { kind: 'exec'; id: string; isStart: boolean }

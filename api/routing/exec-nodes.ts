@@ -21,7 +21,7 @@ export const getExecPath = (id: string): string => `/exec/${encodeURIComponent(i
 export class ExecNodeTracker {
   readonly #engines: EnginePool;
   readonly #events: EventFeed;
-  /** Holds at most `programs_known_max` entries. In insertion order, so the oldest entry is evicted first. */
+  /** The node of each known exec instance. Above the limit `programs_known_max`, the oldest entry is evicted. */
   readonly #nodesByExecId = new Map<string, NamedNode>();
 
   constructor(engines: EnginePool, events: EventFeed) {
@@ -45,8 +45,8 @@ export class ExecNodeTracker {
 
   /**
    * Finds an instance that was created through another manager, since one host name may lead a client to several
-   * managers. The audit events of all managers name the containers with recent execs, and the nodes of those containers
-   * are queried.
+   * managers. The managers' audit log names the containers in which a command was recently executed. This method asks
+   * the nodes of those containers for the instance.
    */
   async #search(id: string, { signal }: ClusterCall): Promise<NamedNode | undefined> {
     const engines = this.#engines;

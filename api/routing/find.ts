@@ -77,9 +77,9 @@ export class DestinationFinder {
   }
 
   /**
-   * Returns the task container that the request targets. `ref` may be the name or id of the container, or name its task
-   * or service. Returns undefined if the container belongs to no task, or if this host is no manager, and so does not
-   * know the tasks' containers.
+   * Returns the task container that the request targets (its `task` field is the task's name). `ref` may be the name or
+   * id of the container, or name its task or service. Returns undefined if the container belongs to no task, or if this
+   * host is no manager, and so does not know the tasks' containers.
    */
   async #findTaskContainer(
     containerCall: ContainerCall,
@@ -95,7 +95,7 @@ export class DestinationFinder {
         ? undefined
         : matchedContainer;
     if (node && candidate?.nodeId !== node.id) return undefined;
-    if (!candidate && isAlwaysAllowed) return undefined; // no permission check needs the task
+    if (!candidate && isAlwaysAllowed) return undefined; // this call's permission does not depend on the task
     if (
       candidate &&
       (verb === PORT_FORWARD_ACTION || isContainerIdPrefix(ref, candidate) || (node && !this.#isLocalNode(node)))
@@ -124,9 +124,9 @@ export class DestinationFinder {
 }
 
 /**
- * Verbs (`json` is inspect) that do not accept a task id or a service name. `docker inspect` searches for a container
- * first: if one matched, the user would never see the service or task. A user who removes a container by the name of
- * its service has made a mistake.
+ * The container operations that do not accept a task id or a service name in place of the container: inspect (`json`)
+ * and remove. `docker inspect` searches for a container first, so if one matched, the user would never see the service
+ * or task. And a user who removes a container by the name of its service has made a mistake.
  */
 const VERBS_NEEDING_CONTAINER_REF: readonly string[] = ['json', REMOVE_VERB];
 /** Whether `ref` is the id of the task or the name of the service, and not a name of the container. */

@@ -56,8 +56,9 @@ export function forwardAdminLoad(
 }
 
 /**
- * Forwards the archive of a user whose role is below `admin`, if the user may use all image names in it. The archive is
- * checked here, since the node may run an older version.
+ * Forwards the archive of a user whose role is below `admin`, if the user may use all image names in it. `user` has the
+ * user's name and role. The archive is checked here, since the receiving node may run an older version that lacks the
+ * checks.
  */
 export async function forwardNonAdminLoad(
   load: ImageLoadRequest,
@@ -88,8 +89,9 @@ export async function forwardNonAdminLoad(
 
 /**
  * Returns the archive as a stream that fails if a check fails. Images that `stack deploy --build` makes are named after
- * a digest of their content, and must match that name. The query parameter `variants` lists the per-platform names of a
- * multi-platform image. `isTrusted` is true for an administrator's archive, whose layers are not verified.
+ * a digest of their content, and must match that name. A multi-platform image has one such name for each platform, and
+ * the query parameter `variants` lists them. `isTrusted` is true for an administrator's archive, whose layers are not
+ * verified.
  */
 function withArchiveChecks(archive: Readable, { incoming, record }: ImageLoadRequest, isTrusted: boolean): Readable {
   const platformImageNames = incoming.target.query.get('variants');

@@ -1,4 +1,7 @@
-/** Handlers for the engine requests that are not forwarded unchanged if the user's role is below `admin`. */
+/**
+ * swarmd serves the Docker API, and forwards some of its requests to the node's Docker engine. This file handles those
+ * requests whose response must be filtered for a "restricted" user, one whose role is below `admin`.
+ */
 import type { EngineClient, EngineReply } from '../../engine/client.js';
 import { parseFilters, formatFilters } from '../../engine/http/query.js';
 import { hideValues } from '../../model/access/hiding.js';

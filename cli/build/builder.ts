@@ -30,9 +30,9 @@ export class ImageBuilder {
   }
 
   /**
-   * Leaves the image in the local engine. All output goes to stderr. If the classic builder would add a file with a
-   * random name to the build context, this method packs the context itself without that randomness, so that equal
-   * sources give equal images. Throws BUILD_FAILED.
+   * Builds the image into the local engine. All output goes to stderr. Throws BUILD_FAILED.
+   * Without buildx, the docker command sometimes adds a file with a random name to the build context. In that case this
+   * method packs the context itself, so that equal sources give equal images.
    */
   async build(build: ServiceBuild, target: BuildTarget): Promise<void> {
     if (this.#hasBuildx || !isContextRandomized(build)) return this.#run(build, target, toBuildCommand(build, target));

@@ -33,8 +33,8 @@ export async function pushImage(
   const nodesToUpdate: { node: NodeTarget; build: PlatformImage }[] = [];
   const inspectExitCode = await forEachNode(app, nodes, async (node) => {
     /**
-     * The platform of the image that suits the node best. `runs` is 'perhaps' if it needs an emulator that the node may
-     * lack.
+     * Chooses the image's variant that suits the node best. `choice.runs` is 'perhaps' if that variant needs an
+     * emulator that the node may lack.
      */
     const choice = choosePlatformImage(platformImages, node.host);
     if (!choice)

@@ -21,7 +21,8 @@ import type { ImageSender, ImageTransfer } from './sender.js';
 
 /**
  * The state of one image on one node. `isNeeded` is true if the node is a manager or could run the service. There is no
- * entry if the node neither needs nor has the image, or can run none of its variants.
+ * entry if the node neither needs nor has the image, or can run none of its variants. 'other content' means that the
+ * node has a different image under this name.
  */
 type NodeImageState = { image: BuiltImage; node: NodeTarget; isNeeded: boolean } & (
   | { state: 'present' }
@@ -112,8 +113,9 @@ async function checkImageOnNode(
     // the content digests. A node that cannot compute them gets the image again.
     const digests = await nodeImages.fetchDigests(node, name);
     /**
-     * Whether the node's content matches the image's name. Undefined if the node cannot compute digests; the image then
-     * counts as lacking, so that the user gets no warning about other content.
+     * True if the node's content matches the digest in the image's name, and false if it is other content. Undefined if
+     * the node cannot compute digests: the image then counts as lacking, so that the user gets no warning about other
+     * content.
      */
     const matchesName =
       digests && matchesImageName(name, { digests: () => digests, variants: [...variants.keys()].join() });

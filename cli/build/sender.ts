@@ -141,8 +141,8 @@ export class ImageSender {
   }
 
   async #sendWholeImage(transfer: ImageTransfer, node: NodeTarget): Promise<void> {
-    // `variants` lists the per-platform names behind a multi-platform name. One request can carry only one such list,
-    // so names are grouped by it.
+    // `variants` is set for the name of a multi-platform image, and lists the image names of its single platforms. One
+    // request can carry only one such list, so each distinct list gets its own request.
     for (const variants of new Set(transfer.names.map((entry) => entry.variants))) {
       const archive = await transfer.openArchive(
         transfer.names.flatMap((entry) => (entry.variants === variants ? entry.name : [])),

@@ -1,7 +1,8 @@
 /**
  * Reports what happened to HTTP requests while a change restarted services. While no task of a service can answer, the
  * cluster's reverse proxy queues its requests. A request counts as `held` if it was queued and then served, and as
- * `lost` if no task answered it. `uncounted` is the number of nodes whose proxy gave no counts.
+ * `lost` if no task answered it. `hasWaiting` means that some requests are still queued, and `uncounted` is the number
+ * of nodes whose proxy gave no counts.
  */
 import { pluralize } from '../../lib/format.js';
 import type { Service } from '../../proto/types.js';

@@ -14,8 +14,9 @@ import { describeTransientError } from '../progress/waiting.js';
 const ATTEMPTS_MAX = 12;
 const RETRY_DELAY: Millis = 1_000;
 /**
- * A task that has logged nothing for this long has no lines in flight, so a resumed stream need not go back to its last
- * line. Also, a stream that has stayed open for this long resets the count of attempts.
+ * If a task has logged nothing for this long, none of its lines are still on their way, so a resumed stream need not
+ * begin as early as that task's last line. Also, a stream that has stayed open for this long resets the count of
+ * attempts.
  */
 const ACTIVITY_WINDOW: Millis = 60_000;
 
@@ -75,8 +76,8 @@ export class LogStreamCursor {
       .map(({ timestamp }) => timestamp)
       .sort();
     if (since !== undefined) return { ...this.#options, tail: -1, since };
-    // No line has arrived yet. With `--tail 0`, the original options would skip the lines that were written in the
-    // meantime.
+    // No line has arrived yet. With `--tail 0`, the original options would skip the lines that were written since the
+    // command started, so ask for those by time.
     if (this.#options.tail !== 0) return this.#options;
     return { ...this.#options, tail: -1, since: new Date(this.#startedAt).toISOString() };
   }

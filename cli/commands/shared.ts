@@ -54,8 +54,8 @@ export function buildListRequest({ filter }: ListOptions, extraFilters: Record<s
 export const isHumanOutput = ({ format, quiet }: ListOptions): boolean => format === undefined && !quiet;
 
 /**
- * Prints notes on stderr about updates that are paused or whose canary tasks wait to be promoted, and about missed
- * automatic updates.
+ * Prints notes on stderr about updates that are paused or whose canary tasks wait to be promoted, and about automatic
+ * image updates that were missed.
  */
 export function printUpdateProblems({ io }: App, services: readonly Service[], options: ListOptions): void {
   if (isHumanOutput(options))

@@ -24,7 +24,10 @@ const RESIZE_RETRY_DELAY: Millis = 20;
 const returnTrue = (): boolean => true;
 const returnFalse = (): boolean => false;
 
-/** Why the stream ended. A broken connection also counts as 'ended'. */
+/**
+ * Why the stream ended. 'detached': the user typed the detach keys. 'ended': the program's output ended, or the
+ * connection broke.
+ */
 export type AttachOutcome = 'ended' | 'detached';
 
 /** Tells the user that the program keeps running, with Docker's message and exit code. */

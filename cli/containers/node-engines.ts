@@ -11,7 +11,10 @@ import { getNodeName } from '../../model/node/name.js';
 import type { ExitCode } from '../exit-codes.js';
 import { compareNaturally } from '../../lib/human.js';
 
-/** A node as the target of an engine request. `id` is the container's id, which is empty for a whole node. */
+/**
+ * A node as the target of an engine request. Other targets have a container's id in `id`. Here it is empty, since the
+ * request concerns the whole node.
+ */
 export interface NodeTarget {
   nodeId: string;
   id: '';

@@ -71,9 +71,9 @@ export class EngineImageClient {
 }
 
 /**
- * Whether the node can keep the `image` that it has, instead of getting the `offered` one. For that, the node must be
- * able to run the image, and without an emulator if the offered one would run natively. The image must also be intact:
- * an engine keeps even an image that it could not unpack.
+ * Whether the node can keep the `image` that it has, instead of getting the `offered` one. The node must be able to run
+ * its image. If the offered image would run without an emulator, the node's image must do so too. The node's image must
+ * also be intact: an engine keeps even an image that it could not unpack.
  */
 export function isImageUsable(image: InspectedImage, { host }: NodeTarget, offered: PlatformChoice): boolean {
   const existing = choosePlatformImage(listPlatformImages(image), host);

@@ -1,6 +1,7 @@
 /**
- * The CLI's side of `swarm run`, which starts a one-off task. Long-polls the task's state. Each poll also renews the
- * task's lease, without which the managers remove the task (see manager/services/runs).
+ * The CLI's side of `swarm run`, which starts a one-off task (a "run" in the API's `followRun` and `endRun`).
+ * Long-polls the task's state. Each poll also renews the task's lease, without which the managers remove the task (see
+ * manager/services/runs).
  */
 import { sleep, type Millis } from '../../lib/clock.js';
 import { hasCode, getErrorMessage, SwarmError } from '../../lib/errors.js';
@@ -94,6 +95,10 @@ export class OneOffTaskFollower {
       }
     }
   }
+  /**
+   * The manager responds when the task is newer than the version `seen`, or when the lease must be renewed. The empty
+   * `notice` suppresses the CLI's message about a slow call.
+   */
   async #poll(): Promise<void> {
     const request = { id: this.#task.id, seen: this.#task.version.index, start: this.#isStartRequested };
     const options = { isIdempotent: true, notice: '', timeoutMs: 3 * limits.run_renewal_ms };

@@ -23,7 +23,10 @@ export interface DaemonRoute {
   /** Not set if the route reaches only the daemon and not its host, as with TLS. */
   readonly machine?: Machine;
   open(api: DaemonApi): Promise<Duplex>;
-  /** Returns UNREACHABLE with advice, for an error of `open` or a connection on which no daemon has responded. */
+  /**
+   * Turns a connection failure into an UNREACHABLE error with advice for the user. `cause` is the error of `open`, or
+   * of a connection on which no daemon has responded.
+   */
   explain(cause: unknown): SwarmError;
   /** Releases the route's own resources. Callers close the connections that they opened. */
   close(): void;

@@ -1,6 +1,7 @@
 /**
- * Opens the CLI's connections to a manager's TLS port (`swarmd --api`). The port serves the Docker API. For the gRPC
- * API, a request to `/swarm/control` upgrades the connection.
+ * Opens the CLI's connections to a manager's TLS port (`swarmd --api`). This is one of the CLI's "routes", its ways to
+ * reach a daemon. The port serves the Docker API. For the gRPC API, a request to `/swarm/control` upgrades the
+ * connection.
  */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
@@ -64,6 +65,7 @@ export class TlsRoute implements DaemonRoute {
     }
   }
 
+  /** Turns the failure of a connection into an error with advice for the user. */
   explain(cause: unknown): SwarmError {
     if (cause instanceof EngineFailure && cause.statusCode === 401)
       return new SwarmError('ACCESS_ENDED', cause.message, { cause });

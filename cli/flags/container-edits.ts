@@ -1,7 +1,8 @@
 /**
- * Flags that edit the lists of a container, such as its environment variables and mounts. Each entry defines `--NAME`
- * for `service create`, and `--NAME-add` and `--NAME-rm` for `service update`. `draft` is the service specification
- * that is being edited. An entry's `remove` returns the values that matched nothing.
+ * Flags that edit the lists of a container, such as its environment variables and mounts. Each entry of
+ * `containerEdits` defines `--NAME` for `service create`, and `--NAME-add` and `--NAME-rm` for `service update`.
+ * `draft` is the service specification that is being edited. An entry's `remove` returns the values that matched
+ * nothing.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { DnsConfig } from '../../proto/types.js';

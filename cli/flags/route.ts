@@ -2,8 +2,9 @@
  * `--route` of `service create`, and `--route-add` and `--route-rm` of `service update`. A route tells the cluster's
  * reverse proxy to send the requests for a host name and URL path to the service.
  *
- * Two kinds of routes cannot be removed: those that a service label defines (`from_label`), and `formerRoutes`, which
- * the specification no longer has, but which are still served until the stack's latest deploy is running.
+ * Two kinds of routes cannot be removed: those that a service label defines (`from_label`), and `formerRoutes`, which a
+ * deploy has already dropped from the specification, but which the proxy still serves until the tasks of that deploy
+ * run.
  */
 import { swarmError } from '../../lib/errors.js';
 import { ROUTE_LABEL } from '../../model/labels.js';
@@ -42,8 +43,8 @@ export const routeEdit: ListEdit = {
 };
 
 /**
- * Returns the host and path that identify a route. Accepts a route with options too, and ignores them. `tls` is set so
- * that a wildcard host is valid without options.
+ * Returns the host and path that identify a route. Accepts a route with options too, and ignores them. It passes `tls:
+ * 'none'`, because validation would reject a wildcard host with the default TLS setting.
  */
 function parseRouteKey(value: string): string {
   const { host, path } = parseShortForm(value);

@@ -1,4 +1,8 @@
-/** The flags that have the same meaning in `service create` and `service update`. */
+/**
+ * The flags that have the same meaning in `service create` and `service update`. Each flag changes a `ServiceDraft`,
+ * which holds the specification that the command is building. The `ensure…` functions return a part of that
+ * specification, and create it if it is missing.
+ */
 import { extendedFlags } from './extended-flags.js';
 import { makeDriver } from '../../proto/blank.js';
 import { containerFlags, healthFlags } from './container-flags.js';
@@ -157,6 +161,7 @@ const serviceFlags: readonly FlagDefinition<ServiceDraft>[] = [
   ),
 ];
 
+/** `extendedFlags` are the options that Docker's services lack, and `readyFlags` configure the readiness check. */
 export const commonFlags: readonly FlagDefinition<ServiceDraft>[] = [
   ...containerFlags,
   ...healthFlags,

@@ -26,7 +26,10 @@ export function parseBytes(flag: string, text: string): number {
   return bytes;
 }
 
-/** Like `parseBytes`, but rejects a bare number that is too small to be meant as bytes of memory. */
+/**
+ * Like `parseBytes`, but rejects a small number without a unit, such as "512", where the user has probably forgotten
+ * the unit.
+ */
 export function parseMemory(flag: string, text: string): number {
   const bytes = parseBytes(flag, text);
   if (String(bytes) !== text || !units.lacksUnit(bytes)) return bytes;

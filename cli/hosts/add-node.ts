@@ -22,8 +22,8 @@ const READY_TIMEOUT_MS: Millis = 120_000;
 
 /**
  * Returns the host's node if the host is already in this swarm, or undefined if the host may join. Changes nothing. If
- * the host's daemon does not answer, its state directory shows whether it belongs to a swarm (`hasIdentity`). Throws
- * HOST_TAKEN.
+ * the host's daemon does not answer, an inspection of its state directory (`survey`) shows whether it belongs to a
+ * swarm (`hasIdentity`). Throws HOST_TAKEN.
  */
 export async function findExistingNode(
   host: ManagedHost,
@@ -91,7 +91,7 @@ export async function installPackage(host: ManagedHost, archive: string): Promis
   const build = await host.unpack(archive);
   // After `swarm leave` or a failed join, a daemon of another build may still be running. Restart it with the new
   // build, and do not roll back if that fails (`mayGoBack`). The host is in no swarm, so it has neither a cluster
-  // version (`level`) nor an unlock key.
+  // version (`level`) nor an unlock key. `finish` then deletes the host's record of the previous build.
   const runningBuild = (await host.status())?.version ?? build;
   if (runningBuild !== build) {
     const failure = await host.switchTo({

@@ -32,7 +32,7 @@ export async function listNatWarnings({ advertised, dataPathPort, ssh, env }: Na
   const connection = ssh ? await readSshConnection(ssh) : (env['SSH_CONNECTION'] ?? '');
   const [client = '', , serverAddress = ''] = connection.split(' ');
   const dialed = ssh?.address.host ?? '';
-  // NAT shows in that the user has dialed a public address, while the SSH server sees a private one. If the user dialed
+  // There is a NAT if the user has dialed a public address, while the SSH server sees a private one. If the user dialed
   // a host name, we do not know its address, and check the client's address instead: a client with a public address
   // cannot have dialed a private one.
   if (!isPrivateAddress(serverAddress) || !isPublic(isIP(dialed) ? dialed : client)) return [];

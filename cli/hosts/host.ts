@@ -59,7 +59,10 @@ export class ManagedHost implements Installer {
   readonly #runtime: HostRuntime;
   #hasInstaller = false;
 
-  /** `socket` is the address of the control socket of the host's daemon. */
+  /**
+   * `socket` is the address of the control socket of the host's daemon. The `InstallerKit` has the installer's source
+   * code, and provides a Node.js for hosts that have none.
+   */
   constructor(name: string, shell: ScriptShell, socket: string, { installer, supply: nodejsProvider }: InstallerKit) {
     this.name = name;
     this.shell = withRootAccess(shell, name);
@@ -88,6 +91,7 @@ export class ManagedHost implements Installer {
   readonly status = this.#bindInstallerMethod('status', RUN_UNLOCKED_SCRIPT);
   /** Returns the swarm's nodes. */
   readonly view = this.#bindInstallerMethod('view', RUN_UNLOCKED_SCRIPT);
+  /** Unlocks the host's manager, if autolock has locked it. */
   readonly unlock = this.#bindInstallerMethod('unlock', RUN_UNLOCKED_SCRIPT);
   /** Describes the installation on the host. */
   readonly survey = this.#bindInstallerMethod('survey', RUN_LOCKED_SCRIPT);

@@ -6,8 +6,8 @@ import { pollUntilHealthy } from './wait.js';
 const RETRY_TIMEOUT_MS: Millis = 15_000;
 
 /**
- * Stores a node's SSH address in its label, and only warns if that fails. The update is retried until it succeeds or
- * times out (`pollUntilHealthy`): each status report of a new node changes the version of the node object, and an
+ * Stores a node's SSH address in its label, and only warns if that fails. `pollUntilHealthy` serves as a plain retry
+ * loop here. Retries are needed because each status report of a new node changes the version of the node object, and an
  * update of an outdated version is refused.
  */
 export async function storeSshAddress(app: App, id: string, address: string): Promise<void> {

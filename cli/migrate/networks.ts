@@ -1,5 +1,6 @@
 /**
- * Plans how the networks of a saved Docker Swarm are recreated in this swarm, including the ingress network. No I/O.
+ * Plans how the networks of a Docker Swarm, whose state was saved to a file, are recreated in this swarm. That includes
+ * the ingress network. No I/O.
  */
 import { decodeNetworkSpec } from '../../model/json/network-spec.js';
 import { containsAddress, blocksOverlap, parseBlock } from '../../lib/ip.js';
@@ -87,7 +88,7 @@ function planIngress(
   return undefined;
 }
 
-/** Docker's default has only 253 addresses, and is not a user's choice. */
+/** Docker's default ingress subnet is not kept: it has only 253 addresses, and no user has chosen it. */
 const DOCKER_DEFAULT_INGRESS_SUBNET = '10.0.0.0/24';
 
 /** Lets the managers choose the subnet if the ingress network has Docker's default. */

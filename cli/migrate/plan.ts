@@ -127,7 +127,10 @@ function planService(
   return { spec, host: mayMove ? pinToDataHost(spec, listServiceHosts(ID, saved), warnings) : undefined };
 }
 
-/** Returns the names of the hosts on which the service's tasks ran in the Docker Swarm. */
+/**
+ * Returns the names of the hosts on which the service's tasks ran in the Docker Swarm. The export's `places` has these
+ * names by service id.
+ */
 const listServiceHosts = (id: string, { places }: DockerSwarm): string[] =>
   (Object.hasOwn(places, id) && places[id]) || [];
 

@@ -90,7 +90,10 @@ function toDryRunHost({ Spec, Description, Status, ManagerStatus }: ListedNode):
   };
 }
 
-/** Returns the `swarm init` command that reproduces the Docker Swarm's settings, or "" if all of them are defaults. */
+/**
+ * Returns the `swarm init` command that reproduces the Docker Swarm's settings, or "" if all of them are defaults.
+ * Docker's default subnet size is /24, and its default VXLAN port is 4789.
+ */
 function buildInitCommand({ Spec, DefaultAddrPool, SubnetSize, DataPathPort }: DockerCluster): string {
   const options = (DefaultAddrPool ?? []).map((pool) => `--default-addr-pool ${pool}`);
   if (SubnetSize && SubnetSize !== 24) options.push(`--default-addr-pool-mask-length ${SubnetSize}`);

@@ -1,13 +1,14 @@
-/** Renders the progress of an operation on data: a move, a backup or a restore. */
+/** Renders the progress of an operation on volume data: a move, a backup or a restore. */
 import { formatProgressBytes } from '../../model/volume/operation-text.js';
 import type { Io } from '../app.js';
 import type { ProgressLine } from './display.js';
 
 /**
- * `describe` returns the text of the current step, and formats the bytes done with the function that it is given. It is
- * called twice, to get the text with and without the amount. A terminal shows the text with the amount. If the output
- * is a file or a pipe, each step gets one line, and the line with the amount is repeated only occasionally: its `key`
- * identifies the step.
+ * Returns the progress lines for the operation's current step. `describe` returns the step's text, and formats the byte
+ * count with the function that it is given. It is called twice, to get the text with and without that count.
+ *
+ * A terminal shows only the text with the count. A file or a pipe gets the text without the count once for each step,
+ * and the text with the count only occasionally. The `key` says which step such a line belongs to.
  */
 export function renderOperation(
   { terminalSize }: Pick<Io, 'terminalSize'>,

@@ -30,8 +30,9 @@ export function formatServiceLines(verdict: ConvergenceVerdict): string[] {
 }
 
 /**
- * `active` (how many tasks run at once) is set only for jobs. `scheduleNote` is set for a job that runs on a schedule,
- * and `isSkipped` for a job that has run before and does not run again.
+ * Only jobs have `active`: how many of their tasks run now, and may run at once. So a verdict without it is that of a
+ * long-running service. `scheduleNote` is set for a job that runs on a schedule, and `isSkipped` for a job that has run
+ * before and does not run again.
  */
 function formatHeaderLines(verdict: ConvergenceVerdict): string[] {
   const { active, wanted, scheduleNote, isSkipped } = verdict;
@@ -41,7 +42,10 @@ function formatHeaderLines(verdict: ConvergenceVerdict): string[] {
   return [`job progress: ${formatProgressSummary(verdict)}`, `active tasks: ${active.now} out of ${active.most} tasks`];
 }
 
-/** Returns the lines for one of several services: the total, then a line for each error. */
+/**
+ * Returns the lines for one of several services: the total, then a line for each error. `stopped` is set if a user has
+ * stopped the service.
+ */
 export function formatSummaryLines(name: string, verdict: ConvergenceVerdict, taskNoun?: string): string[] {
   return [
     `${name}: ${formatProgressSummary(verdict, taskNoun)}${verdict.phase === 'converged' && !verdict.active && !verdict.stopped ? ', converged' : ''}`,
@@ -112,8 +116,9 @@ export function withoutRepeatedErrors(verdict: ConvergenceVerdict): ConvergenceV
 }
 
 /**
- * Returns the final message for a verdict, in Docker's words where Docker has one. `printedErrors` are errors that the
- * user has already seen in full.
+ * Returns the final message for a verdict, in Docker's words where Docker has one. The phase 'ended' means that the
+ * service's tasks have exited successfully, and 'awaits_promotion' that trial tasks of a new version (canaries) wait
+ * for the user's approval. `printedErrors` are errors that the user has already seen in full.
  */
 export function formatFinalMessage(
   name: string,

@@ -94,7 +94,10 @@ export class ConvergenceView {
     return !this.#focus || (this.#focus.has(name) && scheduleNote !== undefined);
   }
 
-  /** Says above the last progress lines why the command cannot get the current state from the managers. */
+  /**
+   * Shows a line above the last progress lines, which says why the command cannot get the current state from the
+   * managers.
+   */
   showObstacle(obstacle: TransientErrorKind): void {
     this.#display.show([WAITING_MESSAGES[obstacle], ...this.#lines]);
   }

@@ -46,6 +46,10 @@ import { IgnoreRules } from './ignore-rules.js';
 
 const UNREADABLE_DATA_TEXT = 'not readable, as if a container had written it';
 
+/**
+ * `folder` is the folder of the stack file. `list` scans a mounted path. It returns 'ignored' if `.swarmignore`
+ * excludes the path, and 'missing' if the path does not exist.
+ */
 export function createProjectReader(io: Pick<Io, 'readFile'>, folder: string): ProjectReader {
   let rules: IgnoreRules | undefined;
   return {

@@ -48,8 +48,8 @@ export async function ensureRemoteDaemon(
 
 /**
  * Installs what a node needs. swarm-ts comes last: a host that has the `swarm` command counts as set up, so an
- * interrupted setup is repeated the next time. `adopt` makes the unpacked version the host's `swarm` and `swarmd`
- * commands.
+ * interrupted setup is repeated the next time. `hasOwnEngine` means that the user has named a container engine with
+ * --engine. `adopt` makes the unpacked version the host's `swarm` and `swarmd` commands.
  */
 async function setUpHost(app: App, ssh: SshHost, hasOwnEngine: boolean, skipConfirmations: boolean): Promise<void> {
   const host = createSshHost(ssh, loadInstallerKit(app.io));

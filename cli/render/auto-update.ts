@@ -6,8 +6,8 @@ import type { Service } from '../../proto/types.js';
 
 /**
  * Returns a line for each service whose last check for a new image has failed, unless a retry is pending (`retry_at`).
- * A status is ignored if the service's schedule has changed since. `status.settled` is the time for which that check
- * was scheduled.
+ * `status.settled` is the time for which that check was scheduled. A service is skipped if its schedule has changed
+ * since the check.
  */
 export function listAutoUpdateProblems(services: readonly Service[]): string[] {
   return services.flatMap(({ spec, auto_update_status: status }) =>

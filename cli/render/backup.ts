@@ -1,6 +1,7 @@
 /**
  * Messages about backups of the managers' state, and about restoring or rebuilding a cluster. A backup is "sealed" if
- * it is encrypted with the swarm's unlock key. `facts` is the backup's metadata.
+ * it is encrypted with the swarm's unlock key. `facts` is the backup's metadata, in which `index` is the raft index of
+ * the saved state.
  */
 import { formatCount } from '../../lib/format.js';
 import type { ClusterBackupFile } from '../../proto/backup-file.js';

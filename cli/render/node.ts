@@ -33,8 +33,8 @@ export function buildNodeColumns(localNodeId: string): readonly ListColumn<Node>
 }
 
 /**
- * A ready node has a status message if it is overloaded, unreachable, or a clone of another node ('copied', which gets
- * no suffix). `node inspect` shows the whole message.
+ * A ready node has a status message if it is overloaded, unreachable, or runs on a host that was cloned from another
+ * node's (the reason 'copied', which gets no suffix). `node inspect` shows the whole message.
  */
 function formatStatusSuffix(status: NodeStatus): string {
   const reason = getNodeReason(status);

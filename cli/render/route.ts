@@ -1,8 +1,8 @@
 /**
  * Renders HTTP routes and the state of the nodes' reverse proxies, for `swarm route ls` and the end of a deploy. A
- * route is closed if proxies refuse its requests: `closed` is the reason if that applies everywhere, and `closed_on`
- * names the nodes that answer 503 because their version is too old. A route's "rules" are options such as allowed
- * networks.
+ * route maps a host name and URL path to a service or a redirect. A route is closed if proxies refuse its requests:
+ * `closed` is the reason if that applies everywhere, and `closed_on` names the nodes that answer 503 because their
+ * version is too old. A route's "rules" are options such as allowed networks.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -40,6 +40,10 @@ const formatShortRules = ({ route }: RouteState): string =>
 const isInMaintenance = ({ maintenance }: RouteList, { route }: RouteState): boolean =>
   maintenance.some(({ host }) => host === route.host);
 
+/**
+ * A column with `extra` is not in the default table, but --format can show it. `cell`, if given, replaces `value` in
+ * the table.
+ */
 export const buildRouteColumns = (list: RouteList, now: Millis): ListColumn<RouteState>[] => [
   { key: 'ID', header: 'ID', value: ({ route }) => getRouteKey(route), extra: true },
   { key: 'Host', header: 'HOST', value: ({ route }) => route.host },

@@ -42,6 +42,7 @@ export function buildRevisionColumns({
     const differences = diffServiceRevision(row, history, networks) ?? [];
     return (hidesPasswords ? maskDifferences(differences) : differences).map(describeChange).join(', ');
   };
+  /** The numbers of the revisions that ran well at first, and whose tasks crashed later. */
   const crashedRevisions = findRelapsedRevisions(history, tasks, now);
   return [
     { key: 'Revision', header: 'REVISION', value: ({ number }) => String(number) },
@@ -70,7 +71,10 @@ export function buildRevisionColumns({
   ];
 }
 
-/** 'untried': the revision has not run yet, or its update is not over. 'well': it has run successfully. */
+/**
+ * The labels of a revision's outcomes. 'untried': the revision has not run yet, or its update is not over. 'well': it
+ * has run successfully.
+ */
 const OUTCOMES: Record<ServiceRevision['outcome'], string> = { untried: 'untried', well: 'good', failed: 'failed' };
 /** What has created a revision. 'found': the service already had this specification when its history began. */
 const CAUSES: Record<ServiceRevision['cause'], string> = {

@@ -87,7 +87,7 @@ function formatMode({ mode }: ServiceSpec): string[] {
 
 /**
  * Formats a job's cron schedule. The stored status is ignored if it was recorded for an earlier schedule. `settled` is
- * the last scheduled time that was handled.
+ * the last scheduled time that was handled. `Infinity` means that no next run is known.
  */
 function formatJobSchedule({ spec: { schedule }, schedule_status: status, job_status: last }: Service): string[] {
   if (schedule === '') return [];
@@ -113,7 +113,10 @@ function formatAutoscale({ spec: { autoscale }, autoscale_status: last }: Servic
   ];
 }
 
-/** Canaries are tasks of a new version that run beside the old tasks until they are promoted. */
+/**
+ * Canaries are tasks of a new version that run beside the old tasks until they are promoted. `tasks` 0 means all tasks,
+ * and `promote_after` 0 means that a user must promote them.
+ */
 function formatCanary({ canary }: ServiceSpec): string[] {
   if (!canary) return [];
   const { tasks, traffic, promote_after: after } = canary;

@@ -1,8 +1,8 @@
 /**
  * Renders the list of `swarm stack backups`, and the plan of `swarm stack restore`. A backup set is the backup of a
  * whole stack, at one point in time. It records the stack's `revision` (the number of its deploy, or 0) and `release`
- * (that deploy's name). A backup set is `suspect` if one of its volumes had shrunk. A restore uses such a backup set
- * only if the user names it. `target` is the storage that holds the backup set.
+ * (that deploy's name). A backup set is `suspect` if one of its volumes was empty or much smaller than before. A
+ * restore uses such a backup set only if the user names it. `target` is the storage that holds the backup set.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';
@@ -38,6 +38,9 @@ export function renderBackupSets(
   return renderList(backupSets, columns, { format, quiet: false });
 }
 
+/**
+ * The sign before each step of a restore's plan. `load` is the action for an image that is loaded from the backup set.
+ */
 const ACTION_SIGNS: Partial<Record<string, string>> = { create: '+', load: '+', replace: '~', remove: '-', keep: '=' };
 
 export function renderRestorePlan({ stack, steps }: RestoreStackResponse, backupSet: BackupSet, now: Millis): string {

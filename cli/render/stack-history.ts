@@ -67,7 +67,10 @@ export function buildStackRevisionColumns(now: Millis, trunc: boolean): readonly
   ];
 }
 
-/** `removal` is set if a user has removed the stack. `fault` is what went wrong after all tasks had started. */
+/**
+ * Returns the text of the MESSAGE column. `removal` is set if this revision records that a user has removed the stack;
+ * a rollback can undo the removal for some hours. `fault` is what went wrong after all tasks had started.
+ */
 const formatMessage = ({ fault, message, removal }: StackRevision): string =>
   removal && !removal.is_undone
     ? `a rollback can undo it for ${formatCount(removal.hours_left, 'hour')}`

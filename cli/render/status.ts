@@ -1,8 +1,6 @@
 /**
- * Renders the output of `swarm status`: the cluster's problems with advice, the operations in progress, the request
- * statistics of canaries and of the stable tasks beside them, and the silenced alerts. In the health report, a
- * `Trouble` is a group of related problems, a `Trial` compares a service's canaries with its stable tasks, and
- * `Answers` are the statistics of HTTP responses.
+ * Renders the output of `swarm status`: the cluster's problems with advice, the operations in progress, the silenced
+ * alerts, and the request statistics of canaries (tasks of a new version) and of the stable tasks beside them.
  */
 import { splitAdvice } from '../../lib/advice-list.js';
 import { parseTime } from '../../lib/clock.js';
@@ -43,6 +41,7 @@ export function renderStatus(health: Health, shouldTruncate: boolean): string {
   };
   const renderSection = (title: string, lines: readonly string[]): string[] =>
     lines.length > 0 ? ['', title, ...renderTruncated(lines, LINES_MAX, (line) => [`  ${line}`])] : [];
+  /** A `Trouble` is a group of related problems. Its `before` describes a change that preceded them. */
   const renderProblemGroup = ({
     title,
     severity,
@@ -104,6 +103,10 @@ function renderAdvice(advice: string): string[] {
   return ['  What to do:', ...lines.map((line) => `    ${line}`)];
 }
 
+/**
+ * A `Trial` compares a service's canaries with its stable tasks. `Answers` are the statistics of one side's HTTP
+ * responses.
+ */
 function renderCanaryStatistics({ service, stable, canary }: Trial): string[] {
   if (!stable || !canary) return [];
   if (stable.requests + canary.requests === 0) return ['', `Canaries of ${service}: no requests are counted yet.`];

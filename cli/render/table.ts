@@ -1,3 +1,4 @@
+/** Renders text tables in the style of the Docker CLI. */
 import { escapeToOneLine } from './escape.js';
 
 const CELL_WIDTH_MIN = 10; // width and gap are those of Docker's tables

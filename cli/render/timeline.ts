@@ -28,8 +28,8 @@ const LOG_LINES_MAX = 5;
 const LINE_WIDTH = 160;
 
 /**
- * Marks an entry as good or bad news (its "tone"). The signs carry the same information as the colours, for files and
- * for users who cannot see colours.
+ * Marks an entry as good, bad or neutral news (its "tone"). The signs carry the same information as the colours, for
+ * output to files and for users who cannot see colours.
  */
 const TONE_SIGNS: Record<EntryTone, string> = { bad: '!', good: '+', plain: ' ' };
 /** SGR codes (Select Graphic Rendition, ECMA-48). */

@@ -22,7 +22,7 @@ import type { BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { formatDockerBytes, formatHumanDuration, compareNaturally } from '../../lib/human.js';
 import { renderList, type ListColumn } from './list.js';
 
-/** The backup state of one volume, or of the managers' state in one backup target. */
+/** The backup state of one volume, or of the backups of the managers' own cluster state in one backup target. */
 export interface BackupStateRow {
   name: string;
   target: string;
@@ -97,8 +97,8 @@ export function renderBackupStates(states: readonly BackupStateRow[], format: st
     value: ({ status }) => status[field],
     cell: ({ status }) => formatAge(status[field], now),
   });
-  // Scripts read this table, so the columns about archived logs (WAL) come last, and appear only if some volume's
-  // backup method archives a log.
+  // Scripts read this table, so the columns about archived logs (WAL) come last, and appear only if some volume has a
+  // WAL archive. An `extra` column is not shown in the default table.
   const hasWalArchive = states.some(({ status }) => status.archive);
   const columns: ListColumn<BackupStateRow>[] = [
     { key: 'Volume', header: 'VOLUME', value: ({ name }) => name },
@@ -159,7 +159,10 @@ export const formatRestorableSpans = (
 
 type SnapshotRow = BackupSnapshot & { of: BackupRepository };
 
-/** Renders the table of backups. Optional columns show the swarm and the volume that each backup came from. */
+/**
+ * Renders the table of backups. Optional columns show the swarm and the volume that each backup came from. A backup of
+ * the kind 'upload' contains the managers' cluster state.
+ */
 export function renderSnapshots(
   repositories: readonly BackupRepository[],
   { format, withOrigin: showsClusterAndVolume }: { format: string; withOrigin: boolean },

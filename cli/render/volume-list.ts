@@ -52,7 +52,7 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
   anonymous: AnonymousVolume | undefined;
   /** Whether the volume holds the data of a PostgreSQL standby, which is a clone of the primary's volume. */
   isStandby: boolean;
-  /** Why no engine has listed the volume, or "" if an engine has. */
+  /** Why no engine has listed the volume ('missing', 'no answer' or 'node removed'), or "" if an engine has. */
   absence: string;
 }
 
@@ -60,7 +60,8 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
  * Returns the volumes that the nodes have, and those that only the records show.
  * - A record with `has_driver` belongs to a volume driver. It is ignored, since every node may reach its data.
  * - A true copy without `has_data` is not reported as missing, since no task has used it yet.
- * - An anonymous volume's `kept_until` is "" while its task has not ended.
+ * - A node retains an anonymous volume for a while after its task has ended, until `kept_until`. That is "" while the
+ *   task has not ended.
  */
 export function toVolumeRows({
   nodes,

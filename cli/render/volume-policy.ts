@@ -44,6 +44,11 @@ export const formatVolumeSettings = (
   ...(backup ? formatBackupPolicy(backup, isInStackBackup) : []),
 ];
 
+/**
+ * Formats the options of `x-backup` that are set; a duration or size of 0 means unset. `target` names the backup
+ * storage, and `method` says how the data is read, for example by a dump command. The `test_` options configure regular
+ * test restores.
+ */
 function formatBackupPolicy(backup: BackupPolicy, isInStackBackup: boolean): string[] {
   const { target, method, schedule, keep, service, max_pause, timeout } = backup;
   const formatCommand = (args: readonly string[]): string => args.map(shellQuote).join(' ');

@@ -22,7 +22,10 @@ export const formatTimeAgo = (time: string, now: Millis): string =>
 export const listBackupProblemLines = (volumes: readonly Volume[], now: Millis): string[] =>
   volumes.flatMap((volume) => listVolumeBackupProblems(volume, now).map(({ text }) => `Volume ${volume.id}: ${text}`));
 
-/** Returns the output of `volume inspect --pretty`. */
+/**
+ * Returns the output of `volume inspect --pretty`. A copy is "set aside" if its data is kept under another volume name.
+ * "Checked" is the last integrity check of the backups, and "Tested" is the last test restore.
+ */
 export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: Millis): string {
   const { id, name, services, node_id, generation, copies, operation, history, backup_status: backup } = volume;
   const formatNode = (nodeId: string): string => names.get(nodeId) ?? `${nodeId} (removed)`;
@@ -58,8 +61,9 @@ export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: M
 }
 
 /**
- * Formats the state of a database's standby, a PostgreSQL replica on another node. `last_clone` is the replica's most
- * recent copy of the data, which has all commits up to `complete_until`.
+ * Formats the state of a database's standby, a PostgreSQL replica on another node. A failover promotes the replica
+ * after a failure, and a switchover does so as planned. `last_clone` is the replica's most recent copy of the data,
+ * which has all commits up to `complete_until`.
  */
 function formatStandby(volume: Volume, formatNode: (id: string) => string): string[] {
   const {

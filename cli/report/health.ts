@@ -15,8 +15,8 @@ export const redactHealth = (health: Health): Health => ({
 });
 
 /**
- * The reason for a service's or stack's problem may be an engine's error, which quotes settings such as the options of
- * a mount.
+ * Redacts a problem. The text of a service's or stack's problem is redacted too, since the reason in it may be an error
+ * of the engine, which quotes settings such as the options of a mount.
  */
 function redactProblem({ rule, labels, text, detail }: Problem): Problem {
   const isAboutTasks = 'service' in labels || 'stack' in labels;

@@ -1,12 +1,16 @@
 /**
- * Redaction for a public bug report. Without a manager, it is unknown which strings are secrets, and no pattern finds
- * them all. So text that may quote a task, an engine or a server is never copied: see `redactErrorText`.
+ * Redacts text for a public bug report. The report may be made while no manager is reachable, so the values of the
+ * cluster's secrets are unknown, and no pattern finds them all. So text that may quote a task, an engine or a server is
+ * never copied: see `redactErrorText`.
  */
 import { getSystemErrorMap } from 'node:util';
 import { errorTable } from '../../lib/errors/table.js';
 import { HIDDEN } from '../../model/access/visible-keys.js';
 
-/** Templates with less fixed text, such as "{action}: {detail}", would also match unrelated errors. */
+/**
+ * The minimum length of a template's fixed text. Templates with less, such as "{action}: {detail}", would also match
+ * unrelated errors.
+ */
 const FIXED_LENGTH_MIN = 12;
 
 /** The message templates of all of swarm-ts's own errors, the most specific first. */

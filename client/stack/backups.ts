@@ -1,7 +1,8 @@
 /**
  * The steps of planning a deploy that must query the cluster about backups, for a stack whose file has a top-level
- * `x-backup`. The planner infers the backup method `postgres` for a service that it recognizes as PostgreSQL: this
- * method runs commands in the database's task and archives its WAL. The fallback method `stop` pauses the tasks.
+ * `x-backup` key, which requests scheduled backups of the whole stack. Each volume is backed up by a "method". For a
+ * service that it recognizes as PostgreSQL, the planner infers the method `postgres`, which runs commands in the
+ * database's task and archives its WAL. The fallback method `stop` pauses the tasks during the backup.
  */
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { formatSpan } from '../../lib/format.js';
@@ -24,8 +25,8 @@ import type { StackSpecs } from '../../stackfiles/stack-specs.js';
 import type { DeployContext } from '../context.js';
 
 /**
- * If the cluster forbids exec, drops the inferred method `postgres`, so that databases use `stop`. Methods that the
- * files ask for stay.
+ * If the cluster forbids running commands in tasks (`exec_off`), drops the inferred method `postgres`, so that
+ * databases use `stop`. Methods that the stack files name explicitly stay.
  */
 export async function withFeasibleBackups(
   { cluster, call }: DeployContext<'getCluster'>,
@@ -45,8 +46,8 @@ export async function withFeasibleBackups(
 /**
  * Throws VARIABLE_SEALED if a deploy would end a database's WAL archiving, or rule out its standby server, only because
  * the planner cannot recognize the database. That happens if the service uses a sealed variable (a secret value stored
- * in the cluster, which the planner cannot read) where the planner needs to look. The database would then get the
- * method `stop`.
+ * in the cluster, which the planner cannot read) in a setting by which the planner recognizes PostgreSQL. Such a
+ * variable "hides" the database. That database would then get the method `stop`.
  */
 export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, existing: readonly Service[]): void {
   const archivedVolumes = existing.flatMap(({ spec }) => listArchivedVolumes(spec));
@@ -70,8 +71,9 @@ export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, exis
 }
 
 /**
- * Warns on a stack's first deploy if its backup target (the storage for its backups) has backups from another cluster.
- * After the loss of a cluster, a deploy is the obvious step, but the stack would start with empty data.
+ * Warns on a stack's first deploy if its backup target (the storage for its backups) has backups of the whole stack
+ * ("backup sets") from another cluster. After the loss of a cluster, a deploy is the obvious step, but the stack would
+ * start with empty data.
  */
 export async function warnAboutOtherClusterBackups(
   { cluster, call, clock }: DeployContext<'getCluster' | 'listBackupSets'>,

@@ -2,8 +2,9 @@
  * Implements `swarm stack env set`, `rm` and `import`: changes the variables that the cluster stores for a stack, and
  * plans the revision (the stored deploy) that rolls the new values out to its services.
  * A variable is plain, or sealed: secret, so that only tasks get its value. Each value is stored as a secret of its
- * own, so a new `secret_id` means a new version. A service's `environment_recipe` records how its environment was
- * computed from variables. A migration is a job that runs before the services that depend on it are updated.
+ * own, so a new `secret_id` means a new version. A variable's `shape` is 'empty' if its value is empty. A service's
+ * `environment_recipe` records how its environment was computed from variables. A migration is a job that runs before
+ * the services that depend on it are updated.
  */
 import { swarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -35,7 +36,8 @@ import { fetchStoredVariables } from './variables.js';
 
 export interface VariablesRequest extends Omit<SetStackVariablesRequest, 'dry_run'> {
   /**
-   * The stack files on this machine, if any. They show which literal values of running services a variable can replace.
+   * The stack files on this machine, if any. They show where a value that is written literally in a running service
+   * came from a variable, so that a stored variable can replace it.
    */
   checkout?: LocalCheckout | undefined;
   /** Only stores the values, and changes no service. */
@@ -54,6 +56,7 @@ export interface PlannedVariables {
   stored: VariableList;
 }
 
+/** Shown when a stored variable replaces a literal value. The timeline is the cluster's event history. */
 const STILL_READABLE_WARNING =
   'earlier revisions, stopped tasks and the timeline still have these values. Change a password that their readers must not know';
 
@@ -134,8 +137,9 @@ async function planVariableChange(
   const skipped = serviceChanges
     .filter(({ current, spec }) => current.run_skipped || isUnrelatedFailure(current, spec))
     .map(({ spec }) => spec.name);
-  // If any service changes, or this change repeats one that has failed, the revision covers all services. Otherwise the
-  // new revision could succeed while services of a failed deploy are still broken.
+  // If any service changes, or this change repeats one that has failed, the revision covers all services of the stack,
+  // and resumes their stopped updates. Otherwise the new revision could succeed while services of a failed deploy are
+  // still broken.
   const operations =
     failedRevision?.name === message || allOperations.some(({ action }) => action === 'update')
       ? allOperations.map((item) => (skipped.includes(item.name) ? item : resumeStoppedUpdate(item)))
@@ -200,7 +204,10 @@ function checkNothingReplaced(
   if (mayReplace || protectedSettings.length === 0) return;
   const values = new Map(protectedSettings.map(({ name, value }) => [name, value]));
   const change = { stack, names: [...values.keys()], before: before.variables, stored: newByName };
-  /** The variables whose new value would replace a different value in a running service. */
+  /**
+   * The variables whose new value would replace a different value in a running service. They are found by comparing
+   * each service with its spec after the change, and with its spec in the local stack files.
+   */
   const overwritingNames = planned.services
     .filter(({ spec }) => spec.labels[STACK_LABEL] === stack)
     .flatMap(({ spec }) =>

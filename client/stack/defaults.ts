@@ -1,8 +1,9 @@
 /**
  * Applies the cluster's defaults to the services of a stack (`wanted`) before they are deployed. The defaults are
  * written into the specifications, so that `stack plan`, the revision history and Docker's clients show them. There are
- * two: the order of updates (`start-first` or `stop-first`), and the restart policy of database migration jobs.
- * `filesets` are the local files and folders that the services mount.
+ * two: the order of updates (`start-first` or `stop-first`), and the restart policy of database migration jobs, which
+ * run only once if the cluster has the default 'migration_tries_once'. `filesets` are the local files and folders that
+ * the services mount.
  */
 import { hasDefault } from '../../model/defaults.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';

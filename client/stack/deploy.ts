@@ -42,8 +42,8 @@ export type DeployResult = {
 );
 
 /**
- * Executes the plan in this order. The managers validate the whole plan, so that an invalid plan is refused before the
- * first change. The client then uploads the local files that services mount ("filesets"), creates networks, secrets and
+ * Executes the plan. First the managers validate the whole plan, so that an invalid plan is refused before the first
+ * change. The client then uploads the local files that services mount ("filesets"), creates networks, secrets and
  * configs, and applies the services. Last, it removes unused secrets and configs ("payloads").
  */
 export async function deploy(
@@ -68,7 +68,7 @@ export async function deploy(
 
 /**
  * Validates the plan without changing anything. Throws the error with which a deploy would be refused, such as
- * OLDER_DATA if a service would get older data than it last wrote.
+ * OLDER_DATA if a service would mount a volume or host folder with older data than the one that it last wrote to.
  */
 export async function checkPlan(
   context: DeployContext,
@@ -97,8 +97,8 @@ function checkNeedsNoRevision(
   if (rollbackOnFailure) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-on-failure', why });
   if (plan.setVariables) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--set-env', why });
   if (plan.converted) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--convert-folders', why });
-  // `restores` is set for a rollback. Without a revision, nothing would stop the rollback from running an old database
-  // migration again.
+  // `restores` is set if the deploy is a rollback to an earlier revision. Without a revision, nothing would stop the
+  // rollback from running an old database migration again.
   if (plan.restores !== undefined) throw swarmError('DEPLOY_NEEDS_REVISION', { what: 'stack rollback', why });
 }
 
@@ -153,8 +153,10 @@ async function deployThroughLeader(
 
 /**
  * Returns a listener that reports each operation once the leader has applied it. If the next operation waits for other
- * services to release a published port (`port_givers`), it reports those services. `standing` events carry the
- * revision's current state. A `conversion` copies host folders into volumes.
+ * services to release a published port (`port_givers`), the listener reports those services.
+ *
+ * Progress events of the type 'standing' carry the revision's current state. Its `conversion` is the progress of
+ * `--convert-folders`, which copies host folders into volumes.
  */
 function createStepReporter(
   operations: readonly ServiceOperation[],

@@ -40,6 +40,10 @@ export async function withFileChanges(
 ): Promise<DeployPlan> {
   const { stack } = plan;
   const previewCache = new Map<string, Promise<PreviewFilesetResponse>>();
+  /**
+   * Asks the managers which files a mount would change. There is nothing to preview if the mount has no files, if it is
+   * a data folder that is new or was one before, or if it has no volume and its files are unchanged or new.
+   */
   const fetchPreview = ({ digest, volume, is_data }: ProjectMount, before: ProjectMount | undefined) => {
     const { digest: deployed_digest = '', is_data: wasData = true } = before ?? {};
     if (digest === '' || (is_data && wasData) || (volume === '' && [digest, ''].includes(deployed_digest)))

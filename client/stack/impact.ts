@@ -44,7 +44,7 @@ export async function predictPlanImpact(
   const services = serviceOperations.flatMap(({ spec, current }) =>
     spec ? [{ spec, before: current?.spec ?? null }] : [],
   );
-  /** A second database server would run on a volume that already has one. */
+  /** Refuse a plan that would run a second database server on a volume that already has one. */
   const secondServerProblem = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
   if (secondServerProblem) throw swarmError('VOLUME_HAS_SERVER', { conflict: secondServerProblem.text });
   /** The changes that would give a service older volume data than it last wrote. */
@@ -55,7 +55,8 @@ export async function predictPlanImpact(
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
   const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
   const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? []);
-  // Skip the note about slow health checks for a rollback: agents check its tasks ahead of their interval.
+  // `slowChecks` are notes about health checks whose long interval slows the deploy down. A rollback needs none, since
+  // agents check its tasks without waiting for that interval.
   const slowChecks = withNotes && !is_rollback ? await describeSlowChecks(access, specs, forecast) : [];
   return {
     services: computeServiceImpacts(forecast),

@@ -1,10 +1,11 @@
 /**
- * Compares the variables in the deploying machine's shell and env files with those that the cluster stores for the
- * stack. The stored values take precedence, so a difference is reported. The value of a sealed (secret) variable cannot
- * be read, and is compared through the managers.
- * A local value has several `readings` if its text can be parsed in more than one way. "The import" is an earlier
- * `swarm stack env import`, which has stored the variables of an env file. The origin `derived` means that such a file
- * computes the value from the shell, and `login` that the variable is one that every login sets.
+ * Before a deploy, compares the variables in the deploying machine's shell and env files with those that the cluster
+ * stores for the stack. The stored values take precedence, so a difference is reported. A stored variable is either
+ * plain or sealed (secret). A sealed value cannot be read, so the managers compare it.
+ *
+ * An env file is "imported" if `swarm stack env import` has stored its variables in the cluster. A local value's
+ * `origin` is `file`, `shell`, `login` (a shell variable that every login sets) or `derived` (an imported file computes
+ * it from the shell).
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -72,6 +73,11 @@ export async function checkLocalValues(
 
 const describeOrigin = (local: LocalValue): string => (local.origin === 'file' ? local.file : 'the shell');
 
+/**
+ * Whether the values are known to match without asking the managers. `readings` are the ways in which the local text
+ * can be parsed. The value in an imported file also matches if it may be the one that was imported, and was later
+ * replaced in the cluster.
+ */
 function isKnownToMatch(local: LocalValue, variable: StoredVariable | undefined): boolean {
   if (!variable) return false;
   const isReadable = variable.is_plain || variable.shape === 'empty';

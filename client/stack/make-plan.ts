@@ -47,7 +47,10 @@ export interface DeployRequest {
   /** The plan is only shown. A new image on Docker Hub is then assumed to have the platforms of the current image. */
   isDryRun?: boolean;
   credentials: RegistryAuthLookup;
-  /** The local files and folders that the services of `wanted` mount, and that the deploy uploads. */
+  /**
+   * The local files and folders that the services of `wanted` mount, and that the deploy uploads. Its `filesets` are
+   * these files in packed form, one for each mount.
+   */
   files?: Omit<ProjectFiles, 'convert'>;
   /** Variables to store together with the revision (`--set-env`). `wanted` already reflects their values. */
   settings?: VariableSetting[];
@@ -188,7 +191,8 @@ async function matchSecrets(
 
 /**
  * Returns the running and ready tasks of the stack's services, whose secrets and configs must not be removed. Tasks of
- * other services are not fetched: they use the stack's secrets and configs only if their specifications are much older.
+ * other services are not fetched: such a task could use the stack's secrets and configs only through a long outdated
+ * version of its service's specification.
  */
 async function fetchLiveTasks(
   { cluster, call }: DeployContext,

@@ -38,7 +38,7 @@ export async function makeRollbackPlan(
   const stackExists = objects.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
   /**
    * The number of the revision that was running when the stack was last removed. A revision that records a removal has
-   * that number in `removal.target`.
+   * that number in `removal.target`. Undefined if the stack was never removed.
    */
   const numberBeforeRemoval = revisions.findLast(stackExists ? isRemoval : ({ removal }) => removal)?.removal?.target;
   const latest = revisions.at(-1);

@@ -1,6 +1,6 @@
 /**
  * Executes a deploy plan's operations on networks, secrets and configs. These operations do no harm if the rest of the
- * plan is never executed. "Payload" means a secret or a config.
+ * plan is never executed.
  */
 import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { withSuccessors } from '../../model/revision/successors.js';
@@ -55,8 +55,9 @@ export async function prepareObjects(
 }
 
 /**
- * For the rollback of a removed stack: asks the managers to recreate its objects, since only they have the secrets'
- * data. Returns the new objects (`successors`) by their old ids.
+ * If the plan rolls back the removal of a stack (`recovered` is set), asks the managers to recreate the stack's
+ * objects, since only they have the secrets' data. `restores` is the number of the stored deploy to return to. Returns
+ * the new objects (`successors`) by their old ids.
  */
 async function recoverRemovedObjects(
   context: DeployContext,
@@ -75,8 +76,8 @@ async function recoverRemovedObjects(
 
 /**
  * Removes the secrets and configs that the plan has found unused, except those that a stored revision (an earlier
- * deploy, kept for rollbacks) needs. The revisions are fetched again here, because there may be a new one: after the
- * plan was made, the managers may have saved the stack's previous state as a revision.
+ * deploy, kept for rollbacks) needs. What the revisions need (`payloads`) is fetched again here, because there may be a
+ * new revision: after the plan was made, the managers may have saved the stack's previous state as a revision.
  */
 export async function removeUnusedPayloads(
   context: DeployContext,

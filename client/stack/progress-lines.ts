@@ -17,6 +17,11 @@ export interface DeployProgressLine {
 const toWarning = (text: string): DeployProgressLine => ({ kind: 'warning', text });
 const toNote = (text: string): DeployProgressLine[] => [{ kind: 'note', text }];
 
+/**
+ * Returns the lines for one event. `checked` means that the managers have accepted the plan, and nothing is changed
+ * yet. `not-removed` is about an unused secret or config that could not be removed. With `isUnknown`, no response came,
+ * so the removal may have succeeded.
+ */
 export function formatDeployProgress(progress: DeployProgress): DeployProgressLine[] {
   switch (progress.type) {
     case 'images-unresolved':

@@ -56,8 +56,8 @@ function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConfli
       `Data may depend on the stored ${formatShortList(sealedNames)}, as a database does on its password`,
       `Only to replace the stored values, add "${flags}"`,
     ];
-  // Whether a service may use the stored variable. A variable with an empty value always counts, since specifications
-  // have no reference to such a variable even if they need it.
+  // Whether a service may use the stored variable. A variable whose value is empty (its `shape`) always counts as used,
+  // because a service's specification has no reference to an empty variable, even if the service needs it.
   const isNeeded = (name: string): boolean =>
     stored.get(name)?.shape === 'empty' ||
     specs.some(({ task_template }) =>

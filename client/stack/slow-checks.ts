@@ -43,8 +43,9 @@ export async function describeSlowChecks(
 
 /**
  * Returns the advice for one service. If only the image defines the check, the advice is a short interval, not a start
- * period. The reason: once the stack file has a `healthcheck`, updates monitor new tasks for several of its intervals,
- * which would cost more time than a start period saves. `x-ready` is the stack file's key for a readiness check.
+ * period. A start period would need a `healthcheck` in the stack file. Updates then monitor new tasks for several of
+ * that check's intervals, which would cost more time than the start period saves. `x-ready` is the stack file's key for
+ * a readiness check.
  */
 function describeRemedy({ task_template }: ServiceSpec, interval: string): string {
   if (!task_template.container_spec.healthcheck?.test.length) return 'give it a healthcheck with "interval: 5s"';

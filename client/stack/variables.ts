@@ -42,7 +42,8 @@ export const previewVariableChanges = (
 
 /**
  * Points the services to the latest versions of their variables. A colleague may have set a variable since the files
- * were read, such as during a build. Throws NOT_FOUND if a variable is gone.
+ * were read, such as during a build. `in_files` marks a variable that is used inside a secret or config of the task.
+ * Warns about values that a shell would split into words. Throws NOT_FOUND if a variable is gone.
  */
 export async function withLatestVariables(
   context: DeployContext,
@@ -66,8 +67,9 @@ export async function withLatestVariables(
 
 /**
  * Checks whether the deploy would drop a value that running services have, because a variable or an env file is
- * missing. Throws VARIABLE_UNSET if so. Returns warnings instead if each loss is only suspected (`isDoubtful`), or if
- * the cluster still uses the defaults of an older swarmd. `absent` lists what was already missing at the last deploy.
+ * missing. Throws VARIABLE_UNSET if so. It only returns warnings if no loss is certain (all are `isDoubtful`), or if
+ * the cluster keeps the behaviour of an older swarmd, which did not refuse such deploys (`hasDefault` is false).
+ * `absent` lists the variables and files that were already missing at the last deploy.
  */
 export async function checkNoValuesLost(
   { cluster, call }: DeployContext,

@@ -15,8 +15,9 @@ export interface RunningTar {
 }
 
 /**
- * By default, GNU tar reads and writes 10 KiB at a time, which takes more than twice as long. It also exits at the
- * end-of-archive marker, which breaks the pipe if more bytes follow. Other implementations of tar ignore TAR_OPTIONS.
+ * Makes GNU tar use large blocks, since its default of 10 KiB takes more than twice as long. Also makes it read past
+ * the end-of-archive marker, since exiting there would break the pipe if more bytes follow. Other implementations of
+ * tar ignore TAR_OPTIONS.
  */
 const ENVIRONMENT = ['TAR_OPTIONS=--blocking-factor=256 --ignore-zeros', 'LC_ALL=C.UTF-8'];
 /** Exit code of GNU tar if files changed while they were read. */

@@ -74,8 +74,8 @@ export interface VolumeFolder {
 
 /**
  * Returns the volume's folder, or undefined if only the engine can access it. `container` is the id of any container of
- * the engine: if its folder exists here, swarmd sees the engine's file system. `container` may be undefined if the
- * volume's name is so unique that a folder at its mount point cannot belong to another engine.
+ * the engine: if its folder exists here, swarmd sees the engine's file system. Pass undefined to skip that check, if
+ * the volume's name is so unique that a folder at its mount point cannot belong to another engine.
  */
 export async function findVolumeFolder(
   engine: Pick<EngineClient, 'find'>,
@@ -115,10 +115,11 @@ export const isEngineOnThisHost = async (engine: Pick<EngineClient, 'find'>, con
 const REMAPPED_ID_COUNT = 65_536;
 
 /**
- * Returns arguments that make tar translate uids and gids. With userns-remap, files have remapped ids on this host,
- * which no other node knows, and which the engine's own archives contain. By default, tar writes the ids that
- * containers see instead. With `targetRoot`, it writes the remapped ids of the receiving host. `remove` deletes the
- * temporary map files.
+ * Returns arguments that make tar translate uids and gids, and a function that deletes the temporary map files.
+ *
+ * With userns-remap, files on this host have remapped ids. No other node knows these ids, yet the engine's own archives
+ * contain them. So by default, tar writes the ids that containers see. With `targetRoot`, it writes the remapped ids of
+ * the receiving host.
  */
 function createOwnerMaps(
   { root = HOST_ROOT }: VolumeFolder,
@@ -214,7 +215,7 @@ export async function syncToDisk(clock: Clock, folder?: string): Promise<void> {
   let cancel: Cancel = () => undefined;
   const timeout = new Promise<never>((_, reject) => {
     cancel = clock.after(limits.disk_flush_ms, () => {
-      syncing.child.kill('SIGKILL'); // even this fails while sync waits for a server
+      syncing.child.kill('SIGKILL'); // has no effect while sync waits for a file server
       reject(new Error(describeSyncTimeout(folder)));
     });
   });

@@ -60,7 +60,8 @@ const shortenSecretOrConfigError = (message: string): string =>
 /** Returns the error in Docker's format. `isFromManager`: the cluster rejected the request, not this host. */
 export function toErrorResponse(error: SwarmError, isFromManager: boolean): ApiResponse {
   const { grpcStatus, httpStatus: status, message, code } = error;
-  // Clients match on the end of this message, and retry.
+  // This is Docker's message for an update that is based on an outdated object version. Clients match on its end, and
+  // retry.
   if (code === 'OUT_OF_DATE')
     return { status, code, body: { message: 'rpc error: code = Unknown desc = update out of sequence' } };
   const isPrefixed =

@@ -65,14 +65,15 @@ export function computeDigestFromParts(configText: string, layers: readonly Imag
 }
 
 /**
- * Returns every content digest that the host which built an untrusted image may have computed for it. There are
- * several: that host may have been unable to read some of the lowest layers, and then hashed their ids instead of their
- * files. Returns none if an engine could find different content in the archive than we do.
+ * Returns every content digest that the build host may have computed for this untrusted image. There are several,
+ * because the build host may have been unable to read some of the lowest layers, and then hashed their ids instead of
+ * their files. Returns none if an engine could find different content in the archive than we do.
  */
 export function listPossibleContentDigests(image: SavedImage<ImageArchivePart>): string[] {
   const { config, ids } = parseConfig(image.config.text ?? '') ?? {};
   if (!config || !ids) return [];
-  // An engine that already has a layer with this id ignores the file, so the id must match the file's content.
+  // Each layer's id must match the content of its file in the archive, because an engine that already has a layer with
+  // that id uses its own and ignores the file.
   const matchesContent = (id: string, index: number): boolean =>
     id.startsWith('sha256:') && id === (image.layers[index]?.bytes ?? id);
   if (!ids.every(matchesContent)) return [];

@@ -15,7 +15,10 @@ import { createContentReader, computeFilesDigest, type ImageArchivePart } from '
  */
 export type LayerDigests = Pick<ImageArchivePart, 'files'> & { bytes: string };
 
-/** Reads the tar file to its end, whatever it contains. */
+/**
+ * Computes both digests in one pass. Reads the tar file to its end even if it is malformed, so that `bytes` covers all
+ * of it.
+ */
 export async function computeLayerDigests(tar: AsyncIterable<Buffer>): Promise<LayerDigests> {
   const hash = createHash('sha256');
   const source = tar[Symbol.asyncIterator]();

@@ -106,6 +106,7 @@ export type ExecutionMode = 'natively' | 'emulated' | 'perhaps';
 
 export interface PlatformChoice {
   build: PlatformImage;
+  /** How the host would run the build. */
   runs: ExecutionMode;
 }
 

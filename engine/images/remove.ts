@@ -33,8 +33,8 @@ export async function removeImageName(engine: ImageRemover, name: string): Promi
     const { Id } = await engine.get<NamedImage>(`/images/${name}/json`);
     await engine.delete(`/images/${name}`).catch(async (error: unknown) => {
       if (!isDiskFull(error)) throw error;
-      // The engine has dropped the name in memory, but failed to persist that. Removing an untagged image needs no
-      // write.
+      // The disk is full: the engine has dropped the name in memory, but failed to persist that. If the image has no
+      // name left, remove it by its id, which needs no write.
       const remainingNames = getImageNames(await engine.get<NamedImage>(`/images/${Id}/json`));
       if (remainingNames.includes(name)) throw error;
       if (remainingNames.length === 0) await engine.delete(`/images/${Id}`);

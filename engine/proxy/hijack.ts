@@ -76,7 +76,7 @@ function splice(client: Duplex, engine: Duplex, clock: Clock): void {
 
 /**
  * Detects a client that was killed. Until something is written to it, it looks like a client that has only half-closed
- * the connection. An empty write is enough.
+ * the connection. An empty write is enough to reveal the difference, so this makes one periodically.
  */
 function startProbingClient(client: Duplex, clock: Clock): Cancel {
   let cancel: Cancel;

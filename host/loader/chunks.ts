@@ -68,9 +68,9 @@ export class ChunkLoader {
   }
 
   /**
-   * Saves the compiled code. After one cache miss, it rewrites the entries of all loaded chunks: a miss usually means
-   * that a command runs for the first time, and such a command also compiles more functions of the chunks that were
-   * cached.
+   * Saves the compiled code. After one cache miss, it rewrites the cache entries of all loaded chunks. A miss usually
+   * means that a command runs for the first time. Such a command also compiles more functions in the chunks that were
+   * already cached, so their entries improve too.
    */
   #save(): void {
     const compiled = this.#unsaved.splice(0);

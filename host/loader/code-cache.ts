@@ -25,8 +25,8 @@ import { crc32 } from 'node:zlib';
 /** An entry is a checksum, followed by V8's data. */
 const CHECKSUM_BYTES = 4;
 /**
- * How many caches are kept for one program, one for each `variant` (see the constructor). A user may alternate between
- * a few versions of Node.js.
+ * How many caches are kept for one program, one for each variant of the runtime, such as a version of Node.js. A user
+ * may alternate between a few versions of Node.js.
  */
 const VARIANTS_MAX = 3;
 /** Over ten times the largest entry. */

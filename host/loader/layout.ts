@@ -1,5 +1,6 @@
 /**
- * Where the loader of the bundled programs finds their JavaScript chunks and V8's code cache, relative to dist/bundle.
+ * The programs of swarm-ts are bundled into JavaScript chunks, which a loader compiles with V8's code cache. These are
+ * the folders of the chunks and of the cache, relative to dist/bundle.
  */
 export const CHUNK_FOLDER = 'shared';
 /**

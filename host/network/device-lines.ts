@@ -1,6 +1,6 @@
 /**
- * The lines for `ip -batch` and `tc -batch` that create the devices of an overlay network. `safeLine` throws if a value
- * is unsafe in a command. Pure.
+ * The lines for `ip -batch` and `tc -batch` that create the devices of an overlay network, which is identified by its
+ * VXLAN id (`vni`). `safeLine` throws if a value is unsafe in a command. Pure.
  */
 import { safeLine } from './safe-line.js';
 import { getBridgeName, getErrorInletName, getErrorPortName, getVxlanName } from './device-names.js';
@@ -18,7 +18,7 @@ interface VxlanDevice {
   name: string;
   /** The source address of its packets. */
   local: string;
-  /** The only device that sends them; "" allows every device. */
+  /** The only network interface through which its packets may leave. "" allows every interface. */
   link: string;
   mtu: number;
 }
@@ -45,8 +45,9 @@ export function buildVxlanLines({ vni, port, name, local, link, mtu }: VxlanDevi
 const PORT_MTU = 65_535;
 
 /**
- * Creates the veth pair through which ICMP "too big" errors of the VXLAN device re-enter the bridge. One end is a port
- * of the bridge; the errors are sent into the other end, the "inlet". agent/network/mtu-errors.ts has the reason.
+ * Creates the veth pair that passes the VXLAN device's ICMP "packet too big" errors back into the bridge, so that they
+ * reach the sender of the packet even through NAT. One end of the pair is a port of the bridge. The errors are sent
+ * into the other end, the "inlet". agent/network/mtu-errors.ts has the details.
  */
 export function buildErrorPairLines(vni: number, { exists = false } = {}): string[] {
   const [port, inlet, bridge] = [getErrorPortName(vni), getErrorInletName(vni), getBridgeName(vni)];
@@ -64,13 +65,13 @@ export function buildErrorPairLines(vni: number, { exists = false } = {}): strin
 
 /** The tc matches for ICMP errors that say that a packet was too big. */
 export const TOO_BIG_MATCHES = [
-  // A header without options, no later fragment, ICMP, type 3 with code 4.
+  // IPv4: a header without options, not a later fragment, protocol ICMP, type 3 with code 4 (fragmentation needed).
   'protocol ip prio 1 u32 match u8 0x45 0xff at 0 match u16 0 0x1fff at 6 match u8 1 0xff at 9 match u16 0x0304 0xffff at 20',
-  // ICMPv6, type 2.
+  // IPv6: protocol ICMPv6, type 2 (packet too big).
   'protocol ipv6 prio 2 u32 match u8 58 0xff at 6 match u8 2 0xff at 40',
 ];
 
-/** The filters that send these errors from the VXLAN device into the pair. */
+/** Returns the tc filters that redirect the "too big" errors from the VXLAN device into the inlet of the veth pair. */
 export function buildErrorFilterLines(vni: number): string[] {
   const [device, inlet] = [getVxlanName(vni), getErrorInletName(vni)];
   return [

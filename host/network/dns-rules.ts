@@ -8,8 +8,8 @@ import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 
 /**
  * The port at which our DNS server listens on each gateway. The kernel redirects queries for port 53 to it, so that
- * port 53 stays free for tasks and programs of the host, which bind it at all addresses. IANA has not assigned this
- * number, and only root can take it while swarmd is stopped.
+ * port 53 stays free for tasks and host programs that bind port 53 at all addresses. IANA has not assigned 335. It is
+ * below 1024, so only root can take it while swarmd is stopped.
  */
 export const NAME_SERVER_PORT = 335;
 
@@ -24,7 +24,7 @@ export const GATEWAY_DNS_RULE = `iifname . ip daddr @gateways ${DNS_MATCH} dnat 
 
 /**
  * Redirects the queries of standalone containers (`docker run`). Their engine's resolver would query the host's
- * servers, which do not know the cluster's names.
+ * servers, which do not know the cluster's DNS names.
  */
 export const STANDALONE_DNS_RULE = `iifname @bridges ip saddr @ranges ${DNS_MATCH} redirect to :${NAME_SERVER_PORT}`;
 

@@ -8,7 +8,10 @@ import { NAME_SERVER_PORT } from './dns-rules.js';
 
 export const FALLBACK_TABLE = 'ip swarm_names';
 
-/** The flags of a DNS message follow the header of UDP and the id. Their first bit marks a reply. */
+/**
+ * The flags of a DNS message, in nftables notation: 16 bits at bit 80 of the transport header, after the UDP header and
+ * the DNS id. Their first bit marks a reply.
+ */
 const DNS_FLAGS = '@th,80,16';
 const IS_REPLY = '@th,80,1 1';
 const SERVFAIL = '0x8182';

@@ -17,8 +17,9 @@ interface OptionalPart {
 }
 
 /**
- * The parts are short conntrack `timeouts`, the handling of DNS queries while swarmd is down (`names`), `resets` of TCP
- * connections to lost tasks, and the `tc` filters for path MTU discovery.
+ * The parts, by name. `timeouts`: short conntrack timeouts. `names`: the handling of containers' DNS queries while
+ * swarmd is down. `resets`: resetting TCP connections to tasks that are gone. `tc`: the traffic control filters for
+ * path MTU discovery.
  */
 const PARTS = {
   timeouts: {

@@ -13,7 +13,10 @@ import { limits } from '../../lib/limits.js';
 const RESETS_TABLE = 'inet swarm_resets';
 export const RESETS_REMOVAL_SCRIPT = `table ${RESETS_TABLE}\ndelete table ${RESETS_TABLE}\n`;
 
-/** No program can listen at this port, so the rule takes nobody's packets. */
+/**
+ * The destination port of the SYNs that become tickles. No program can listen at port 0, so the rule that rewrites them
+ * catches no other packets.
+ */
 export const TICKLE_PORT = 0;
 
 /**
@@ -51,7 +54,8 @@ export function buildResetsScript(allSockets: readonly HalfOpenSocket[], flags: 
 }
 
 /**
- * These chains run before connection tracking. A chain of the type `route` routes the packet to the new destination.
+ * Returns the chains that rewrite each SYN into a tickle. They run before connection tracking. A chain of the type
+ * `route` routes the packet to the new destination.
  */
 function buildTickleChains({ ip, loopback }: typeof IPV4, sockets: readonly HalfOpenSocket[], flags: number): string {
   const pickNext = (field: keyof HalfOpenSocket): string =>
@@ -69,8 +73,9 @@ function buildTickleChains({ ip, loopback }: typeof IPV4, sockets: readonly Half
 }
 
 /**
- * These chains run after connection tracking, and before addresses are translated. The hook `output` sees programs of
- * this host. The elements expire in case swarmd crashes.
+ * Returns the chains that reject the sockets' answers with a reset. They run after connection tracking, and before
+ * addresses are translated. The hook `output` sees programs of this host. The set's elements expire, in case swarmd
+ * crashes before it removes the table.
  */
 function buildRejectChains({ ip, type }: typeof IPV4, sockets: readonly HalfOpenSocket[]): string {
   const keys = sockets.map((socket) =>

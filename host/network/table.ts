@@ -274,9 +274,9 @@ const CHAINS: Record<string, string[]> = {
     'iifname @ingress ct direction original ether saddr vmap @marks',
   ],
   // For packets to a container that has exited. New connections through a virtual IP or a published port get no answer,
-  // so clients repeat their requests. By then, the choice of this backend is forgotten, here or on the other node. A
-  // container of this node that connects to the address directly, because of an outdated DNS answer, gets a reset at
-  // once.
+  // so clients repeat their requests. By then, the conntrack entry with this backend has expired, here or on the other
+  // node, so another backend can be chosen. A container of this node that connects to the address directly, because of
+  // an outdated DNS answer, gets a reset at once.
   ended: [
     'ct state new ct status dnat tcp flags & (syn | ack) == syn drop',
     'ct state new ip saddr . ip saddr != @self tcp flags & (syn | ack) == syn drop',
@@ -333,11 +333,12 @@ const CHAINS: Record<string, string[]> = {
     // bridge, as if it left that network. A translation to the same address prevents all other translations.
     'oifname @ingress ip saddr @nodes snat ip to ip saddr',
     'oifname @ingress ip6 saddr @nodes6 snat ip6 to ip6 saddr',
-    // Tailscale masquerades all that it forwards. A client would get the gateway's address, which every node has.
+    // Keeps the client's address. Otherwise Tailscale, which masquerades all that it forwards, would replace it with
+    // the gateway's address, which is the same on every node.
     'oifname @ingress ct status dnat snat ip to ip saddr',
     'oifname @ingress ct status dnat snat ip6 to ip6 saddr',
-    // Engines up to 26 do this for IPv4 only. Containers with published ports can send over IPv6, but would get no
-    // answer.
+    // Docker up to version 26 masquerades outgoing traffic for IPv4 only. Without this rule, containers with published
+    // ports could send over IPv6, but would get no answer.
     'oifname != @bridges ip6 saddr fd00::/8 ip6 saddr @nets6 masquerade',
   ],
   forward: [
@@ -394,7 +395,8 @@ const CHAINS: Record<string, string[]> = {
     'meta nfproto ipv4 fib daddr type local meta l4proto . th dport @led drop',
     'meta nfproto ipv6 fib daddr type local meta l4proto . th dport @led6 drop',
   ],
-  // From an internal network to this host: DNS, answers, and the network's own addresses are allowed.
+  // Filters packets from an internal network to this host: only DNS, replies, and the network's own addresses are
+  // allowed.
   sealed: [
     'ct state { established, related } return',
     `iifname . ip daddr @gateways ${REDIRECTED_QUERY_MATCH} return`,
@@ -421,7 +423,8 @@ const CHAINS: Record<string, string[]> = {
     'type filter hook input priority 200',
     'udp dport @vxlan_ports udp dport != @tunnel_ports @th,64,8 0 reject',
   ],
-  // Packets to an address of a bridge. At the end, only those to virtual addresses without backends are left.
+  // Packets to an address of a bridge. The last rule refuses what the earlier rules leave: packets to virtual IPs
+  // without backends.
   own: [
     'iifname . ip daddr @gateways accept',
     'fib daddr . iif type != local drop',

@@ -39,8 +39,8 @@ const SAMPLE_SOCKET = {
   responder: SAMPLE_ADDRESS,
 };
 /**
- * One chain of each kind that is added to the table at runtime: two that choose a backend, one that sets a conntrack
- * mark, and one that clamps the MSS.
+ * One chain of each kind that is added to the table at runtime: two that choose a backend (round robin, and sticky),
+ * one that sets a conntrack mark, and one that clamps the MSS.
  */
 const SAMPLE_CHAINS = [
   formatBalancerChainName('n', [], 1, false),
@@ -60,9 +60,9 @@ const buildAddChainLines = (name: string): string[] => [
 /**
  * The commands that test each part. Networks also work without the last four parts:
  * - `timeouts`: short conntrack timeouts.
- * - `names`: the handling of DNS queries while swarmd is down.
- * - `resets`: resetting the TCP connections to lost tasks.
- * - `tc`: the traffic control filters for path MTU discovery.
+ * - `names`: the fallback table that handles DNS queries while swarmd is down.
+ * - `resets`: resetting the TCP connections to lost tasks, by sending a "tickle" ACK to their surviving end.
+ * - `tc`: the veth pair and the traffic control filters that deliver ICMP "too big" errors, for path MTU discovery.
  */
 const STEPS: Record<TrialPart, () => string[]> = {
   rules: () => [buildNftLoad(buildTableScript({ hasTimeouts: false }), ...SAMPLE_CHAINS.flatMap(buildAddChainLines))],

@@ -2,7 +2,8 @@ import { defineError } from './row.js';
 
 /**
  * Errors of the Docker API that swarm-ts serves, and of the tunnels through which a manager reaches the containers,
- * images and volumes of other nodes.
+ * images and volumes of other nodes. Each error has a message template and a gRPC status. In the codes, UNFIT means
+ * invalid.
  */
 export const apiErrors = {
   BODY_UNREADABLE: defineError('{problem}', 'INVALID_ARGUMENT'),

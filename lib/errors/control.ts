@@ -8,8 +8,9 @@ export const controlErrors = {
   NOT_FOUND: defineError('{kind} {ref} not found', 'NOT_FOUND'),
   // Has HTTP status 500, because clients of the Docker API would interpret a 404 as a missing service.
   NETWORK_UNKNOWN: defineError('network {ref} not found', 'NOT_FOUND', { httpStatus: 500 }),
-  // This and the next error: a removed network still occupies its name. Their messages begin like Docker's, because
-  // scripts match that text.
+  // In this error and the next, a removed network still occupies its name: here while its tasks stop, and in
+  // NETWORK_HELD while a node that is down may still run them. Both messages begin like Docker's, because scripts match
+  // that text.
   NETWORK_GOING: defineError(
     'network with name {name} already exists: it was removed, and disappears when its last tasks have ended ({tasks})',
     'ALREADY_EXISTS',

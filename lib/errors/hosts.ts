@@ -1,6 +1,10 @@
 import { defineError } from './row.js';
 
-/** Errors of the commands that install swarm-ts on hosts. */
+/**
+ * Errors of the commands that install swarm-ts on hosts, upgrade it, and reboot hosts. In the messages, `{lines}` is a
+ * list of details on further lines, `{left}` says what state the stopped command has left, and `{said}` is the output
+ * of sudo.
+ */
 export const hostErrors = {
   PACKAGE_INVALID: defineError('{what} is not a valid swarm-ts package: {why}', 'INVALID_ARGUMENT'),
   PACKAGE_MISSING: defineError(

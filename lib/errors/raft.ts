@@ -1,6 +1,10 @@
 import { defineError } from './row.js';
 
-/** Errors of raft, and of the cluster store (the managers' replicated state). */
+/**
+ * Errors of raft, and of the cluster store (the managers' replicated state). Each has a message with {parameters}, and
+ * a gRPC status. A raft "group" is the set of managers that share one log. A cluster gets a new group when it is
+ * rebuilt.
+ */
 export const raftErrors = {
   RAFT_STOPPED: defineError('this manager is stopping', 'UNAVAILABLE', { retryable: true }),
   RAFT_NOT_LEADER: defineError('this manager is not the leader{hint}', 'UNAVAILABLE', { retryable: true }),
@@ -16,6 +20,7 @@ export const raftErrors = {
     'the disk of the manager is full: the change may or may not have been made. Free up space for {dir}',
     'ABORTED',
   ),
+  /** The "history" is a database on a manager's disk with past data, such as the cluster's events. */
   HISTORY_UNAVAILABLE: defineError(
     'the history of this manager in {dir} is unavailable: {detail}. Try again, or ask another manager',
     'UNAVAILABLE',

@@ -27,7 +27,14 @@ import type { ErrorDefinition } from './row.js';
 import { sessionErrors } from './sessions.js';
 import { volumeErrors } from './volumes.js';
 
-/** Every error that a caller may get. `npm run docs` writes docs/reference/errors.md from it. */
+/**
+ * Every error that a caller may get, merged from one table for each area. `npm run docs` writes
+ * docs/reference/errors.md from it.
+ *
+ * The less obvious areas are: release (deploys of stacks), member (a node's membership in the cluster), channel
+ * (destinations of alerts), session (an agent's connection to a manager), move (moving a volume to another node),
+ * project file (local files that a deploy uploads), remote (access over ssh) and host (installing swarm-ts).
+ */
 export const errorTable = mergeTables(
   generalErrors,
   raftErrors,

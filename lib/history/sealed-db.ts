@@ -136,7 +136,8 @@ export class SealedDb {
 
   /**
    * Returns by how many bytes the content may grow before it takes the disk space that the raft log needs. If the
-   * result is negative, the owner should delete that much, but keep limits.history_kept_bytes.
+   * result is negative, the owner should delete that much, but need not shrink the database below
+   * `limits.history_kept_bytes`.
    */
   room(): number {
     const { dir, freeBytes: getFreeBytes = readFreeBytes } = this.#options;
@@ -242,8 +243,8 @@ export class SealedDb {
       return records.at(-1)?.[0];
     };
     try {
-      // Compact first: if a record and its new version are both only in LevelDB's log, a compaction writes both into
-      // one file.
+      // Compact before re-encrypting. Otherwise a record and its re-encrypted version could both be only in LevelDB's
+      // log. The final compaction would then write both into one file, so that the old version would survive.
       await this.#withDb(compactFiles);
       for (let last: string | undefined = ''; last !== undefined;) {
         const after: string = last;

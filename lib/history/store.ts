@@ -3,9 +3,9 @@ import { Mutex } from '../mutex.js';
 import type { HistoryDb, OpenHistoryDb } from './sealed-db.js';
 
 /**
- * Wraps the database of a history (such as the log of cluster events), and keeps an in-memory index of its records. A
- * damaged database starts again empty, and `onLost` is then called. The index is loaded on first use, and again after
- * such a loss or any failure, so it never describes records that do not exist.
+ * Wraps the key-value database on disk that holds a history (such as the log of cluster events), and keeps an in-memory
+ * index of its records. A damaged database starts again empty, and `onLost` is then called. The index is loaded on
+ * first use, and again after such a loss or any failure, so it never describes records that do not exist.
  */
 export class HistoryStore<Index> {
   /** Write to the database only inside `use`. */

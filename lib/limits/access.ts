@@ -11,8 +11,8 @@ export const accessLimits = {
   /** The total number of certificates, sign-ins and unused sign-in links. */
   grants_max: 2_000,
   /**
-   * The maximum number of stacks that one grant names (`--stack`). The same limit applies to the further resources that
-   * it may use (`--share`).
+   * The maximum number of stacks that one grant names (`--stack`). The same limit applies to the resources outside
+   * those stacks that the grant may use (`--share`).
    */
   grant_names_max: 100,
 } as const;

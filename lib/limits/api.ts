@@ -2,7 +2,10 @@
 export const apiLimits = {
   /** Exec ids of other nodes' containers that a manager remembers. Clients inspect an exec until it has exited. */
   programs_known_max: 10_000,
-  /** Connections to the port of `--api` that have not presented a certificate yet. A client needs some milliseconds. */
+  /**
+   * Connections to the TLS port of the Docker API (`swarmd --api`) that have not presented a certificate yet. A client
+   * needs some milliseconds.
+   */
   api_handshakes_max: 500,
   /**
    * Connections of administrators to one socket or port. A dashboard may hold one or two connections for each
@@ -30,8 +33,8 @@ export const apiLimits = {
   /** Pipelined requests on one connection of an administrator. */
   admin_pipelined_requests_max: 256,
   /**
-   * How long a standalone container may wait for this node to create its network. The engine creates one network at a
-   * time, besides its other work.
+   * How long a standalone container (from `docker run`) may wait for this node to create the overlay network that it
+   * joins. The engine creates one network at a time, besides its other work.
    */
   attach_wait_ms: 60_000,
   /** The same wait on a worker, which cannot know whether the network will exist. */
@@ -54,8 +57,8 @@ export const apiLimits = {
    */
   json_values_max: 100_000,
   /**
-   * Mounts of the API's sockets in one container. Each is compared with all other mounts. Real containers have one or
-   * two.
+   * Bind mounts of the Docker API's Unix sockets in one container. Each is compared with all other mounts. Real
+   * containers have one or two.
    */
   socket_mounts_max: 16,
   /** Names and addresses of a manager that serves the Docker API over the network. */

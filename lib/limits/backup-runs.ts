@@ -43,8 +43,8 @@ export const backupRunLimits = {
    */
   restore_pause_ms: 15 * 60_000,
   /**
-   * With `x-on-loss: restore`, a leader must have seen a volume's node down for this long before it restores the volume
-   * elsewhere. A host restarts in less time.
+   * A volume with `x-on-loss: restore` in its stack file is restored automatically if its node is lost. A leader must
+   * have seen the node down for this long before it restores the volume elsewhere. A host restarts in less time.
    */
   restore_after_loss_ms: 10 * 60_000,
   /** The delays before the retries of a failed automatic restore. The last delay repeats. */
@@ -89,7 +89,7 @@ export const backupRunLimits = {
    * the receiver keeps a part's segments until it is complete.
    */
   archive_part_bytes: 256 * 2 ** 20,
-  /** Superseded and expired parts of the WAL archive are removed this often. */
+  /** Superseded and expired snapshots of the WAL archive are removed this often. */
   archive_tidy_ms: 3600_000,
   /** Volumes whose WAL is shipped concurrently. Each needs a container with restic. */
   archive_reconciliations_max: 16,

@@ -11,8 +11,8 @@ export const backupSetLimits = {
   /** The total size of the specifications, secrets and configs in a backup set. A manager holds them in memory. */
   set_manifest_bytes_max: 64 * 2 ** 20,
   /**
-   * A backup set counts as suspect if one of its volumes has shrunk a lot. Volumes smaller than this are exempt, since
-   * queues and session folders shrink all the time.
+   * A backup set is flagged as "suspect" (its data may have been lost before the backup) if one of its volumes has
+   * shrunk a lot. Volumes smaller than this are exempt, since queues and session folders shrink all the time.
    */
   set_suspect_bytes_min: 64 * 1024,
   /**
@@ -26,11 +26,14 @@ export const backupSetLimits = {
   set_first_deploy_wait_ms: 10_000,
   /** The restored services have this long to pull their images and become healthy. */
   set_start_ms: 15 * 60_000,
-  /** A restore test tries for this long to remove the volumes of its temporary stack. */
+  /**
+   * A restore test restores a backup set as a temporary stack. Afterwards, it tries for this long to remove that
+   * stack's volumes.
+   */
   set_removal_ms: 2 * 60_000,
   /**
-   * For a stack without backup settings (`x-backup`), the record of an operation is kept this long, so that clients can
-   * read the result.
+   * If a stack file has no backup settings (`x-backup`), the record of the stack's backup or restore is kept this long,
+   * so that clients can read the result.
    */
   set_result_kept_ms: 3600_000,
   /** The length of a recovery key. A worker can read the encrypted data, and could try to guess a short key. */

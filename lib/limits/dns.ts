@@ -4,7 +4,7 @@
  */
 export const dnsLimits = {
   dns_zones_max: 100,
-  /** DNS names in each list of a zone's settings. */
+  /** The number of DNS names in each of the lists in a zone's settings. */
   dns_listed_names_max: 100,
   /**
    * DNS names whose records the leader maintains. Together with the status of each, they must fit into one raft entry.
@@ -28,7 +28,7 @@ export const dnsLimits = {
    * bytes.
    */
   dns_addresses_max: 8,
-  /** A proxy that recovers within this time keeps its address in DNS. */
+  /** A node whose reverse proxy fails, but recovers within this time, keeps its address in DNS. */
   dns_grace_ms: 2_000,
   /**
    * How long a node's address stays out of DNS after its proxy has failed. The time doubles with each further failure.

@@ -13,8 +13,8 @@ export const hostPathLimits = {
    */
   host_path_answer_ms: 3000,
   /**
-   * A node searches folders for sockets for this long, before a copy of a stack may mount those folders. The search
-   * lists every file.
+   * Before a stack that was restored under another name may mount host folders, a node searches them for Unix sockets.
+   * This is the timeout of that search. The search lists every file.
    */
   host_socket_search_ms: 20_000,
   /** Nodes that a manager queries concurrently. Each needs a connection of its own. */
@@ -37,8 +37,8 @@ export const hostPathLimits = {
    */
   host_path_recheck_ms: 300_000,
   /**
-   * For each node, the managers record at most this many folders that no task mounts any more. A folder that is not
-   * recorded is found again by its content.
+   * For each node, the managers record at most this many folders that tasks have written to, but that no task mounts
+   * any more. Without a record, the scheduler finds such a folder only by seeing that it is not empty.
    */
   host_paths_unused_max: 1000,
   /**

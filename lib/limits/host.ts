@@ -21,16 +21,16 @@ export const hostLimits = {
   task_starts_concurrent_min: 2,
   /** Milliseconds for which creating or starting a container counts as occupying a core. */
   task_start_busy_ms: 3_000,
-  /** Volumes with a driver or options that the status of one task names. */
+  /** The most volumes with a driver or options that the status of one task may list. */
   task_driver_volumes_max: 100,
   /**
    * Milliseconds after which a slow create or start no longer counts toward `task_starts_concurrent_max`. An engine
-   * needs a second for a full batch, and somewhat more with a slow disk.
+   * needs a second for that many containers, and somewhat more with a slow disk.
    */
   task_start_usual_ms: 30_000,
   /**
-   * Secrets and configs of one node's tasks, with a copy for each task that uses them. They are held in memory, which
-   * tasks also need. A hundred tasks can have about twice the largest config each.
+   * The total size of the secrets and configs of one node's tasks, counting a copy for each task that uses them. They
+   * are held in memory, which tasks also need. A hundred tasks can have about twice the largest config each.
    */
   task_files_bytes_max: 256 * 1024 * 1024,
   /**
@@ -69,7 +69,7 @@ export const hostLimits = {
    * `container_log_file_mb`.
    */
   log_part_kept_bytes: 25e6,
-  /** Lines of the daemon's own log that are buffered while the disk is full. Later lines are dropped. */
+  /** How many bytes of the daemon's own log are buffered while the disk is full. Later lines are dropped. */
   log_pending_bytes_max: 1024 * 1024,
   /**
    * Free bytes on the disk with the state directory: the threshold for a warning, and the minimum that a manager needs
@@ -83,7 +83,10 @@ export const hostLimits = {
    * filling the memory.
    */
   nodejs_bytes_max: 256 * 1024 * 1024,
-  /** Lines of the daemon's log in `swarm report`. By default, a report fits into the body of a bug report. */
+  /**
+   * Lines of the daemon's log in `swarm report`, which collects diagnostics. By default, a report fits into the body of
+   * a bug report.
+   */
   report_log_lines: 100,
   /**
    * The most lines and bytes of the daemon's log that `swarm report` reads. With stack traces, a line has up to a
@@ -96,8 +99,8 @@ export const hostLimits = {
   /** The largest consumers of disk space that a node lists in its periodic usage report. A message shows three. */
   disk_fillers_max: 8,
   /**
-   * A container log without a size limit is reported from this size on, or from a tenth of a small disk. Smaller logs
-   * do no harm.
+   * A container log without a size limit is reported once it reaches this size, or a tenth of the disk if that is less.
+   * Smaller logs do no harm.
    */
   unlimited_log_bytes: 1e9,
 } as const;

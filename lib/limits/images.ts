@@ -73,8 +73,8 @@ export const imageLimits = {
   /** Bytes of one image configuration that a manager keeps in memory. Real configurations have up to 30,000. */
   image_config_kept_bytes_max: 256 * 1024,
   /**
-   * Above this size, a manager's catalog of image configurations accepts only images that are needed. The size is
-   * enough for a few thousand images.
+   * Bytes of a manager's "catalog": the configurations of the images whose layers it caches. Above this size, it
+   * accepts only images that are needed. The size is enough for a few thousand images.
    */
   image_catalog_bytes_max: 32 * 1024 * 1024,
   /** Milliseconds that a task waits for a new copy of an image that was removed from its node. */
@@ -105,8 +105,8 @@ export const imageLimits = {
   /** Milliseconds between two checks of the free space while the layer cache is not empty. */
   layers_clean_ms: 60_000,
   /**
-   * During an upload, nodes load the layers that have already arrived if at least this many bytes are still to come. A
-   * smaller remainder would arrive before that extra load had finished.
+   * During an upload, nodes start to load the layers that have already arrived, but only if at least this many bytes
+   * are still to come. A smaller remainder would arrive before that early load had finished, so it would save no time.
    */
   preload_bytes_min: 4e6,
   /** Nodes that get an image from a manager at once. They share its network with raft and the agents' sessions. */

@@ -37,8 +37,8 @@ export const logLimits = {
    */
   log_search_wait_ms: 10 * 60_000,
   /**
-   * For nodes of an older version, the manager matches the lines itself. These are its timeout for matching, and its
-   * buffer for the newest lines of each task.
+   * For nodes of an older version, the manager matches the lines itself. These are its timeout for matching, and the
+   * buffer in which it holds each task's newest lines to return them in reverse order.
    */
   log_match_on_manager_ms: 250,
   log_reversed_bytes_max: 4 * 1024 * 1024,
@@ -78,17 +78,20 @@ export const logLimits = {
   log_gaps_of_service_max: 20,
   log_gaps_max: 2_000,
   /**
-   * The memory in which one search buffers its compressed matches among lines that the node has not stored, and so
-   * reads from the engine.
+   * The memory in which one search buffers its compressed matches among "unkept" lines: lines that the node has not
+   * stored, and so reads from the engine.
    */
   log_unkept_bytes_max: 64 * 1024 * 1024,
-  /** Log requests through one manager at the same time. Each holds the unread part of every task's lines in memory. */
+  /**
+   * Log requests through one manager at the same time, by any caller that is not read-only. Each holds the unread part
+   * of every task's lines in memory.
+   */
   log_readers_max: 100,
   /**
-   * Concurrent log requests of callers with read-only access: the read-only socket and all workers together. They are
-   * counted separately from those of administrators.
+   * Concurrent log requests of callers with read-only access ("readers"): the clients of the read-only socket and all
+   * workers together. They are counted separately from those of administrators.
    */
   reader_log_requests_max: 200,
-  /** Tasks whose logs these requests read at the same time. Each has a connection. */
+  /** Tasks whose logs the requests of read-only callers read at the same time. Each task has a connection. */
   reader_task_logs_max: 10_000,
 } as const;

@@ -5,7 +5,7 @@
 export const moveLimits = {
   /**
    * A staging volume is removed if the leader sends its node no request about it for this long. The time is long
-   * because a move may wait between two requests for a job that uses the volume.
+   * because a move sends no requests while it waits for the end of a job that uses the volume.
    */
   staging_idle_ms: 3 * 3600_000,
   /**

@@ -1,4 +1,4 @@
-/** Limits of the DNS server that each node runs for its containers. */
+/** Limits of the DNS server that each node runs for its containers. The prefix `name_` stands for name server. */
 export const nameServerLimits = {
   /**
    * DNS queries of containers that a node has forwarded to other name servers, in total and per container. Each query

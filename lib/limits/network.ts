@@ -5,8 +5,8 @@
  */
 export const networkLimits = {
   /**
-   * Text of the differences that `network verify` reports for one node. Enough for a thousand differences, and a
-   * hundred nodes fit into one answer.
+   * Bytes of text for the differences between one node's desired and actual network state, which `swarm network verify`
+   * reports. Enough for a thousand differences, and a hundred nodes fit into one answer.
    */
   network_differences_bytes_max: 128 * 1024,
   /**
@@ -49,11 +49,19 @@ export const networkLimits = {
    * the swarm.
    */
   plain_peers_reported_max: 8,
-  /** Tunnels that use another address than the data path address, as listed in a node's description. */
+  /**
+   * How many "detours" a node lists in its description. A detour is a tunnel that reaches a peer at another address
+   * than the peer's main address for overlay traffic.
+   */
   tunnel_detours_reported_max: 8,
-  /** Milliseconds that a system program may take. A large batch of changes takes a few hundred milliseconds. */
+  /**
+   * Milliseconds that a system program, such as `ip` or `nft`, may take. A large batch of changes takes a few hundred
+   * milliseconds.
+   */
   network_command_ms: 30_000,
-  /** The output of a system program. A table of 10,000 services with 10 backends each has about 20 MB. */
+  /**
+   * The maximum output of a system program. An nftables table of 10,000 services with 10 backends each has about 20 MB.
+   */
   network_command_output_bytes_max: 256 * 1024 * 1024,
   /**
    * Milliseconds between two checks of the networks' state, while the kernel reports changes. Each check repairs any
@@ -66,8 +74,8 @@ export const networkLimits = {
    */
   network_check_period_max_ms: 60_000,
   /**
-   * Milliseconds for which the node closes connections to a container that has exited, as soon as they send something.
-   * The address is reused much later, except for standalone containers.
+   * Milliseconds after a container's exit during which the node closes each connection to its address as soon as the
+   * connection sends data. The address is reused only much later, except by standalone containers.
    */
   network_gone_ms: 600_000,
   /**
@@ -80,12 +88,13 @@ export const networkLimits = {
    */
   network_forgotten_max: 1_000,
   /**
-   * TCP connections to lost tasks that a node resets in one batch. This bounds the nftables table and the burst of
-   * packets. The other connections follow in later batches.
+   * TCP connections to unreachable tasks that a node resets in one batch. This bounds the nftables table and the burst
+   * of packets. The other connections follow in later batches.
    */
   network_resets_max: 2_000,
   /**
-   * Milliseconds for which DNS lookups wait for a stopped swarmd, before they fail at once. Longer than a slow restart.
+   * Milliseconds for which containers' DNS lookups wait while swarmd, which answers them, is stopped. After that,
+   * lookups fail at once. Longer than a slow restart.
    */
   name_server_wait_ms: 30_000,
   /**

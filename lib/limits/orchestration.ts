@@ -6,8 +6,8 @@ export const orchestrationLimits = {
    */
   placements_per_pass_max: 5_000,
   /**
-   * How many additional replicas the dry run of one deploy simulates, since each costs memory. A service's replicas
-   * beyond this limit count as unplaceable if some of its simulated ones are.
+   * How many additional replicas the dry run of one deploy simulates, since each costs memory. If some of a service's
+   * simulated replicas fit on no node, its replicas beyond this limit are assumed to fit nowhere either.
    */
   preview_replicas_max: 20_000,
   /**

@@ -14,7 +14,10 @@ export const projectFileLimits = {
   fileset_manifest_bytes_max: 8 * 1024 * 1024,
   /** A fileset is sent in chunks of this size, so that heartbeats pass between them. */
   fileset_chunk_bytes: 1024 * 1024,
-  /** Filesets from which a manager assembles a new fileset: the uploaded one and the deployed one. */
+  /**
+   * A deploy may upload only what has changed, and a manager then assembles the new fileset from this many parts: the
+   * upload and the fileset that is already deployed.
+   */
   fileset_parts_max: 2,
   /** Mounted files and folders of one service. */
   project_mounts_max: 100,
@@ -32,8 +35,9 @@ export const projectFileLimits = {
   /** A deploy waits this long for a majority of the managers to have a fileset. */
   fileset_replicate_ms: 5 * 60_000,
   /**
-   * The size of the seed record (the list of seeded files) in a backup. It may exceed a manifest: it keeps entries of
-   * earlier versions for files in conflict, and some paths appear twice.
+   * The size of the seed record in a backup. That record lists the files that were seeded into the volume. It may be
+   * larger than a manifest, because it keeps entries of earlier versions for files in conflict, and lists some paths
+   * twice.
    */
   seed_bytes_max: 64 * 1024 * 1024,
   /** A node checks this often whether a task has written to the project's files, until it finds a write. */

@@ -39,8 +39,8 @@ export const raftLimits = {
    */
   raft_snapshot_bytes: 64 * 1024 * 1024,
   /**
-   * Records that one key may encrypt before it is replaced. If two random nonces are equal, both records can be read.
-   * NIST SP 800-38D (8.3) allows 2^32 records per key, and the change begins at half of that.
+   * Records on disk that one key may encrypt ("seal") before it is replaced. If two random nonces are equal, both
+   * records can be read. NIST SP 800-38D (8.3) allows 2^32 records per key, and the change begins at half of that.
    */
   seals_per_key_max: 2 ** 31,
   /** Bytes that are re-encrypted in one write after a key rotation. Other writes wait for at most one such write. */

@@ -14,8 +14,8 @@ export const releaseLimits = {
    */
   removal_pause_ms: 120_000,
   /**
-   * The size of one stack revision. A transaction may contain three: the one that finishes, one that records changes
-   * made outside of deploys, and the new one.
+   * The size of one stack revision. One raft transaction must have room for three: that of the deploy that is ending,
+   * one that records changes made outside of deploys, and that of the new deploy.
    */
   stack_revision_bytes_max: 450_000,
   /** How long a rollback, or a deploy that would be rolled back, may go without progress. As in Nomad. */
@@ -30,7 +30,7 @@ export const releaseLimits = {
    * proxies, the deploy waits for their nodes' next periodic reports.
    */
   proxies_asked_max: 50,
-  /** How long after its deploy a failure counts against a release, unless `--rollback-within` is longer. */
+  /** How long after its deploy a failure is still blamed on a release, unless `--rollback-within` is longer. */
   release_watch_ms: 600_000,
   /** The longest `--rollback-within`. Later failures have other causes too often. */
   rollback_within_ms_max: 3_600_000,
@@ -60,7 +60,7 @@ export const releaseLimits = {
   sealed_part_length_min: 12,
   /** The minimum length for redacting the beginning or the end of a sealed value where a text was truncated. */
   sealed_stub_length_min: 4,
-  /** How long the removal of a stack's services waits for tasks to stop, beyond their grace period. */
+  /** How long the removal of a stack's services waits for tasks to stop, beyond their stop grace period. */
   stop_wait_ms: 60_000,
   /** The name of a revision's author. A longer name is truncated. */
   author_bytes_max: 100,
@@ -83,8 +83,8 @@ export const releaseLimits = {
    */
   port_wait_ms: 300_000,
   /**
-   * How long a task with one open routed port waits for its other routed ports. A dead route must not take down the
-   * rest.
+   * How long a task with one open routed port waits for its other routed ports. After that it gets traffic, so that one
+   * port that never opens does not block the routes to the others.
    */
   further_ports_wait_ms: 10_000,
   /**
@@ -95,8 +95,8 @@ export const releaseLimits = {
   /** How much of a failed check's response or output is shown. */
   ready_said_bytes_max: 200,
   /**
-   * The range of the extra start time for a task whose predecessor never became healthy. A task that hangs at startup
-   * is replaced only after this time, so the maximum equals the default start period of a readiness check.
+   * If a task never became healthy, its replacement gets extra time to start, within this range. A task that hangs at
+   * startup is replaced only after this time, so the maximum equals the default start period of a readiness check.
    */
   extra_start_ms_min: 30_000,
   extra_start_ms_max: 300_000,
@@ -107,7 +107,7 @@ export const releaseLimits = {
   listeners_pause_ms_min: 250,
   /**
    * The delay between a program's first open port and its first quick check (a check that the node runs ahead of its
-   * interval). The port may be a helper's, such as Erlang's epmd.
+   * interval). The delay is needed because that port may belong to a helper process, such as Erlang's epmd.
    */
   listener_settle_ms: 1_000,
   /**
@@ -120,8 +120,8 @@ export const releaseLimits = {
   /** How long a quick check may keep running when its task or the daemon stops. Then it is killed. */
   quick_check_end_ms: 3_000,
   /**
-   * A new version of a service must prove itself first: one of its tasks must have been healthy for this long, before
-   * its other tasks may take traffic from older tasks after passing only a quick check.
+   * One task of a service's new version must have been healthy for this long. Only then may the version's other tasks
+   * take traffic from older tasks as soon as they pass a quick check.
    */
   young_version_ms: 30_000,
   /**
@@ -136,10 +136,13 @@ export const releaseLimits = {
    */
   head_start_hold_ms_max: 30_000,
   /**
-   * A finished deploy is monitored for failures for a while. The next deploy waits for that monitoring only until this
-   * long after the first deploy, since an urgent fix must not wait for a long check interval.
+   * A finished deploy is monitored for failures for a while, and the next deploy waits for that. It waits at most until
+   * this long after the earlier deploy, since an urgent fix must not wait for a long check interval.
    */
   deploy_watch_wait_ms: 60_000,
-  /** How long a canary may take to start, as in Nomad. Then it counts as failed. */
+  /**
+   * How long a canary (a task of a new version that runs beside the old tasks) may take to start, as in Nomad. Then it
+   * counts as failed.
+   */
   canary_start_ms: 600_000,
 } as const;

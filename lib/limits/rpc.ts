@@ -55,8 +55,8 @@ export const rpcLimits = {
   /** Handshakes that begin in one turn of the event loop. Each takes about 5 ms, for which raft and heartbeats wait. */
   handshakes_per_turn_max: 2,
   /**
-   * For how many turns of the event loop handshakes are postponed while new connections keep coming. Without a limit, a
-   * flood of connections would stop all handshakes.
+   * While new connections keep coming, handshakes are postponed, but for at most this many turns of the event loop.
+   * Without this limit, a flood of connections would stop all handshakes.
    */
   handshake_wait_turns_max: 16,
   /** What a client may send before its handshake begins: one TLS record. Our clients send less than 2 KiB. */

@@ -46,7 +46,8 @@ export const sessionLimits = {
   endpoint_withdrawal_ms: 15_000,
   /**
    * The maximum to which `endpoint_withdrawal_ms` grows in a large cluster, including the wait after the last
-   * confirmation. Together with `backlog_wait_ms_max`, it must be less than `stop_wait_ms`.
+   * confirmation. Together with `backlog_wait_ms_max`, it must be less than `stop_wait_ms`, the time that a stack's
+   * removal waits for tasks beyond their grace period.
    */
   endpoint_withdrawal_ms_max: 30_000,
   /**
@@ -100,7 +101,10 @@ export const sessionLimits = {
   node_allowed_max: 64,
   /** Problems of its host's setup that a node can report. `swarm check` tests about ten things. */
   node_shortcomings_max: 64,
-  /** Persistent faults that a node reports. If there are more than a few, they have a common cause. */
+  /**
+   * Persistent faults that a node reports, such as flushed firewall rules. If there are more than a few, they have a
+   * common cause.
+   */
   node_faults_max: 12,
   /** A node reports a fault only if it still finds the fault after this time. The reload of a firewall is shorter. */
   node_fault_confirm_ms: 10_000,

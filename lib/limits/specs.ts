@@ -45,14 +45,14 @@ export const specLimits = {
   /** Placement constraints of one service. The scheduler compares each of them with each node. */
   constraints_max: 256,
   /**
-   * Spread preferences of one service. Each subdivides the groups of the previous preference, and a data centre has
-   * fewer levels.
+   * Spread preferences of one service. Each preference subdivides the node groups of the previous one, as racks
+   * subdivide zones. No data centre has this many levels.
    */
   preferences_max: 16,
   /**
    * Published ports of one service. Each is an entry in the nftables maps of every node, and a media server may need
-   * some thousands. The ports are stored twice, in the specification and beside it. So `service_port_words_max` also
-   * limits the total length of their names and addresses.
+   * some thousands. The ports are stored twice, in the service's specification and in its endpoint. So
+   * `service_port_words_max` also limits the total length of their names and addresses.
    */
   service_ports_max: 3_000,
   service_port_words_max: 16 * 1024,

@@ -7,7 +7,10 @@ const MIB = 2 ** 20;
  * docs/internals/timeline.md explains them.
  */
 export const timelineLimits = {
-  /** A history database shrinks while less than this is free on its disk: twice what a manager needs to start. */
+  /**
+   * A history database deletes old data while less than this is free on its disk. The value is twice the free space
+   * that a manager needs to start.
+   */
   history_leaves_free_bytes: 200e6,
   /**
    * A history database keeps this much of its newest data even on a full disk. Deleting so little would not free enough
@@ -36,8 +39,8 @@ export const timelineLimits = {
   timeline_differences_max: 100,
   timeline_text_bytes_max: 500,
   /**
-   * The last log lines of a failed task: how many are kept, how often they are fetched for a service, and the timeout
-   * for the node.
+   * The timeline keeps the last log lines of a failed task. These limits say how many lines and bytes it keeps, how
+   * often it fetches them for one service, and how long it waits for the task's node.
    */
   last_lines_max: 100,
   last_lines_bytes_max: 4096,

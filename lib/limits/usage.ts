@@ -1,17 +1,24 @@
 const MIB = 2 ** 20;
 
-/** Limits of the history of resource usage. docs/internals/usage.md explains them. */
+/**
+ * Limits of the stored history of the resource usage (metrics) of nodes and services. docs/internals/usage.md explains
+ * them.
+ */
 export const usageLimits = {
   /**
-   * The limit for the database's folder. The two budgets below, for data with a resolution of one minute and of half an
-   * hour, leave a quarter of it to LevelDB, which frees space late.
+   * The size limit for the folder of the history's LevelDB database. The four limits below are the size and the
+   * retention of data with a resolution of one minute and of half an hour. The two sizes leave a quarter of the total
+   * unused, since LevelDB frees space late.
    */
   usage_disk_bytes: 256 * MIB,
   usage_minutes_bytes: 112 * MIB,
   usage_minutes_days: 3,
   usage_half_hours_bytes: 80 * MIB,
   usage_half_hours_days: 60,
-  /** Series (nodes and services) in the block for one hour or day. A block must fit into one message. */
+  /**
+   * Time series (one for each node or service) in one block, which stores the data of one hour or one day. A block must
+   * fit into one message.
+   */
   usage_series_max: 6_000,
   /** Points of one chart line, and of all lines in one response. */
   usage_line_points_max: 5_000,

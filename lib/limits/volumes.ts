@@ -7,8 +7,8 @@ export const volumeLimits = {
   /** A new task waits this long for the nodes to report who has its volume. A slower node counts as not having it. */
   volume_survey_ms: 5000,
   /**
-   * Replaces `volume_survey_ms` after a disaster recovery of the managers, if the task may start without its data.
-   * Other tasks then wait indefinitely.
+   * Replaces `volume_survey_ms` after a disaster recovery of the managers, for a task that is allowed to start without
+   * its data. All other tasks then wait for the reports without a time limit.
    */
   volume_recovery_ms: 120_000,
   /**
@@ -44,14 +44,18 @@ export const volumeLimits = {
   /** Retained anonymous volumes on one node, whose services may come and go. */
   anonymous_kept_per_node_max: 200,
   /**
-   * How long a node scans its anonymous volumes when a plan or a list asks for them. It is well below `findings_ms`.
+   * How long a node scans its anonymous volumes when a plan or a list asks for them. It is well below `findings_ms`, so
+   * that the node answers in time.
    */
   anonymous_listing_ms: 1000,
   /** Anonymous volumes with data in one periodic report of a node. The smaller ones are left out. */
   sample_anonymous_volumes_max: 50,
-  /** A plan waits this long for the nodes to report what their engines have. */
+  /**
+   * A plan waits this long for the nodes' "findings": their reports of the volumes, ports and other things that already
+   * exist on their engines.
+   */
   findings_ms: 3000,
-  /** Replaces `findings_ms` if the plan gives no service new data or ports, as in an unchanged deploy. */
+  /** Replaces `findings_ms` if the plan gives no service new volumes, folders or ports, as in an unchanged deploy. */
   findings_quick_ms: 750,
   /** Nodes that a plan queries, each through a connection of its own. */
   findings_nodes_max: 100,

@@ -1,6 +1,9 @@
-/** Limits of the web UI. The keys call it "page". */
+/**
+ * Limits of the web UI. In the names of these limits, "page" means the web UI. A user can deploy a stack there by
+ * uploading its files.
+ */
 export const webUiLimits = {
-  /** Calls that one browser tab has open at once. A view needs a few, and each terminal one. */
+  /** Calls that one browser tab has open at once. A screen of the UI needs a few, and each open terminal needs one. */
   page_calls_max: 64,
   /** Tabs that one server has open at once. */
   page_tabs_max: 200,
@@ -27,7 +30,10 @@ export const webUiLimits = {
   page_probe_ms: 3_000,
   /** How long the link for a sign-in works. */
   page_link_ms: 600_000,
-  /** Items of the event history that one view holds, and the stored entries that one query reads to build them. */
+  /**
+   * Items of the event history that one screen of the UI holds, and the stored entries that one query reads to build
+   * them.
+   */
   page_happenings_max: 1_000,
   page_entries_max: 5_000,
   /** Unauthenticated connections to the web UI. A browser opens up to six for the static files. */

@@ -1,3 +1,4 @@
+/** Assembles the managers' control API: authorizes each call, and routes it to its handler. */
 import { nanosToMillis, type Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -91,7 +92,7 @@ interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions {
   dial: TaskContainerAccess['dial'];
   callNode: CallNode;
   uploads: ClusterApi['uploads'];
-  /** The manager's store of filesets, which are the project files that deploys upload. */
+  /** The manager's storage for "filesets": the local files and folders that deploys upload for their mounts. */
   filesets: FilesetApiOptions['filesets'];
   /** This manager's member of the raft group. */
   group: GroupMember;
@@ -171,7 +172,12 @@ type Handlers = {
 
 /**
  * Returns the handler of each call, which runs after the checks in `createMethod`. The compiler requires an entry for
- * each method of `Control`.
+ * each method of the gRPC service `Control`.
+ *
+ * In the method names, a "run" is a one-off task of `swarm run`, and a revision is a stored version of a service or
+ * stack. A "grant" is the record of a user's certificate or sign-in. A backup set is the backup of a whole stack, and a
+ * backup target is where backups are stored. `promote` promotes a canary, and `promoteStandby` a PostgreSQL replica.
+ * `testPaths` probes the network paths between nodes.
  */
 function createHandlers(options: ClusterApiOptions): Handlers {
   const { store, clock } = options;

@@ -18,8 +18,9 @@ import type { LeaderForwardingOptions } from './leader-forwarding.js';
 const LEADER_TIMEOUT_MS = 5_000;
 
 /**
- * `measured` has the nodes' recent resource usage. `findSince` returns when the leader first saw a problem, and
- * `wasExplained` whether it has recently found an external cause for a service's problems.
+ * `group` is this manager's member of the raft group. `measured` has the nodes' recent resource usage. `findSince`
+ * returns when the leader first saw a problem, and `wasExplained` whether it has recently found an external cause for a
+ * service's problems.
  */
 export interface HealthOptions
   extends
@@ -45,6 +46,7 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
   const leaderHealth =
     quorumLossReason === undefined && caller.kind !== 'node' ? await fetchLeaderHealth(options) : undefined;
   const { view } = store;
+  /** The input of the health rules. `explainUnmovable` returns why a volume cannot be moved to another node. */
   const input: HealthContext = {
     ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured, findSince, wasExplained },
     explainUnmovable: (volume) => explainUnmovable({ view, now: clock.now() }, volume),

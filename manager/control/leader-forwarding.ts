@@ -17,10 +17,11 @@ import { servePlanReboot, type RebootOptions } from '../services/reboots/request
 import type { LeaderLink } from './leader-link.js';
 
 /**
- * Forwards to the leader the control calls that only the leader can serve.
+ * Forwards to the leader the calls of the cluster's API that only the leader can serve.
  *
- * These network checks query all nodes. Only the leader can run them, since only it knows which manager has each node's
- * session.
+ * `NetworkDiagnostics` are checks that query all nodes: they verify each node's network setup, test the network paths
+ * between nodes, and find listening ports. Only the leader can run them, since only it knows to which manager each
+ * node's agent is connected.
  */
 export interface NetworkDiagnostics {
   verifyNetworks: () => Promise<VerifyNetworksResponse>;
@@ -29,7 +30,7 @@ export interface NetworkDiagnostics {
 }
 
 export interface LeaderForwardingOptions {
-  /** Runs the checks if this manager is the leader. */
+  /** The implementation of the diagnostics, which is called if this manager is the leader. */
   questions: NetworkDiagnostics;
   /** Returns host:port of the leader, or undefined if this manager is the leader or there is none. */
   leaderAddr: () => string | undefined;
@@ -54,8 +55,8 @@ export async function updateNode(
 }
 
 /**
- * Forwards the start of a reboot to the leader, which computes the reboot's deadline with the clock that later checks
- * it.
+ * Serves a request about a planned reboot of a node. The action 'begin' is forwarded to the leader, so that the
+ * reboot's deadline is computed with the same clock that later checks it.
  */
 export function planReboot(
   request: PlanRebootRequest,

@@ -32,7 +32,8 @@ const HEARTBEAT_MIN_NANOS = 100e6;
 
 /**
  * Serves the users' requests to read and update the cluster object, which has the swarm's settings. Never returns the
- * private keys of CAs or ACME accounts, and returns the unlock key only on request.
+ * private keys of CAs or ACME accounts (such as `eab_key`, for External Account Binding), and returns the unlock key
+ * only on request.
  */
 export class SettingsApi {
   readonly #store: Store;
@@ -64,6 +65,11 @@ export class SettingsApi {
     return { unlock_key: key.length > 0 ? formatUnlockKey(key) : '' };
   }
 
+  /**
+   * Applies the requested settings, and the requested rotations of join tokens, the unlock key and the root CA. Turning
+   * off `swarm exec` (`exec_off`) needs a check, since the standby servers of PostgreSQL databases are managed by
+   * running commands in containers.
+   */
   async update(request: UpdateClusterRequest): Promise<Cluster> {
     if (request.spec) validateClusterSpec(request.spec);
     const rotation = request.rotate_root && (await this.#beginRootRotation(request, request.rotate_root));
@@ -118,7 +124,8 @@ export class SettingsApi {
   }
 
   /**
-   * Begins a rotation of the root CA, if the cluster object is still at `version`. The current root signs the new one.
+   * Begins a rotation of the root CA, if the cluster object is still at the request's `version`. The current root signs
+   * the new one.
    */
   async #beginRootRotation({ version, spec }: UpdateClusterRequest, newRoot: NewRoot): Promise<RootRotation> {
     const { view } = this.#store;

@@ -59,9 +59,9 @@ export async function serveWatch(
 }
 
 /**
- * Sends the current state, then `synced`, then every change, in log order and without a gap. If a client falls
- * limits.watch_queue_max events behind, its watch ends with LIMIT_REACHED. The client can then start a new watch, and
- * gets the current state. Returns a function that stops the watch.
+ * Sends the current state, then a `synced` event that marks its end, then every change, in log order and without a gap.
+ * If a client falls limits.watch_queue_max events behind, its watch ends with LIMIT_REACHED. The client can then start
+ * a new watch, and gets the current state. Returns a function that stops the watch.
  */
 export function watchStore(store: Store, request: WatchRequest, sink: WatchSink): () => void {
   const scope = getWatchScope(request);

@@ -50,8 +50,8 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
    */
   protected readonly debounce: Millis | undefined;
   /**
-   * The minimum time between the starts of two passes. Unlike `debounce`, it does not delay the first key after an idle
-   * time.
+   * The minimum time between the starts of two passes (a pass works through the queue until it is empty). Unlike
+   * `debounce`, it does not delay the first key after an idle time.
    */
   protected readonly minInterval: Millis = 0;
   /** How many keys may run at once. The same key never runs twice at once. */

@@ -25,7 +25,8 @@ export class LeaderTerm {
 
 /**
  * Starts the leader's loops when this manager becomes the leader, and stops them when it loses leadership. No loop
- * starts before its previous run has completely stopped. Until then, LeaderTerm rejects all their writes.
+ * starts before the loops of the previous term have completely stopped. Until then, LeaderTerm rejects all their
+ * writes.
  */
 export class LeaderLoopRunner {
   readonly #loops: readonly LeaderLoop[];

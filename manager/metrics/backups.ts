@@ -1,7 +1,8 @@
 /**
  * Prometheus metrics about backups, and about diverged copies of volumes. A volume is "split" if a copy on another node
  * may have data that the copy in use (the "true" one) lacks. A stack's "sets" are backups of the whole stack, and a
- * backup target is the storage that backups go to.
+ * backup target is the storage that backups go to. A backup is "suspect" if it is empty, or much smaller than the last
+ * good one.
  */
 import { parseTime } from '../../lib/clock.js';
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';

@@ -1,6 +1,7 @@
 /**
- * Counters and histograms of the outcomes of task starts, updates, job runs, deploys and backups. A count is kept for
- * each topic (such as `update`), subject (the service, stack or volume concerned) and outcome (such as `paused`).
+ * Prometheus counters and histograms of the outcomes of task starts, updates, job runs, deploys and backups. A count is
+ * kept for each topic (such as `update`), subject (the service, stack or volume concerned) and outcome (such as
+ * `paused`).
  */
 import {
   defineCounter,
@@ -132,6 +133,7 @@ export class OutcomeCounters {
     [...DURATION_METRICS].map(([topic, metric]) => [topic, new DurationHistogram(metric)]),
   );
 
+  /** Counts one outcome. `took` is its duration, if it has one. */
   add({ topic, subject, outcome, took }: CountedOutcome): void {
     const counts = this.#counts.get(subject) ?? new Map<string, number>();
     const key = `${topic} ${outcome}`;

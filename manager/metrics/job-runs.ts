@@ -49,7 +49,7 @@ export class JobRunTracker {
     }
   }
 
-  /** Returns the runs that have ended with this commit. */
+  /** Returns an outcome, for the metrics to count, for each job run that has ended with this commit to the store. */
   handleCommit({ events }: Commit, viewAndTime: StoreMoment): CountedOutcome[] {
     const changedJobIds = new Set<string>();
     for (const { kind, action, object } of events) {

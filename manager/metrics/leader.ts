@@ -93,6 +93,10 @@ export const LEADER_METRICS: ScrapedMetric<LeaderMetricsInput>[] = [
 export const NODE_USAGE_METRICS = defineHostMetrics('swarm_node', NODE_LABELS);
 export const SERVICE_USAGE_METRICS = defineUsageMetrics('swarm_service', SERVICE_LABELS);
 
+/**
+ * Returns the printers that write the leader's metrics in the Prometheus text format. `recentUse` has the latest
+ * resource usage samples of nodes and tasks.
+ */
 export function listLeaderPrinters(
   { store: { view }, dispatcher, recentUse }: ManagerMetricsSource,
   runs: JobRunTracker,

@@ -67,6 +67,10 @@ export class ManagerMetrics {
     this.#source.onProposal = undefined;
   }
 
+  /**
+   * Counts the outcomes in a commit, such as a job's run that has ended. `commit.reset` means that a snapshot has
+   * replaced the whole store.
+   */
   #handleCommit(commit: Commit): void {
     const stateNow = { view: this.#source.store.view, now: this.#clock.now() };
     if (commit.reset) this.#jobRuns.rebuild(stateNow);

@@ -1,4 +1,7 @@
-/** Classifies a store event as an outcome for the metrics, such as a failed task or a completed update. Pure. */
+/**
+ * Classifies a change in the cluster store as an outcome for the metrics, such as a failed task or a completed update.
+ * Pure.
+ */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { getTaskReason } from '../../model/reasons.js';
 import { formatBackupSetRepositoryId } from '../../model/stack/backup.js';
@@ -32,7 +35,7 @@ type TopicOutcome<T extends OutcomeTopic> = (typeof OUTCOMES)[T][number];
 
 /**
  * `subject`: the id of a service, volume or backup target, the name of a stack, or the id of a stack's backup
- * repository.
+ * repository. `took` is the duration.
  */
 export type CountedOutcome = {
   [T in OutcomeTopic]: { topic: T; subject: string; outcome: TopicOutcome<T>; took?: Millis };

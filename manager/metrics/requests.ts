@@ -31,7 +31,8 @@ interface RequestMetricsInput {
 
 /**
  * Yields a series for each service's stable tasks, and one for its canaries (tasks that try a new version). A service
- * that may get canaries has that series from the start, so that Prometheus sees its first increment.
+ * that may get canaries has that series from the start, so that Prometheus sees its first increment. A "tally" has the
+ * request counts of one of these two versions.
  */
 function* listStableAndCanarySeries(
   { services }: RequestMetricsInput,
@@ -75,6 +76,7 @@ export const REQUEST_METRICS: ScrapedMetric<RequestMetricsInput>[] = [
   ),
 ];
 
+/** Returns the printers of the request metrics, for the services that have HTTP routes. */
 export function listRequestPrinters({ store: { view }, requests }: ManagerMetricsSource, now: Millis): MetricPrinter[] {
   const services = [...view.services.values()].filter((service) => getServedRoutes(service).length > 0);
   return createMetricPrinters(REQUEST_METRICS, { services, requests, now });

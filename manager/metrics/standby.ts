@@ -1,6 +1,7 @@
 /**
  * The metrics about PostgreSQL databases that have a standby server (`x-standby` in the stack file). The standby's
- * state is stored with the database's volume.
+ * state (its "record") is stored with the database's volume. A standby is "in sync" if it has every confirmed commit. A
+ * switchover is a planned promotion of the standby, and a failover one after the primary was lost.
  */
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
 import { isStandbyInSync, shouldHaveStandby } from '../../model/volume/standby.js';

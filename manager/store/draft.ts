@@ -37,16 +37,16 @@ class DraftTable<T extends { id: string }, Stored extends ReadonlyTable<T>> impl
     if (!this.#added.delete(id)) this.#changed.set(id, undefined);
   }
   /**
-   * Applies the draft's changes to the result of an index lookup. For an indexed field that the draft may have changed:
-   * changed objects are matched again.
+   * Applies the draft's changes to the result of an index lookup. Use this if the draft may have changed the indexed
+   * field: changed objects are matched again.
    */
   protected reselect(storedMatches: Iterable<T>, matches: (object: T) => boolean): T[] {
     const drafted = [...this.#changed.values(), ...this.#added.values()].filter((object) => object !== undefined);
     return [...[...storedMatches].filter(({ id }) => !this.#changed.has(id)), ...drafted.filter(matches)];
   }
   /**
-   * Applies the draft's changes to the result of an index lookup. For an indexed field that never changes: only added
-   * objects are matched.
+   * Applies the draft's changes to the result of an index lookup. Use this if the indexed field never changes: only
+   * added objects are matched.
    */
   protected select(storedMatches: Iterable<T>, matches: (object: T) => boolean): T[] {
     return [
@@ -80,6 +80,7 @@ class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
   byRouteHost(host: string): Service[] {
     return this.reselect(this.stored.byRouteHost(host), (service) => listClaimedHosts(service).includes(host));
   }
+  /** Returns the services whose tasks share the network namespace of the named service. */
   byNetworkOwner(name: string): Service[] {
     return this.reselect(this.stored.byNetworkOwner(name), ({ spec }) => spec.task_template.network_owner === name);
   }
@@ -121,7 +122,10 @@ export function withCreatedSecrets(view: StoreView, changes: readonly StoreChang
   return { ...view, secrets, cluster: () => view.cluster() };
 }
 
-/** Services, tasks, volumes and nodes can be changed. Later commits show through, except in the changed objects. */
+/**
+ * A view in which services, tasks, volumes and nodes can be changed. Later commits to the store are visible in it too,
+ * except in the objects that the draft has changed.
+ */
 export interface StoreDraft extends StoreView {
   readonly services: DraftServiceTable;
   readonly tasks: DraftTaskTable;

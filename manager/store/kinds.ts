@@ -1,4 +1,7 @@
-/** The kinds of object that the cluster stores. The types of the store, its tables and its drafts follow from one list. */
+/**
+ * The kinds of object that the cluster stores. The types of the store, its tables and its drafts (views with
+ * uncommitted changes) follow from one list.
+ */
 import type * as objects from '../../proto/types.js';
 import { NamedTable, ObjectTable, type ReadonlyTable } from './object-table.js';
 import {
@@ -12,12 +15,16 @@ import {
 } from './tables.js';
 
 /**
- * In the order of the fields of `StoreSnapshot`. The store keeps the names in a `NamedTable` unique.
- *
- * The less obvious kinds: a revision is a stored version for rollbacks. An incident is an open alert, a notice an alert
- * message that waits for delivery, and a grant the record of a user's credential. An issuer signs the certificates of
- * websites. A variable set holds a stack's stored variables. A removed object is kept so that a rollback can recover
- * it.
+ * In the order of the fields of `StoreSnapshot`. The store keeps the names in a `NamedTable` unique. The less obvious
+ * kinds:
+ * - revision: a stored version of a service or stack, for rollbacks
+ * - backup target: a place that stores backups
+ * - incident: an open alert
+ * - notice: an alert message that waits for delivery
+ * - grant: the record of a user's credential
+ * - issuer: an authority that signs the certificates of websites
+ * - variable set: a stack's stored variables
+ * - removed object: an object that is kept so that a rollback can recover it
  */
 const KIND_TABLES = {
   cluster: { table: 'clusters', Table: ObjectTable<objects.Cluster> },

@@ -200,8 +200,8 @@ function writeToTable<K extends StoreKind>(
 
 /**
  * The store sets `spec_version`, which changes exactly when the spec does. It also sets a job's status: each new
- * specification begins a new run, as every `docker service update` of a job does. With a schedule, only a forced update
- * does.
+ * specification executes the job again, as every `docker service update` of a job does. For a job with a cron schedule,
+ * only a forced update executes it again.
  */
 function withSpecVersion<C extends { action: StoreChange['action']; object: Service }>(
   change: C,
@@ -220,9 +220,9 @@ function withSpecVersion<C extends { action: StoreChange['action']; object: Serv
 }
 
 /**
- * Sets the `spec_version` of a new revision (a stored version of a service). The revision is created in the same
- * transaction that changes its service. The writer cannot know that transaction's raft index, so it passes 0, and the
- * store fills it in.
+ * Sets the `spec_version` of a new revision (an entry in the history of a service's specifications). The revision is
+ * created in the same transaction that changes its service. The writer cannot know that transaction's raft index, so it
+ * passes 0, and the store fills it in.
  */
 function withFirstSpecVersion<C extends { action: StoreChange['action']; object: ServiceRevision }>(
   change: C,

@@ -8,7 +8,9 @@ import type { TimelineNote } from '../../model/timeline/types.js';
 import type { Cluster } from '../../proto/types.js';
 import type { Store, StoreChange, StoreView, WriteOptions } from './types.js';
 
-/** Whether all managers support origins and notes. */
+/**
+ * Whether all managers support origins and notes. `feature_level` is a version number that all managers have reached.
+ */
 export const supportsOrigins = (view: StoreView): boolean => (view.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL;
 
 /**

@@ -44,7 +44,10 @@ function listClaimedPorts(service: PublishingService): PortConfig[] {
     : listPublishedPorts(service);
 }
 
-/** Whether `port` is `dynamic`, a port whose published port the cluster chooses, with that choice filled in. */
+/**
+ * Whether `port` is the result of allocating `dynamic`. A dynamic port leaves its published port (0) for the cluster to
+ * choose, and `port` has that choice filled in.
+ */
 export function isAllocationOfPort(port: PortConfig, dynamic: PortConfig): boolean {
   return (
     port.published_port !== 0 &&
@@ -88,8 +91,9 @@ export function findPortConflict(
 }
 
 /**
- * Whether the service begins to publish ports through the mesh. It does not if the stored specification, or the one for
- * a rollback, already did. So a loop that updates an existing service is never refused for this reason.
+ * Whether the service begins to publish ports through the routing mesh, which is refused without an ingress network.
+ * Returns false if the stored specification, or the previous one (for a rollback), already used the mesh. So a
+ * reconciliation loop that updates an existing service is never refused for this reason.
  */
 export function startsUsingMesh(service: Service, stored: Service | undefined): boolean {
   const usedMesh = (spec: ServiceSpec | null | undefined): boolean => Boolean(spec && usesMesh(spec));

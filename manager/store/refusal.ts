@@ -1,6 +1,6 @@
 /**
  * Checks whether a transaction may be applied to the cluster store: versions, unique names, references, published ports
- * and routes. The check is deterministic, since every manager runs it over the same raft log.
+ * and HTTP routes. The check is deterministic, since every manager runs it over the same raft log.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { usesMesh } from '../../model/network/needs.js';
@@ -137,6 +137,10 @@ class PendingState implements ReferenceLookup, RouteLookup {
     if (kind === 'network') return this.#checkNetwork(object);
     return kind === 'service' ? this.#checkService(object) : undefined;
   }
+  /**
+   * Checks the service's references, published ports and routes. The routes of a removed stack stay reserved, so that
+   * its removal can be undone.
+   */
   #checkService(service: Service): SwarmError | undefined {
     const stored = this.#view.services.get(service.id);
     const missing = findDanglingReference(this, service, stored);

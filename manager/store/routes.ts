@@ -21,7 +21,7 @@ type ServiceWithRoutes = Pick<Service, 'id' | 'spec'> &
 export interface RouteLookup {
   /** May also return services without this host. */
   byRouteHost(host: string): Iterable<Service>;
-  /** Returns the services that claim a port with this key. */
+  /** Returns the services that publish or reserve the port with this key, such as "tcp/443". */
   byPort(key: string): Iterable<Service>;
   values(): Iterable<Service>;
 }
@@ -40,8 +40,8 @@ function listClaimedRoutes(service: ServiceWithRoutes, otherSpec: ServiceSpec): 
 const formatPortKey = (key: string): string => key.split('/').reverse().join('/');
 
 /**
- * Returns ROUTE_IN_USE, ROUTE_PORT_IN_USE or PORT_USED_BY_ROUTES. Only what `stored` does not have yet is looked up, so
- * most writes cost nothing.
+ * Returns ROUTE_IN_USE, ROUTE_PORT_IN_USE or PORT_USED_BY_ROUTES. `stored` is the service before this write. Only the
+ * routes and ports that the write adds are looked up, so most writes cost nothing.
  */
 export function findRouteConflict(
   service: ServiceWithRoutes,

@@ -29,9 +29,9 @@ export function computeNextConfinement(
   const addedSources = listAdded(listVolumeSources(spec), listVolumeSources(next));
   const withAddedSources = (sources: readonly string[]): string[] => [...new Set([...sources, ...addedSources])];
   /**
-   * The volumes that the service may mount although another stack has created them. An empty `stacks` (the user's
-   * stacks) marks a confinement from an older version, for which neither volume owners nor route reservations are
-   * checked.
+   * The volumes that the service may mount although another stack has created them. `stacks` lists the stacks of the
+   * user who has deployed the service. It is empty if an older version of swarm-ts has stored the confinement, and then
+   * neither volume owners nor route reservations are checked.
    */
   const inherited_volumes = confinement.stacks.length > 0 ? withAddedSources(confinement.inherited_volumes) : [];
   return allowAddedRoutes(

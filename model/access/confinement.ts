@@ -157,8 +157,8 @@ const TASK_RULES: FieldRules<TaskSpec> = {
 
 const SERVICE_RULES: FieldRules<ServiceSpec> = {
   name: allowAny,
-  // This label links a standby database to the stack of its primary. With it, the service would get that stack's
-  // variables, files and names.
+  // The label STANDBY_STACK_LABEL links a standby database to the stack of its primary. With it, a service would get
+  // that stack's variables, files and names.
   labels: (labels) => forbidIf(STANDBY_STACK_LABEL in labels, `has the label ${STANDBY_STACK_LABEL}`),
   mode: allowAny,
   update_config: allowAny,
@@ -203,7 +203,10 @@ export const listServiceViolations = (spec: ServiceSpec): string[] =>
 export const adviseOnSharingResource = (kind: string, name: string): string =>
   `An administrator can share that in a new certificate, by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`;
 
-/** Explains why a volume is refused that has a driver or options on a node, although its mount specifies none. */
+/**
+ * Explains the refusal of a mount that specifies no driver or options, but whose volume already exists with them on a
+ * node.
+ */
 export const explainVolumeDriverRefusal = (
   subject: string,
   volume: string,
@@ -285,8 +288,9 @@ function checkVolumeSource(source: string, service: string): ConfinementFinding 
 }
 
 /**
- * A volume policy may delete the volume's backups, and its commands run in the tasks of the service that it names. The
- * volume's node also gets the keys of the policy's backup target.
+ * A volume policy (the volume's settings in the stack file, such as its backups) may delete the volume's backups, and
+ * its commands run in the tasks of the service that it names. The volume's node also gets the keys of the policy's
+ * backup target.
  */
 function checkVolumePolicy({ source, backup }: VolumePolicy, service: string): ConfinementFinding[] {
   const volume = checkVolumeSource(source, service);

@@ -54,7 +54,10 @@ class ValueNumbering {
   }
 }
 
-/** Prefixes each path with a count, because an environment variable may occur twice. */
+/**
+ * Like `hideSpecValues`, but prefixes each field path with the number of its earlier occurrences, because an
+ * environment variable may occur twice.
+ */
 function hideWithUniquePaths(spec: ServiceSpec, hide: ValueHider): ServiceSpec {
   const counts = new Map<string, number>();
   return hideSpecValues(spec, (path, value) => {

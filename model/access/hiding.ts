@@ -39,7 +39,10 @@ const withPathPrefix =
 export const hideValues = (map: StringMap, hide = hideAlways): StringMap =>
   Object.fromEntries(Object.entries(map).map(([key, value]) => [key, isVisibleLabel(key) ? value : hide(key, value)]));
 
-/** Returns functions that each hide one kind of field: a map of strings, a command, or a driver's options. */
+/**
+ * Returns functions that each hide one kind of field: `values` for a map of strings, `words` for a command, and
+ * `driver` for a driver's options.
+ */
 function createFieldHiders(hide: ValueHider) {
   const values = (fieldPath: string, map: StringMap): StringMap => hideValues(map, withPathPrefix(hide, fieldPath));
   return {
@@ -84,6 +87,7 @@ function hideContainerValues(spec: ContainerSpec, hide: ValueHider): ContainerSp
   };
 }
 
+/** Hides the values in a task template. `ready` is its readiness check. */
 function hideTemplateValues(spec: TaskSpec, hide = hideAlways): TaskSpec {
   const { values, words, driver } = createFieldHiders(hide);
   const { ready } = spec;
@@ -103,6 +107,7 @@ function hideTemplateValues(spec: TaskSpec, hide = hideAlways): TaskSpec {
   };
 }
 
+/** Hides the commands and the test query that a user has configured for a volume's backups. */
 function hideBackupValues(backup: BackupPolicy, hide: ValueHider): BackupPolicy {
   const { words } = createFieldHiders(hide);
   return {

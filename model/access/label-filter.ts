@@ -1,6 +1,7 @@
 /**
- * Splits list filters for users from whom label values are hidden. A filter by a label's value would confirm a guess of
- * that value, so such filters are applied only after the values have been hidden.
+ * Splits the filters of a list request (such as `--filter label=key=value`) for users whose role does not let them see
+ * the values of labels. A filter by a label's value would confirm a guess of that value, so such filters are applied
+ * only after the values have been hidden.
  */
 import { hasLabel } from '../labels.js';
 import { isVisibleLabel } from './hiding.js';

@@ -10,6 +10,10 @@ import type { Grant } from '../../proto/types.js';
 /** Translates the legacy role name "operate", which the web UI of 0.5.0 and 0.6.0 stored for `admin`. */
 export const normalizeRole = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);
 
+/**
+ * `stacks` are the stacks that the role `deploy` may change, and `shared` is what these stacks may use besides their
+ * own objects, such as "network:proxy".
+ */
 export const toHolder = ({ id, name, role, stacks, shared }: Grant): GrantHolder => ({
   id,
   name,

@@ -9,9 +9,10 @@ import type { Role } from '../../proto/rpc/caller.js';
 export const HIDDEN = '(hidden)';
 
 /**
- * The stack file keys (see model/words) whose values every user role may see. `*` matches one name. All other keys are
- * hidden, including any that is added later. Environment variables, commands, labels and driver options are left out on
- * purpose: people put passwords there.
+ * The stack file keys (see model/words) whose values every user role may see. Keys that begin with `x-` are this
+ * project's extensions of the Compose format. `*` matches one name. All other keys are hidden, including any that is
+ * added later. Environment variables, commands, labels and driver options are left out on purpose: people put passwords
+ * there.
  */
 // prettier-ignore
 const VISIBLE_KEYS = [
@@ -76,8 +77,9 @@ export function hideDifferenceValues<Difference extends KeyChange>(
 }
 
 /**
- * Hides what only an administrator may see in a timeline entry. `facts` are the entry's details. Call this before the
- * entry is formatted: the formatted text quotes the command that a user has run in a task.
+ * Hides what only an administrator may see in a timeline entry. `facts` are the entry's details, and `event` is its
+ * form as a Docker event. Call this before the entry is formatted: the formatted text quotes the command that a user
+ * has run in a task.
  */
 export function hideEntryValues<Entry extends TimelineEntry>(entry: Entry): Entry {
   const facts = Object.fromEntries(Object.entries(entry.facts).filter(([key]) => key !== 'command'));

@@ -17,8 +17,8 @@ export interface MountedVolume {
 }
 
 /**
- * The label that names the stack on a volume which only preserves data that was set aside from one of the stack's
- * volumes. With the normal stack label, the volume would count as one of the stack's volumes.
+ * A restore or a move keeps the data that it replaces in a separate volume ("set aside"). This label names the stack on
+ * such a volume. With the normal stack label, the volume would count as one of the stack's own volumes.
  */
 export const ASIDE_STACK_LABEL = 'com.docker.swarm.set-aside-from-stack';
 

@@ -134,7 +134,10 @@ function listAwaitedDependencies(observed: ObservedState, { id, spec, update_sta
   const statuses = [...tasks.map(({ status }) => status).filter(({ state }) => state === 'new'), update_status];
   const awaited = new Set(statuses.flatMap((status) => (status ? listAwaitedServices(status) : [])));
   const direct = spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
-  /** The member of a clustered data store (such as etcd) that must be available again before these tasks may stop. */
+  /**
+   * The members of a clustered data store (such as etcd) stop one at a time. This is the member that must be available
+   * again before these tasks may stop.
+   */
   const awaitedMember = findMemberWait(tasks);
   const brokenPeers =
     awaitedMember && isMemberBroken(awaitedMember) && awaitedMember.service !== spec.name

@@ -1,6 +1,6 @@
 /**
- * Tracks the convergence of services during one wait, describes what they wait for, and decides when the wait is over.
- * CLI commands use it, and so does the leader when it carries out a deploy.
+ * Decides when a wait for services to converge (to run their desired tasks) is over, and describes what they still wait
+ * for. CLI commands use it, and so does the leader when it carries out a deploy.
  */
 import type { Clock, Millis, Nanos } from '../../lib/clock.js';
 import { formatDuration } from '../../lib/units.js';
@@ -39,7 +39,7 @@ export interface ConvergenceOptions {
    * normal interval). The leader keeps monitoring these tasks.
    */
   endsEarly?: boolean;
-  /** When stopped services are started: these services as they were before the start. */
+  /** Set if the wait follows the start of stopped services. It holds those services as they were before the start. */
   started?: readonly Service[];
 }
 
@@ -99,7 +99,8 @@ export class ConvergenceChecker {
     const recheckDelays = assessments.flatMap(({ againMs }) => againMs ?? []);
     if (verdicts.some(({ phase }) => phase === 'waiting'))
       return { verdicts, holdMs: undefined, ...(recheckDelays.length > 0 && { againMs: Math.min(...recheckDelays) }) };
-    // Only the verdict of a job has `active`. A completed job stays complete, so it needs no time to prove stable.
+    // `active` is undefined except in the verdict of a job. A completed job stays complete, so only other services need
+    // time to prove stable.
     const hasLongRunningTasks = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
     const monitorTimes = verdicts.some(({ phase }) => phase === 'failed')
       ? []
@@ -108,8 +109,8 @@ export class ConvergenceChecker {
   }
 
   /**
-   * `watchMs`: how much longer the tasks must be monitored. `hasRelapsed`: they repeatedly run for a while and then
-   * fail.
+   * Judges one service. `watchMs`: how much longer the tasks must be monitored. `hasRelapsed`: they repeatedly run for
+   * a while and then fail.
    */
   #assess(
     observed: ObservedState,
@@ -162,7 +163,10 @@ function withWaitReason(verdict: ConvergenceVerdict, observed: ObservedState, id
 export const formatTimeoutMessage = (timeout: Nanos): string =>
   `it is not done after ${formatDuration(timeout)} (--timeout)`;
 
-/** Returns the verdicts after a timeout: a service that is still waiting, or is still being monitored, has failed. */
+/**
+ * Returns the verdicts after a timeout: a service that is still waiting, or is still being monitored (it has a
+ * `pause`), has failed. Only the verdict of a job has `active`.
+ */
 export function failOnTimeout(verdicts: readonly ConvergenceVerdict[], reason: string): ConvergenceVerdict[] {
   return verdicts.map((verdict) => {
     if (verdict.phase !== 'waiting' && !(verdict.phase === 'converged' && verdict.pause)) return verdict;

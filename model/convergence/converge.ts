@@ -28,8 +28,10 @@ import { adviseOnPausedUpdate } from './paused.js';
 import { assessStop } from './stop.js';
 
 /**
- * Returns the progress of a service. The phase `ended` means that the missing tasks have exited successfully and will
- * not restart. `observed.synced` is false until the watch has delivered its initial snapshot.
+ * Returns the progress of a service. Stopped services, jobs, migrations that a rollback has skipped (`run_skipped`) and
+ * canaries (trial tasks of a new version) have their own rules. The phase `ended` means that the missing tasks have
+ * exited successfully and will not restart. `observed.synced` is false until the watch has delivered its initial
+ * snapshot.
  * - `isRollback`: the user requested a rollback, so a completed rollback is a success.
  * - `endsEarly`: a task counts as healthy once it has passed its quick checks (the health checks that its node runs
  *   ahead of the normal interval).
@@ -77,7 +79,7 @@ export function evaluateConvergence(
   };
   const mayEndEarly =
     endsEarly && [...bySlot.values()].every(({ best }) => best.quick_checks !== 'never') && running === slots.length;
-  /** Describes, as the verdict's `pause`, a delay that the update's own settings cause, for progress output. */
+  /** For progress output: a description of a delay that the update's own settings cause, if there is one. */
   const pause =
     update.busy && !mayEndEarly
       ? describeUpdateDelay(
@@ -130,8 +132,8 @@ function listDesiredSlots(service: Service, tasks: readonly Task[], bySlot: Read
 }
 
 /**
- * Whether the task has completed and will not be replaced, regardless of the state of its node. `unheard` marks a task
- * that only ended because its node or engine did.
+ * Whether the task has completed and will not be replaced, regardless of the state of its node. A task that only ended
+ * because its node or engine went down (`status.unheard`) does not count.
  */
 const isFinished = ({ status, spec }: Task): boolean =>
   status.state === 'complete' && !status.unheard && (spec.restart_policy?.condition ?? 'any') !== 'any';

@@ -18,8 +18,8 @@ export interface DrainObstacle {
 
 /**
  * Whether a drain starts a replacement before it gives up the task. That excludes tasks of global services (slot 0),
- * jobs, one-off tasks of `swarm run`, and canaries. A task that shares another task's network namespace (`owner_task`)
- * just follows that task.
+ * jobs, one-off tasks of `swarm run`, and canaries (trial tasks of a new version). A task that shares another task's
+ * network namespace (`owner_task`) just follows that task.
  */
 export const isReplacedByDrain = (task: Task): boolean =>
   task.slot > 0 && !task.job_iteration && !task.run && !task.canary && !task.owner_task;
@@ -36,7 +36,11 @@ export function findNewestSlotTask(task: Task, tasks: readonly Task[]): Task | u
     .at(-1);
 }
 
-/** Returns why no other node runs a replacement of the task. `tasks` must include all tasks of its slot. */
+/**
+ * Returns why no other node runs a replacement of the task. `tasks` must include all tasks of its slot. A replacement
+ * counts as an obstacle if no node can take it, if it waits for a volume's data (`awaits_volume`), or if it keeps
+ * failing.
+ */
 export function findDrainObstacle(
   task: Task,
   tasks: readonly Task[],
@@ -66,6 +70,7 @@ export function findDrainObstacle(
   };
 }
 
+/** Whether the task's image is being copied to some node (`arriving`), so that the wait ends by itself. */
 const isWaitingForImage = ({ spec }: Task, nodes: readonly Node[]): boolean =>
   nodes.some(
     ({ status, images }) =>

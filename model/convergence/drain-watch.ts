@@ -49,8 +49,9 @@ export class DrainMonitor {
     if (node.spec.drain_deadline !== '')
       return remaining.length === 0 ? { is: 'done' } : { is: 'moving', unreplaced: [] };
     /**
-     * The tasks that have left the node without a stable replacement. These are copies from before the drain, so their
-     * desired state is corrected to `shutdown`.
+     * The tasks that have left the node without a stable replacement. These task objects were saved before the drain,
+     * when they were still meant to run. Their desired state is set to `shutdown`, so that they are reported as
+     * stopped.
      */
     const unreplaced = [...this.#initiallyServing]
       .filter(([name, task]) => !remainingNames.has(name) && !this.#isReplaced(task, tasks, now))
@@ -86,8 +87,8 @@ export class DrainMonitor {
     if (!replacement || replacement.desired_state === 'remove') return true;
     if (!isDesiredToRun(replacement)) return !hasFailed(replacement);
     if (!isTaskUp(replacement)) return false;
-    // If the old task was still updated after its replacement began to run, both ran side by side. The managers have
-    // then already monitored the replacement before they stopped the old task.
+    // If the old task's record changed after its replacement began to run, both ran side by side. In that case the
+    // managers monitored the replacement before they stopped the old task, so no further wait is needed.
     if (tasks.some(({ id, updated_at }) => id === task.id && updated_at > replacement.running_since)) return true;
     const since = this.#upSince.get(replacement.id) ?? now;
     this.#upSince.set(replacement.id, since);

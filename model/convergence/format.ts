@@ -3,9 +3,12 @@ import { listSlotErrors } from './converge.js';
 import type { ConvergenceVerdict } from './observed.js';
 
 /**
- * Returns a summary such as "2 out of 3 tasks". `active` is set only for a job, and `running` then counts its completed
- * tasks. `scheduleNote` is set for a job that waits for its cron schedule, `isSkipped` for a job that a rollback has
- * restored without running it, and `ofCanaries` if the numbers count canary tasks.
+ * Returns a summary such as "2 out of 3 tasks". These fields of the verdict are set only in special cases:
+ * - `stopped`: a user has stopped the service.
+ * - `isSkipped`: a rollback has restored a job without running it.
+ * - `scheduleNote`: a job waits for its cron schedule.
+ * - `ofCanaries`: the numbers count canaries, the tasks that try a new version beside the old tasks.
+ * - `active`: the service is a job. `running` then counts its completed tasks.
  */
 export function formatProgressSummary(
   { running, wanted, rollingBack, active, scheduleNote, isSkipped, ofCanaries, stopped }: ConvergenceVerdict,

@@ -35,6 +35,10 @@ export function assessJob(observed: ObservedState, service: Service): Convergenc
     slots.length - complete,
   );
   const volumeWaits = collectVolumeWaits(observed.tasks.get(service.id)?.values() ?? []);
+  /**
+   * For a job, `running` counts the completed slots. `loop` is added below as the message about a crash loop, and
+   * `noNode` if no node has a task of the job.
+   */
   const verdict: ConvergenceVerdict = {
     phase: 'waiting',
     running: complete,

@@ -34,7 +34,8 @@ export interface SlotProgress {
 export interface ConvergenceVerdict {
   /**
    * - "ended": the tasks that do not run have completed successfully and will not restart, so nothing more will happen.
-   * - "awaits_promotion": nothing happens until a user promotes the canaries. This is neither success nor failure.
+   * - "awaits_promotion": nothing happens until a user promotes the canaries (trial tasks of the new version). This is
+   *   neither success nor failure.
    */
   phase: 'waiting' | 'converged' | 'ended' | 'awaits_promotion' | 'failed' | 'removed';
   /** The number of running tasks. For a job, the number of completed tasks. */
@@ -141,7 +142,10 @@ const CRASH_LOOP_FAILURES = 5;
  */
 const EXIT_LOOP_COMPLETIONS = 4;
 
-/** Returns a message if a slot's tasks keep failing or exiting. `tasks`: the slot's tasks of the current version. */
+/**
+ * Returns a message if a slot's tasks keep failing or exiting. `tasks`: the slot's tasks of the current version.
+ * `isPortOverdue` means that a task has not opened the port of its HTTP routes in time.
+ */
 export function describeCrashLoop(tasks: readonly Task[], latest: Task, err: string): string | undefined {
   const { state } = latest.status;
   if (isPortOverdue(latest)) return `a task does not become ready: ${latest.status.err}`;

@@ -10,6 +10,7 @@ import { isHeldForData, getTaskReason } from '../reasons.js';
 import { isDesiredToRun } from '../task/state.js';
 
 export interface HostPathWait {
+  /** The task's status message, which says what it waits for. */
   err: string;
   /**
    * The rest of the grace period. That period is needed because the user may just have created the host path, which the

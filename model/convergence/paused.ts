@@ -24,8 +24,8 @@ export function adviseOnRollback(service: Service, toRevision?: number): string 
 
 /**
  * Returns what to roll back to undo the service's current version: its stack if a deploy has created that version, and
- * otherwise the service. The other name in the result is "". `stack_revision` numbers the stack's deploys, so after the
- * first deploy there is no earlier stack to return to.
+ * otherwise the service. The unused field of the result is "". `stack_revision` numbers the stack's deploys from 1, so
+ * a stack rollback is possible only from the second deploy on.
  */
 export function findRollbackScope(service: Service): { stack: string; service: string } | undefined {
   const { spec, previous_spec: previousSpec, stack_revision: stackRevision } = service;

@@ -1,4 +1,7 @@
-/** Assesses how far a service is from its desired state, after a user has stopped it and then started it again. */
+/**
+ * Assesses how far a service is from its desired state, after a user has stopped it and then started it again. The
+ * result tells a waiting client whether the start has succeeded, has failed or is still in progress.
+ */
 import type { Service } from '../../proto/types.js';
 import { isInCanaryTrial } from '../service/canary.js';
 import { isUpdateDeferred, isRollingBack, isUpdating } from '../service/update-state.js';
@@ -8,7 +11,8 @@ import type { ObservedState, ConvergenceVerdict } from './observed.js';
 /**
  * `before` is the service before the start. If the start begins or resumes an update, that update must succeed. But if
  * the last update had ended, or was waiting for other services, the start is done as soon as all replicas run, in any
- * version. A service with canaries first waits for its regular tasks.
+ * version. A service with canaries (tasks of a new version that run beside the old ones on trial) first waits for its
+ * regular tasks.
  */
 export function assessStart(observed: ObservedState, before: Service): ConvergenceVerdict {
   const service = observed.services.get(before.id);

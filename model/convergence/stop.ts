@@ -1,6 +1,7 @@
 /**
- * The progress of a service that a user has stopped. It has converged when none of its tasks runs, regardless of its
- * update status. `observed.synced` says that the watch has delivered its initial snapshot.
+ * Returns the progress of stopping a service, for a client that waits for it. `observed` is the client's copy of the
+ * cluster's tasks and nodes, which a watch keeps current. The service has converged when none of its tasks runs,
+ * regardless of its update status. `observed.synced` says that the watch has delivered its initial snapshot.
  */
 import type { Service, Task } from '../../proto/types.js';
 import { isAtLeast, isTerminal, isDesiredToRun } from '../task/state.js';

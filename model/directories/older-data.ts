@@ -153,7 +153,7 @@ function findSupersededWrite(
   if (newer && !ownWrite && ((lastWrite && compareByTime(lastWrite, newer) < 0) || hasEarlierData?.(directory, newer)))
     return { older: lastWrite, newer };
 
-  // Case 2: the service was renamed, and has written to another directory under its other name.
+  // Case 2: the service was renamed. Under its other name, it wrote to this directory, and later to another one.
   for (const older of here.toReversed()) {
     const next = older.service === service ? undefined : findLast(elsewhere, older.service);
     if (!next || !isSuperseded(older, next) || (ownWrite && compareByTime(ownWrite, older) >= 0)) continue;

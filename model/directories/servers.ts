@@ -138,12 +138,12 @@ export function recognizeServer({ image, words, env }: ContainerInvocation): Dat
 }
 
 /**
- * Matches the paths of data folders, relative to a server's default data path (its home). Other folders there hold
- * archives, dumps or keys, which servers may share.
+ * Matches the paths of data folders, relative to a server's default data path. Other folders there hold archives, dumps
+ * or keys, which servers may share.
  */
 const DATA_FOLDER = /^((data|pgdata|\d+)(\/(data|pgdata|docker|main))?)?$/;
 
-/** Whether a mount at `target` has the data of a server whose home is `dataPath`. */
+/** Whether a mount at `target` has the data of a server whose default data path is `dataPath`. */
 export const isDataTarget = (target: string, dataPath: string): boolean =>
   DATA_FOLDER.test(posix.relative(dataPath, target));
 

@@ -43,7 +43,10 @@ export interface WorkloadMount extends DirectoryMount {
    * The mount is writable, belongs to a long-running task rather than a job, and no user has allowed a second writer.
    */
   mayConflict: boolean;
-  /** Like `mayConflict`, but the stack file marks the volume `x-shared`. */
+  /**
+   * Like `mayConflict`, but the stack file marks the volume `x-shared`, which declares that several tasks may use it at
+   * once.
+   */
   isSharedWriter: boolean;
   isLocalVolume: boolean;
   /**
@@ -51,7 +54,10 @@ export interface WorkloadMount extends DirectoryMount {
    * that, unless they are database servers.
    */
   isSoleTask: boolean;
-  /** Where a recognized server keeps its data, relative to `directory`. Undefined if the data is not in this mount. */
+  /**
+   * Where a recognized server keeps its data, relative to `directory`, the volume or host folder that is mounted.
+   * Undefined if the data is not in this mount.
+   */
   dataPath: string | undefined;
 }
 
@@ -69,7 +75,10 @@ export interface MountOverlap {
 
 type WorkloadTask = MountingTask & Partial<Pick<Task, 'run' | 'job_iteration'>>;
 
-/** `spec`: the current specification of the task's service, if known. */
+/**
+ * `spec` is the current specification of the task's service, if known. A database's standby (a second server that
+ * replicates the first) never counts as a conflicting writer.
+ */
 export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
   const { container_spec: container } = task.spec;
   const labels = spec?.labels ?? task.service_labels;
@@ -244,7 +253,10 @@ export const isConflict = ({ verdict }: MountOverlap, cluster: Cluster | undefin
   verdict === 'server' ||
   (verdict === 'copy' && cluster !== undefined && hasDefault(cluster, 'copies_count_as_servers'));
 
-/** Describes the conflict, without a final period. `holder` uses the directory, and `own` wants to use it. */
+/**
+ * Describes the conflict, without a final period. `holder` uses the directory, and `own` wants to use it. A mount's
+ * `named` is its directory as the specification names it.
+ */
 export function describeConflict(own: Workload, holder: Workload, { other }: MountOverlap): string {
   const stack = holder.stack !== undefined && holder.stack !== own.stack ? ` of stack ${holder.stack}` : '';
   const user = holder.service === own.service ? 'another task of the service' : `${holder.service}${stack}`;

@@ -86,8 +86,8 @@ export function findUnavailableMember(
 }
 
 /**
- * Whether the data store may rely on the task, so that stopping the task would cost a member. A `withdrawn` task is
- * unhealthy, and is being stopped.
+ * Whether the data store may rely on the task, so that stopping the task would cost a member. A canary (a task that
+ * tries a new version) does not count. Neither does a `withdrawn` task, which is unhealthy and is being stopped.
  */
 export function servesAsMember(task: Task, view: Pick<MemberLookup, 'nodes'>): boolean {
   if (!isDesiredToRun(task) || task.canary || !isRunningAndReady(task) || task.status.withdrawn) return false;
@@ -140,6 +140,7 @@ function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly 
   return { state: task.crashes > 0 ? 'not_ready' : 'starting', availableAt: now + warmUpMs - age };
 }
 
+/** The reason `volume_held` means that the task waits while its volume is moved, backed up or restored. */
 function assessNonServingTask(task: Task): MemberWait['state'] {
   const { state, err } = task.status;
   if (state === 'pending' && err !== '') return getTaskReason(task.status) === 'volume_held' ? 'stopping' : 'down';

@@ -1,4 +1,7 @@
-/** Finds the backups that stop the tasks of a service. */
+/**
+ * Finds the backups that stop the tasks of a service. Whether a backup does so depends on its method, the way in which
+ * it is taken.
+ */
 import type { ServiceSpec } from '../../proto/types.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
@@ -22,9 +25,9 @@ export interface StoppingBackup {
 }
 
 /**
- * Returns the backup that stops the most tasks. A volume that a deploy has filled with files from the user's project
+ * Returns the backup that stops the most tasks. A volume that a deploy has filled with files from the stack file's
  * folder can be recreated, so it is backed up only once a task has written to it. `hasBeenWritten` says whether that
- * has happened.
+ * has happened. An "untracked" volume, whose node the cluster does not record, is not backed up.
  */
 export function findStoppingBackup(
   spec: ServiceSpec,

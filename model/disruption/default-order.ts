@@ -1,7 +1,7 @@
 /**
  * Chooses the update order (start-first or stop-first) of a service whose user has not set one. The rules depend on
  * which optional defaults the cluster has enabled (`hasDefault`). `routed_start_first` chooses start-first for services
- * with HTTP routes, and `called_start_first` for services that publish ports or that other services call.
+ * with HTTP routes, and `called_start_first` for services that publish ports or that get requests from other services.
  */
 import { makeUpdateConfig } from '../../proto/blank.js';
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
@@ -47,9 +47,9 @@ export function shouldDefaultToStartFirst(
 /** Whether two tasks of the service can run on one host at once, because they need no exclusive resource. */
 export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): boolean {
   const { mounts, devices, project_mounts } = spec.task_template.container_spec;
-  // A deploy can upload files and folders from beside the stack file into volumes (`project_mounts`). A single such
-  // file counts as state only once a task has written to it, which shows in an entry for its volume in `spec.volumes`.
-  // Folders always count as state, because they often get their data later.
+  // Whether a volume holds no state, so that two tasks may share it. That is so if it only has a single file that a
+  // deploy has uploaded (`project_mounts`), and no task has written to that file. A write would show as an entry for
+  // the volume in `spec.volumes`. Uploaded folders always count as state, because they often get their data later.
   const isUnwritten = (source: string): boolean =>
     hasDefault(cluster, 'called_start_first') &&
     !spec.volumes.some((policy) => policy.source === source) &&
@@ -62,7 +62,10 @@ export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): b
 const STATEFUL_IMAGE =
   /(^|\/)(memcached|rabbitmq|nats|(eclipse-)?mosquitto|emqx|(cp-)?kafka|(cp-)?zookeeper|etcd|consul|vault|minio|meilisearch|typesense|qdrant|neo4j|cassandra|prometheus)(:[^/]*)?$/;
 
-/** Whether two tasks would split their clients or their work, although they share no files. */
+/**
+ * Whether the service must run as a single instance although it has no exclusive files: two tasks at once would each
+ * get only a part of the clients or the work.
+ */
 function isSingleton({ mode, task_template: { container_spec: container } }: ServiceSpec): boolean {
   const { image, command, args, env, hostname, mounts } = container;
   return (
@@ -94,8 +97,9 @@ export function computeDefaultOrders(
       ]),
     );
   }
-  // `order_unset` records that the user chose no order. It only matters for moves between nodes, and only the tasks of
-  // replicated services move. The cluster's `feature_level` says whether its version can store the field.
+  // `order_unset` records that the user chose no order. It only matters when tasks are moved to other nodes, as in a
+  // drain, which happens only to replicated services. The cluster's `feature_level` says whether its version can store
+  // the field.
   const canRecord = context.cluster.feature_level >= UNSET_ORDER_LEVEL && spec.mode.replicated;
   return update && !isUpdateOrderExplicit && canRecord ? { update_config: { ...update, order_unset: true } } : {};
 }

@@ -10,6 +10,7 @@ import { decideTaskOrder, type DisruptionReason, type TaskOrderContext, type Rep
 
 /** The actions that stop all affected tasks at once, for longer than a restart takes. */
 export type StoppingAction = 'volume_move' | 'node_stop' | 'backup' | 'restore';
+/** A `ReplacingAction`, such as an update or a rollback, replaces the tasks in batches. */
 export type DisruptiveAction = ReplacingAction | StoppingAction;
 
 export interface ServiceDisruption {

@@ -26,7 +26,8 @@ export type DowntimeAction = keyof typeof ACTION_EFFECTS;
 
 /**
  * Codes for the advice on how to avoid a downtime. format.ts has their texts. `room` means free resources for a second
- * task, `dump` a backup by a database dump, and `same_dump` one dump for all replicas.
+ * task, `check` a health or readiness check, `latest_defaults` the cluster defaults of the newest version,
+ * `more_members` a larger quorum, `dump` a backup by a database dump, and `same_dump` one dump for all replicas.
  */
 export type DowntimeRemedy =
   | 'parallelism'
@@ -52,7 +53,10 @@ export interface DowntimeContext extends DisruptionContext {
   schedule?: string | undefined;
 }
 
-/** Returns undefined if the service, or the clustered data store to which it belongs, keeps serving. */
+/**
+ * Returns undefined if the service keeps serving, or the clustered data store (such as etcd) to which it belongs.
+ * `members` is the size of that store. The result's `hold` is how long the reverse proxy queues requests.
+ */
 export function forecastDowntime(
   spec: ServiceSpec,
   action: DowntimeAction,

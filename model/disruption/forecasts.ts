@@ -48,6 +48,7 @@ const MANY_REPLICAS = 100;
 /**
  * Returns false if the change cannot cause downtime, so that the request for a preview can be skipped. A preview
  * schedules every task of the service, which is slow for large services. A batch size of 0 updates all tasks at once.
+ * `findStoppingBackup` finds a volume whose backups stop the service's tasks, which counts as downtime too.
  */
 function mayCauseDowntime({ spec, before, isRollback }: ProposedServiceChange): boolean {
   if (isJob(spec)) return false;

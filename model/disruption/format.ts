@@ -31,6 +31,10 @@ const explainStop =
   (downtime: ServiceDowntime): string =>
     `${describeStop(downtime)}, since ${describeCause(downtime.subject)}`;
 
+/**
+ * Why the service is down. "The method stop" is the backup method that stops the tasks while their volume is read. A
+ * successor is the task that replaces a stopped one.
+ */
 const REASONS: Phrases<DisruptionReason['code']> = {
   configured: (downtime) => `${describeStop(downtime)}, by its ${getUpdateOrRollbackWord(downtime)} order`,
   default: describeStop,
@@ -55,6 +59,10 @@ const REASONS: Phrases<DisruptionReason['code']> = {
 
 const START_FIRST = 'the update order start-first';
 
+/**
+ * How the user can avoid the downtime. "The method dump" is the backup method that stores the output of a database's
+ * dump command. `latest_defaults` switches the cluster to the default settings of the newest version.
+ */
 const REMEDIES: Phrases<DowntimeRemedy> = {
   parallelism: () => 'To avoid that, set its update parallelism to 1',
   start_first: () => `If two of its tasks may run at once, use ${START_FIRST}`,
@@ -75,8 +83,8 @@ const formatPhrase = (phrases: Partial<Phrases<string>>, code: string, downtime:
   Object.hasOwn(phrases, code) ? phrases[code]?.(downtime) : undefined;
 
 /**
- * Describes how long the reverse proxy queues requests while the service is down (`hold`). It applies to downtimes of
- * the kind 'held'.
+ * Describes how long the reverse proxy queues requests while the service is down (`hold`). A downtime of the kind
+ * 'held' is one during which the proxy does that.
  */
 function describeRequestQueueing({ hold, has_published_ports }: ServiceDowntime): string {
   const wait = `Its routes' requests wait for up to ${Math.round(nanosToMillis(hold) / 1000)} s`;

@@ -1,6 +1,6 @@
 /**
- * Messages for an update, drain, reboot or move that must wait to protect the quorum of a user's clustered database,
- * such as etcd. While one member (task) of that database is unavailable, no other member may be stopped.
+ * Messages for an update, drain, reboot or volume move that must wait to protect the quorum of a user's clustered
+ * database, such as etcd. While one member (task) of that database is unavailable, no other member may be stopped.
  */
 import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
 import type { Service, Task } from '../../proto/types.js';

@@ -17,8 +17,9 @@ export interface QuorumGroup {
 
 /**
  * Returns the service's quorum group, or undefined if it is in none. A stack file can name the group with `x-quorum`.
- * Otherwise the group is guessed from the service's volumes. A wrong guess would slow down a working setup, so it
- * applies only if the cluster has opted in to the default `slots_are_members`, with `swarm update --defaults`.
+ * Otherwise the group is guessed from the service's volumes. A wrong guess would slow down a working setup, so the
+ * guess applies only if the cluster has turned on that behaviour (named `slots_are_members`) with `swarm update
+ * --defaults`.
  */
 export function findQuorumGroup(
   spec: ServiceSpec,

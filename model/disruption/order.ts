@@ -23,7 +23,7 @@ export interface DisruptionReason {
     | 'data_on_node' // the volume or folder `subject` ties the task to its node
     | 'volume_move' // the volume `subject` is copied to another node
     | 'restore' // the task's stack stops while its data is restored
-    | 'backup'; // `subject` is backed up with the method `stop`
+    | 'backup'; // the tasks stop while `subject` is backed up
   subject?: string;
 }
 
@@ -61,7 +61,8 @@ export function decideTaskOrder(spec: ServiceSpec, action: ReplacingAction, cont
 
 /**
  * Returns a resource that two tasks of the service cannot both have. Returns undefined if the service is stateless.
- * `network_owner` names the service whose network namespace the tasks join.
+ * `network_owner` names the service whose network namespace the tasks join. A quorum group consists of the members of a
+ * clustered data store, such as etcd, which stop one at a time.
  */
 export function findExclusiveResource(
   spec: ServiceSpec,

@@ -14,8 +14,8 @@ interface DnsStoreView {
 
 /**
  * Returns why the node must not stop yet, or undefined if it may. The node need not wait for an address that stays
- * published: one that a working node shares, or the last address. `cached_until` is when resolvers will have forgotten
- * a removed address, or "" while the DNS provider may still have it.
+ * published: one that a working node shares, or the last address, which stays if no address works. `cached_until` is
+ * when resolvers will have forgotten a removed address, or "" while the DNS provider may still have it.
  */
 export function describeDnsWait(view: DnsStoreView, node: Node, now: Millis): string | undefined {
   const zones = [...view.dnsZones.values()].filter(({ status }) => status.addresses.length > 0);

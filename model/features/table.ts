@@ -2,7 +2,8 @@
  * The features that not every version knows. Each version of swarmd has a feature level, a number that rises with new
  * features, and a feature can be used once all managers have reached the feature's level. Each new kind of object, and
  * each new field or value of a specification, needs a row here: table.test.ts fails without it. Managers and the
- * scheduler enforce the levels (manager/cluster/features).
+ * scheduler enforce the levels (manager/cluster/features). Names that begin with `x-` are this orchestrator's keys in
+ * stack files, and "the store" is the managers' replicated state.
  */
 
 export interface Feature {
@@ -248,8 +249,8 @@ export const MARKS_LEVEL = 8;
 /** From this level on, the leader records each time that the swarm had no leader. */
 export const OUTAGES_LEVEL = 9;
 /**
- * From this level on, a deploy has a name, and the leader checks it for faults: in the HTTP responses of its routes,
- * and during its first minutes.
+ * From this level on, a deploy has a name, and the leader watches for failures after its tasks have started ("faults"):
+ * in the HTTP responses of its routes, and during its first minutes.
  */
 export const FAULTS_LEVEL = 9;
 /**
@@ -305,7 +306,9 @@ export const WAL_VERIFICATION_LEVEL = 13;
  * that role has given its routes.
  */
 export const UNAPPROVED_HOSTS_LEVEL = 13;
-/** From this level on, the record of a volume says which programs have mounted it where. */
+/**
+ * From this level on, the record of a volume says which programs have mounted it, and at which paths (its "purposes").
+ */
 export const PURPOSES_LEVEL = 13;
 /** From this level on, a node keeps the backups that belong to the backup of a whole stack. */
 export const BACKUP_SETS_LEVEL = 13;

@@ -1,4 +1,4 @@
-/** Decides whether the ports that a firewall blocks affect the routes of a node's reverse proxy. */
+/** Decides whether the ports that a firewall blocks affect the HTTP routes of a node's reverse proxy. */
 import { capitalize } from '../../lib/human.js';
 import type { ProxyObstacle } from '../../proto/gen/swarm/v1/ProxyObstacle.js';
 import type { Route } from '../../proto/types.js';

@@ -1,7 +1,8 @@
 /**
  * The health rules for backups of stacks, of volumes, and of the managers' state. A backup is "suspect" if it is empty,
- * or much smaller than the last good one. The kinds about the WAL, a gap or a base backup concern continuous archiving
- * for PostgreSQL.
+ * or much smaller than the last good one. The problems 'log not stored', 'gap' and 'no base' (no base backup) concern
+ * the continuous archiving of PostgreSQL's WAL. 'replaced' means that the volume holds a different database than
+ * before, as when PostgreSQL has created an empty one.
  */
 import { parseTime } from '../../lib/clock.js';
 import type { BackupProblem } from '../volume/backup-health.js';

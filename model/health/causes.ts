@@ -43,7 +43,10 @@ const TASK_TOPICS = ['tasks', 'failures'];
  */
 const START_BLOCKING_CODES = ['disk_exhausted', 'runtime_unavailable', 'engine_rules_missing'];
 const PATH_BREAKING_CODES = ['route_diverted', 'firewall_refused'];
-/** For each fault of a node, the other problems of that node that would explain it. */
+/**
+ * A "fault" is a problem that a node reports about itself. By the rule code of a fault: the codes of that node's other
+ * problems that would explain it.
+ */
 const FAULT_CAUSES: Record<string, readonly string[]> = {
   network_failed: START_BLOCKING_CODES,
   daemon_failing: ['manager_unreachable', 'disk_exhausted'],
@@ -134,7 +137,10 @@ class CauseTracer {
   /** One problem for each lost node, earliest first. */
   readonly #nodeLosses: readonly HealthProblem[];
   readonly #lossByNode: ReadonlyMap<string, HealthProblem>;
-  /** One problem for each service that has no task because of its node or its data. */
+  /**
+   * The problem "too few tasks" (a shortage) of each "stranded" service: one that has no running task because its node
+   * or its data is unavailable.
+   */
   readonly #strandedShortages: readonly HealthProblem[];
   readonly #stoppedServices: readonly Service[];
   readonly #scopesByLoss = new Map<HealthProblem, ReadonlySet<string>>();
@@ -230,13 +236,13 @@ class CauseTracer {
     // Hosts that need the same firewall command were set up alike. A different command must not be hidden.
     if (problem.rule.topic === 'visitors')
       return this.#findFirstSimilar(problem, ({ advice }) => advice === problem.advice);
-    // One firewall or router can break the paths of many nodes.
+    // One firewall or router can break the network paths of many nodes.
     if (problem.rule.topic === 'paths') return this.#findPathFault(id) ?? this.#findFirstSimilar(problem);
     if (isHostFault(problem)) return this.#explainHostFault(problem);
     // A certificate authority that is down affects all sites in the same way.
     if (isCertificateProblem(problem)) return this.#findFirstSimilarCertificate(problem);
-    // The same nodes are missing for all volumes. Every other data problem has its own remedy, which must not be
-    // hidden.
+    // These volumes wait for nodes that do not answer, and those are the same nodes for all volumes. Every other data
+    // problem has its own remedy, which must not be hidden.
     if (problem.rule.code === 'volume_unanswered') return this.#findFirstSimilar(problem);
     if (isDataProblem(problem)) return problem.rule.topic === 'split' ? this.#findDataProblem(id) : undefined;
     if (isBlockedFailover(problem)) return this.#findDataProblem(id);
@@ -281,8 +287,9 @@ class CauseTracer {
   }
 
   /**
-   * Path probes can only guess at a cause. A node at either end may report the cause, unless small packets still get
-   * through (`carried` is the largest size that does).
+   * Returns the problem that explains a broken network path of the node. The probes of a path can only guess at the
+   * cause, but a node at either end may report it. A path is skipped if small packets still get through (`carried` is
+   * the largest size that does).
    */
   #findPathFault(id: string): HealthProblem | undefined {
     const broken = this.#context.view.nodes.get(id)?.description?.paths?.broken ?? [];
@@ -446,6 +453,7 @@ class CauseTracer {
 }
 
 const isDataProblem = ({ rule }: HealthProblem): boolean => rule.topic === 'data' || rule.topic === 'split';
+/** Whether a database cannot fail over to its standby, which is a second PostgreSQL server that replicates it. */
 const isBlockedFailover = ({ rule }: HealthProblem): boolean => rule.code === 'failover_blocked';
 const isHostFault = ({ rule }: HealthProblem): boolean => FAULT_CODES.some((code) => code === rule.code);
 /** Compares the texts without their titles, because a title names the node. */

@@ -1,7 +1,8 @@
 /**
- * Builds the keys that identify the problems which health rules find. The key of a problem with a deploy or an update
- * includes the number of that change. So the failures of two deploys, or of two updates, count as two separate
- * problems. A rollback gets the key of the change that it undoes.
+ * Builds the keys that identify the problems which the health rules (the checks behind alerts) find. A key names the
+ * problem's subject, such as a service, and the rule's topic, such as `update`. The key of a problem with a deploy or
+ * an update includes the number of that change. So the failures of two deploys, or of two updates, count as two
+ * separate problems. A rollback gets the key of the change that it undoes.
  */
 import { toSubjectKey, type HealthContext, type HealthProblem, type HealthSubject } from './problem.js';
 

@@ -1,7 +1,8 @@
 /**
- * The health rule for wrong clocks. A wrong clock shows in the times that nodes report, and in the certificate dates of
- * nodes that can no longer connect. The rule runs on a manager, whose clock gives `context.now`, and whose node id is
- * `measured.clocks.ownId`.
+ * The health check that detects wrong clocks of nodes. A wrong clock shows in the times that nodes report, and in the
+ * certificate dates of nodes that can no longer connect. The check runs on a manager, whose clock gives `context.now`,
+ * and whose node id is `measured.clocks.ownId`. If that manager's own clock seems to be the wrong one, the problem is
+ * reported for the manager, and not for the other nodes.
  */
 import { HOUR, parseTime } from '../../lib/clock.js';
 import type { Node } from '../../proto/types.js';

@@ -47,7 +47,8 @@ export function findDataChange(
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
   if (!service || !DATA_RELATED_TOPICS.includes(rule.topic)) return undefined;
   const tasks = [...view.tasks.byService(service.id)];
-  // The restore of one replica's volume does not explain the failure of another replica.
+  // Only the volumes of the failed tasks count, if there are any: the restore of one replica's volume does not explain
+  // the failure of another replica.
   const failed = tasks.filter((task) => hasExitedOnItsOwn(task) && parseTime(task.updated_at) >= since);
   const names = new Set((failed.length > 0 ? failed : tasks.filter(isDesiredToRun)).flatMap(listStableVolumeNames));
   const stack = service.spec.labels[STACK_LABEL];
@@ -98,7 +99,7 @@ function classifyOperation({ kind, state, stack, promotion }: VolumeOperation): 
   return undefined;
 }
 
-/** Returns a clause such as "volume db was restored from a backup". */
+/** Returns a clause such as "volume db was restored from a backup". A backup set is the backup of a whole stack. */
 export function describeDataChange({ kind, volume }: DataChange): string {
   const descriptions: Record<DataChange['kind'], string> = {
     restore: 'was restored from a backup',
@@ -117,7 +118,10 @@ export function describeDataChange({ kind, volume }: DataChange): string {
  */
 export function describeFormerData({ kind, volume, from, at }: DataChange, { view }: HealthContext): string[] {
   if (preservesData(kind)) return [];
-  /** Skips the volume of a standby (`isClone`), and a copy that a user has put there (the state "copied"). */
+  /**
+   * Whether the change has left this copy of the old data behind. Skips the data of a standby database (`isClone`), and
+   * a copy that a user has put there (the state "copied").
+   */
   const isLeftByChange = (copy: VolumeCopy): boolean =>
     !isClone(copy) && parseTime(copy.since) >= from && parseTime(copy.since) <= at && copy.state !== 'copied';
   const copies = volume.copies.filter((copy) => isLeftByChange(copy) && view.nodes.get(copy.node_id));

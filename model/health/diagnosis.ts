@@ -27,7 +27,12 @@ export interface ProblemDiagnosis {
   wayBack: WayBack | null;
 }
 
-/** `problems`: all problems of the group, with `mainProblem` (the most informative one) first. */
+/**
+ * `problems`: all problems of the group, with `mainProblem` (the most informative one) first. A `TracedProblem` has the
+ * alert `rule` that found it, the affected object (`subject`), and what it was traced to: `external` is a cause outside
+ * the service, and `causeChain` is empty unless another problem has caused it. The rule 'deploy_faulty' means that a
+ * deploy's tasks have started, but then crash or answer with errors.
+ */
 export function diagnoseProblems(
   mainProblem: TracedProblem,
   problems: readonly TracedProblem[],
@@ -95,8 +100,9 @@ function diagnoseExternalCause(
 }
 
 /**
- * Whether a service's problem has a known, lasting cause outside the service. Certificate problems (the topic "https")
- * do not count, nor does a container that was killed once.
+ * Whether a service's problem has a known, lasting cause outside the service. `isChangeKey` is true if the cause is a
+ * change of a service or stack. Certificate problems (the topic "https") do not count, nor does a container that was
+ * killed once.
  */
 export const hasLastingExternalCause = ({ subject, rule, cause, external }: TracedProblem): boolean =>
   subject.kind === 'service' && rule.topic !== 'https' && !isChangeKey(cause) && external?.kind !== 'killed';

@@ -42,7 +42,9 @@ function findWaitingTask(
 /**
  * Finds two servers that already run on one directory. An earlier version of swarmd, or earlier default settings,
  * allowed that. The service of the newer task gets the finding. A `Workload` describes a task's mounts, and the
- * `server` program that it is known to run, if any.
+ * `server` program that it is known to run, if any. A mount `mayConflict` if it is writable, belongs to a long-running
+ * task, and no user has allowed a second writer. Unless the task is a known server, a mount counts only if no other
+ * task of the service has it (`isSoleTask`).
  */
 function findSecondServer({ service }: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const { view } = context;

@@ -23,7 +23,10 @@ const REMEDIES_MAX = 2;
 const GENERIC_ADVICE =
   'Free some space there. "docker system df" shows what images and volumes use, but not what logs do';
 
-/** Returns the node's disks, fullest first: the disk with the engine's data, and the disk with swarmd's state. */
+/**
+ * Returns the node's disks, fullest first: the disk with the engine's data, and the disk with swarmd's state.
+ * `measured` has the usage samples that nodes report.
+ */
 function listDisks(node: Node, { measured }: HealthContext): DiskFill[] {
   const host = node.status.state === 'down' ? undefined : measured.getHostSample(node.id);
   return [host?.engine_disk ?? [], host?.state_disk ?? []]

@@ -11,9 +11,9 @@ import { listVolumesUsedByTask } from '../volume/binding.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 
 /**
- * The health rule for a drain that cannot finish. Nothing is down yet, but a user may assume that the node is empty,
- * and a task that exits there is not restarted. A task whose volume is being moved to another node does not count,
- * since that drain is making progress.
+ * The health rule (a check behind `swarm status` and alerts) for a node drain that cannot finish. Nothing is down yet,
+ * but a user may assume that the node is empty, and a task that exits there is not restarted. A task whose volume is
+ * being moved to another node does not count, since that drain is making progress.
  */
 export function findBlockedDrain(node: Node, { view }: HealthContext): HealthFinding | undefined {
   if (node.spec.availability !== 'drain' || node.status.state === 'down') return undefined;

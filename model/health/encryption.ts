@@ -41,7 +41,7 @@ function describeExposure({ spec, feature_level }: Cluster, nodes: readonly Node
   ];
 }
 
-/** Names the nodes that cannot encrypt, the consequence, and the remedy. */
+/** Names the nodes that cannot encrypt (their state is 'unable'), the consequence, and the remedy. */
 export function describeNodesUnableToEncrypt(cluster: Cluster, nodes: readonly Node[]): string[] {
   const mode = getClusterEncryptionMode(cluster);
   if (mode === 'off') return [];
@@ -55,6 +55,10 @@ const CAUSES_MAX = 5;
 const getEncryptionProblem = ({ description }: Node): string =>
   description?.encryption?.problem ?? 'swarmd is too old for --encryption. Run "swarm upgrade"';
 
+/**
+ * Names the pairs of nodes that use plain VXLAN (`plain_peers`). If both ends are 'ready' to encrypt, the WireGuard
+ * port between them is probably blocked.
+ */
 function describeUnencryptedPairs({ data_path_port }: Cluster, nodes: readonly Node[]): string[] {
   const upNodes = new Map(nodes.filter(({ status }) => status.state !== 'down').map((node) => [node.id, node]));
   const pairs = new Set<string>();

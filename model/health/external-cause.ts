@@ -47,9 +47,9 @@ export function findExternalCause(
 }
 
 /**
- * Whether a service has no running task because of its node or its data. The services that need it then fail too. The
- * data is unavailable if its node no longer has the volume (`missing` is not 'present'), or while an operation such as
- * a move or a restore runs on it.
+ * Whether a service has no running task (`up` is 0) because its node or its data is unavailable. The services that need
+ * it then fail too. The data is unavailable if its node no longer has the volume (`missing` is not 'present'), or while
+ * an operation such as a move or a restore runs on it.
  */
 export const isServiceStranded = ({ service, slots, up }: ServiceHealth, context: HealthContext): boolean =>
   up === 0 &&

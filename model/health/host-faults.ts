@@ -1,6 +1,7 @@
 /**
- * The health rules for the faults that nodes report about themselves. The node knows the cause and the remedy, so it
- * supplies most of the text.
+ * The health rules (the checks behind alerts and `swarm status`) for "faults": lasting problems that nodes report about
+ * themselves. The node knows the cause and the remedy, so it supplies most of the text. The fault code `degraded` only
+ * means that an optional feature is missing.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -21,6 +22,7 @@ const TITLES: Record<Exclude<FaultCode, 'degraded'>, (node: string) => string> =
 };
 const NOTES_MAX = 5;
 
+/** Returns the rule for one fault code. The rule combines all of a node's faults with that code into one finding. */
 export const createFaultRule =
   (code: keyof typeof TITLES) =>
   (node: Node, { now }: HealthContext): HealthFinding | undefined => {

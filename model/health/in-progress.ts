@@ -1,6 +1,7 @@
 /**
  * Describes planned work that is in progress, for `swarm status`. Such work is not a problem, but explains why the
- * cluster is not in a steady state.
+ * cluster is not in a steady state. A host name is "in maintenance" while the reverse proxy answers its requests with a
+ * maintenance page.
  */
 import { parseTime } from '../../lib/clock.js';
 import { formatCount, formatSpan } from '../../lib/format.js';
@@ -78,6 +79,11 @@ function describeVolumeWork({ id, operation, hold }: Volume): string | undefined
     : undefined;
 }
 
+/**
+ * `up` of `wanted` tasks serve. Three kinds of update are described by their own status message: one that tries
+ * canaries (tasks of the new version beside the old ones), one that is deferred until other services are ready, and one
+ * that only monitors its new tasks.
+ */
 function describeServiceWork(
   { service, slots, up, wanted }: ServiceHealth,
   { view }: HealthContext,

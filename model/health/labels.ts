@@ -7,7 +7,7 @@ const PREFIX = 'swarm.alerts';
 
 export interface AlertSettings {
   isOff?: boolean;
-  /** The names of the channels that get the service's alerts. */
+  /** The names of the alert channels (receivers such as Slack or e-mail) that get the service's alerts. */
   channels?: readonly string[];
   /** How long a problem must last before an alert. Overrides the delays of all rules. */
   after?: Millis;

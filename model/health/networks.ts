@@ -1,4 +1,7 @@
-/** The health rule for networks that run out of addresses. */
+/**
+ * The health rule for networks that run out of addresses. Its findings appear in `swarm status` and in alerts.
+ * `PausableWork` is a generator that yields between steps, so that a long computation does not block the event loop.
+ */
 import { parseCidr } from '../../lib/ip.js';
 import { forEachInSteps, type PausableWork } from '../../lib/slices.js';
 import type { Network } from '../../proto/types.js';

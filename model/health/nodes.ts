@@ -1,6 +1,7 @@
 /**
- * The health rules for nodes. A node is "silent" or "suspect" if its heartbeats are overdue, but it is not marked down
- * yet. A node that is marked down has `host_reachable` if its host still answers on the network.
+ * The health rules for nodes. Each rule returns a finding (a problem to show to the user), or undefined. A node is
+ * "silent" or "suspect" (both mean the same) if its heartbeats are overdue, but it is not marked down yet. A node that
+ * is marked down has `host_reachable` if its host still answers on the network.
  */
 import { X509Certificate } from 'node:crypto';
 import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
@@ -159,8 +160,8 @@ export function findOverdueCertificate(node: Node, { now }: HealthContext): Heal
   const dates = node.status.state === 'down' ? undefined : readCertificateDates(node);
   if (!dates) return undefined;
   const { due, end } = dates;
-  // Nothing is reported after the expiry. A node that is still up then has another certificate: a manager without a
-  // quorum signs one for itself.
+  // Nothing is reported after the expiry. A node that is still up then must have a newer certificate than the stored
+  // one: a manager without a quorum signs one for itself.
   if (now < due || now >= end) return undefined;
   const title = `node ${getNodeName(node)} has not renewed its certificate`;
   return {

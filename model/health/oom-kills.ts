@@ -11,7 +11,8 @@ import type { ServiceHealth } from './slots.js';
 /**
  * Reports OOM kills that a task has survived, such as kills of a server's worker processes, as a health problem of its
  * service. Tasks that a kill has ended (the reason 'out_of_memory') do not count. A kill stays a problem for at least
- * `times.event`, the time for which one-time events are reported.
+ * `times.event`, the time for which one-time events are reported. It also stays for twice `oom_report_ms`, the interval
+ * at which further kills are recorded, so that the problem does not end between two of them.
  */
 export function findOomKills(
   { service }: ServiceHealth,

@@ -4,7 +4,10 @@ import { formatSpan } from '../../lib/format.js';
 import type { Downtime } from '../../proto/gen/swarm/v1/Downtime.js';
 import type { HealthContext } from './problem.js';
 
-/** The rule code of the alert about a past outage, which nobody could report while it lasted. */
+/**
+ * The code that identifies the alert about a past outage. The alert comes afterwards, since nobody could report the
+ * outage while it lasted.
+ */
 export const OUTAGE_RULE_CODE = 'swarm_was_down';
 
 export const computeOutageDuration = ({ from, to }: Downtime): Millis => parseTime(to) - parseTime(from);

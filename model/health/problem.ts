@@ -40,6 +40,7 @@ export interface HealthView extends CertificateView {
   stackBackups: ObjectTable<StackBackup>;
   serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
   stackRevisions: { byStack(stack: string): StackRevision[]; values(): Iterable<StackRevision> };
+  /** The open alerts. */
   incidents: ObjectTable<Incident>;
   silences: ObjectTable<Silence>;
   alertChannels: ObjectTable<AlertChannel> & { size: number };
@@ -69,6 +70,7 @@ export interface HealthContext {
   view: HealthView;
   now: Millis;
   times: AlertTimes;
+  /** The nodes' latest measurements. */
   measured: HealthSamples;
   /** Returns why `swarm volume move` cannot succeed now. Only managers can tell, since it depends on placement. */
   explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
@@ -121,7 +123,7 @@ export interface HealthRule<Input> {
    */
   topic: string;
   severity: Incident['severity'];
-  /** How long the problem must last before an alert, in multiples of `AlertTimes.delay`. */
+  /** How long the problem must last before an alert, in multiples of the cluster's alert delay (`AlertTimes.delay`). */
   waits: number;
   find: (input: Input, context: HealthContext) => HealthFinding | undefined;
 }

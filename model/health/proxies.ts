@@ -9,6 +9,10 @@ import type { HealthFinding } from './problem.js';
 
 const NOTES_MAX = 5;
 
+/**
+ * What each kind of problem means for visitors: the proxy does not serve (`failed`), or runs with an old configuration
+ * (`outdated`).
+ */
 const EFFECTS = {
   failed: 'Visitors who reach that node get no answer',
   outdated: 'New routes, tasks or certificates may be missing there',

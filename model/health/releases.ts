@@ -1,8 +1,8 @@
 /**
- * The health rules for updates of services and deploys of stacks. They read revisions: each version of a service, and
- * each deploy of a stack (a "release"), is stored as one. A service revision has the outcome "untried", "well" (it has
- * run successfully) or "failed", and no `author` if the managers made it. A deploy has a `fault` if all its tasks have
- * started, but then crash or answer with errors.
+ * The health rules that report failed updates of services and failed deploys of stacks, for `swarm status` and alerts.
+ * They read revisions: each version of a service, and each deploy of a stack (a "release"), is stored as one. A service
+ * revision has the outcome "untried", "well" (it has run successfully) or "failed", and no `author` if the managers
+ * made it. A deploy has a `fault` if all its tasks have started, but then crash or answer with errors.
  */
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -161,7 +161,8 @@ export function findFaultyDeploy(
   const last = history.at(-1);
   if (!last?.fault || !isLastRevisionLive(history, view)) return undefined;
   const { kind, service, text, at } = last.fault;
-  // The errors have ended, although the recorded fault stays for a few more minutes.
+  // If the fault was error responses and the proxies' request metrics show that these have ended, report nothing,
+  // although the recorded fault stays for a few more minutes.
   if (kind !== 'crashes' && findErrorsEnd(measured.listRequestPeriods(view.services.byName(service)?.id ?? '')))
     return undefined;
   const title = `the last release of stack ${name} is faulty`;
@@ -194,7 +195,10 @@ export function findRolledBackDeploy(
   };
 }
 
-/** Whether the deploy has ended within `times.event`, the time for which one-time events are reported. */
+/**
+ * Whether the deploy has ended within `times.event`, the time for which a one-time event, such as a rollback, stays
+ * reported as a problem.
+ */
 const isRecent = ({ ended_at }: StackRevision, { now, times }: HealthContext): boolean =>
   now - parseTime(ended_at) <= times.event;
 const adviseCheckingHistory = (stack: string): string => `Use "swarm stack history ${shellQuote(stack)}" to see why`;
@@ -206,8 +210,8 @@ const findFailedTask = (services: readonly Service[], from: string, { view }: He
     .find((task) => task.created_at >= from && (hasFailed(task) || hasFailedRouteCheck(task)));
 
 /**
- * Whether the task is a canary that serves requests worse than the stable tasks, or its routed port has stayed closed
- * for too long.
+ * Whether the task is a canary that serves HTTP requests worse than the old version's tasks, or has for too long not
+ * opened the port to which the reverse proxy sends requests.
  */
 const hasFailedRouteCheck = ({ status }: Task): boolean =>
   getTaskReason(status) === 'answered_worse' || getTaskReason(status) === 'port_overdue';

@@ -22,7 +22,11 @@ import type { HealthContext, HealthView } from './problem.js';
 
 const NODE_LABEL_PREFIX = 'node.labels.';
 
-/** Returns a clause such as "node h2 is drained". */
+/**
+ * Returns a clause such as "node h2 is drained". The kinds of causes: a node is down or has left (`gone`), is drained
+ * or paused (`unavailable`), no longer meets a constraint (`unfit`), or `cannot_start` a task; a container was
+ * `killed`; or a service is `stopped`.
+ */
 export function describeExternalCause(cause: ExternalCause, { view }: HealthContext): string {
   switch (cause.kind) {
     case 'gone': {
@@ -154,10 +158,10 @@ function adviseOnUnpinning(service: Service, nodes: readonly Node[]): string[] {
 }
 
 /**
- * Returns how to recover a volume whose node is lost. The options that lose the least data come first, and the last
- * option gives up all data. `fallbacks` are the other copies and the backups that can be used, newest data first;
- * `asOf` is the time of their data, or Infinity for a complete copy. The volume of a member of a clustered data store
- * (such as etcd) gets its own options, which never return just that member to older data.
+ * Returns how to recover a volume whose node is lost. `options` are pieces of advice. Those that lose the least data
+ * come first, and the last one gives up all data. `fallbacks` are the other copies and the backups that can be used,
+ * newest data first; `asOf` is the time of their data, or Infinity for a complete copy. The volume of a member of a
+ * clustered data store (such as etcd) gets its own options, which never return just that member to older data.
  */
 function adviseOnVolumeRecovery(volume: Volume, { view, now }: Pick<HealthContext, 'view' | 'now'>): string {
   const { name } = volume;

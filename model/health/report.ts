@@ -1,8 +1,8 @@
 /**
  * Builds the health report for `swarm status`. It has the same problems as alerts, but shows them without the alerts'
  * delay. In the report, each "trouble" is a group of problems with one cause. `trials` compares the canaries of
- * services with their stable tasks. `is_own_copy` says that this manager has no quorum, so the report shows only its
- * local state.
+ * services (tasks that try a new version) with their stable tasks. `is_own_copy` says that this manager has no quorum,
+ * so the report shows only its local state.
  */
 import { formatRfc3339 } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -80,7 +80,8 @@ export function* buildHealthReport(
 
 /**
  * Returns the entry for one group of problems. `before` describes the change that preceded the main problem, and
- * `way_back` is the rollback to offer. `until` is set only if all problems of the group have ended.
+ * `way_back` is the rollback to offer. `until` is set only if all problems of the group have ended, and
+ * `summary.titled` are the problems that the title is about.
  */
 function toReportEntry(
   { incident, problems }: ProblemGroup,
@@ -151,6 +152,7 @@ function countObjects(scan: HealthScan, { view }: HealthContext): Health['counts
   };
 }
 
+/** `feature_level` is a version number that all managers have reached. */
 function buildAlertingNotes({ view }: HealthContext): string[] {
   if ((view.cluster()?.feature_level ?? 0) < MONITORING_LEVEL)
     return ['There are no alerts, and no changes are named, until all managers are upgraded and up'];

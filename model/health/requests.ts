@@ -1,8 +1,8 @@
 /**
  * The health rules for the HTTP error rate of services behind the reverse proxy. A `RequestPeriod` holds a service's
  * request counts between two samples, separately for ordinary tasks and canaries; `combineVersions` adds both up. In
- * the resulting tally, `timed` counts the requests that a task has answered, so that their latency is known. `up` is 0
- * if no task of the service is up.
+ * the resulting tally, `timed` counts the requests that a task has answered, so that their latency is known. `up` is
+ * the number of the service's tasks that are up.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
@@ -35,6 +35,7 @@ const MIN_ERRORS = 5;
 /** Errors that end within this time after a rollback are considered fixed by the rollback. */
 const ROLLBACK_EFFECT_MS: Millis = 120_000;
 
+/** Returns a rule that reports a service whose share of 5xx responses is at least `minRate`. */
 export const createErrorRateRule =
   (minRate: number) =>
   ({ service, up }: ServiceHealth, context: HealthContext): HealthFinding | undefined => {
@@ -124,7 +125,7 @@ const STARTUP_GRACE_MS: Millis = 60_000;
  * Attributes a service's HTTP errors to a volume move. A database is unavailable while its volume moves or while it
  * switches over to its standby, so the other services of its stack respond with errors. If a service's errors began
  * with a move, returns the fields that say so in the finding. Fewer than `minErrors` errors before the move are ignored
- * as noise. If the service was changed since the move, that change remains the suspect.
+ * as noise. If the service was changed since the move, that change remains the likely cause.
  */
 function attributeErrorsToMove(
   service: Service,

@@ -17,7 +17,7 @@ const RESTART_MAX_MS: Millis = 60_000;
 /**
  * Omits the periods in which a planned restart caused errors, unless the errors began before the restart or continue
  * after it. A period has the request counts of one sampling interval, which ends at `at`. Its `stable` counts are those
- * of the tasks that are not canaries.
+ * of the tasks that are not canaries (trial tasks of a new version).
  */
 export function excludePlannedRestarts(
   periods: readonly RequestPeriod[],
@@ -51,9 +51,9 @@ function listPlannedRestarts({ id }: Service, context: HealthContext): RequestTi
       const next = tasks[index + 1];
       const [stopped, started] = [parseTime(old.updated_at), next ? parseTime(next.running_since) : context.now];
       if (started < stopped || started - stopped > RESTART_MAX_MS) return [];
-      // The errors begin before `stopped`, since the old task was removed from the reverse proxies before it was told
-      // to stop. If the task is terminal, `stopped` is the later time of its exit, so the span begins one more interval
-      // earlier.
+      // A running task's `stopped` is when it was told to stop. Its errors begin earlier, when it was removed from the
+      // reverse proxies, so the span begins one interval before that. A terminal task's `stopped` is the still later
+      // time of its exit, so the span begins two intervals before it.
       const from = stopped - (isTerminal(old.status.state) ? 2 : 1) * SAMPLE_INTERVAL;
       return [{ from, until: started + 2 * SAMPLE_INTERVAL }];
     });

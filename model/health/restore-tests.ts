@@ -1,6 +1,6 @@
 /**
- * Whether the subject of a health rule belongs to the temporary copy of a stack in which a restore is tested. Such a
- * copy raises no problems of its own: if it does not work, the restore test fails.
+ * Whether the object that a health rule checks (its "subject") belongs to the temporary copy of a stack in which a
+ * restore is tested. Such a copy raises no problems of its own: if it does not work, the restore test fails.
  */
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { formatRehearsalStackName } from '../stack/backup.js';

@@ -72,6 +72,7 @@ import {
 } from './tasks.js';
 import { createDataLocationRule, findCriticalSplit, findShadowedVolume } from './volumes.js';
 
+/** `path_broken` is about the network path between two nodes, and "the proxy" is a node's HTTP reverse proxy. */
 const NODE_RULES = [
   { code: 'clock_wrong', topic: 'clock', severity: 'warning', waits: 4, find: findWrongClock },
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: findNodeDown },
@@ -175,6 +176,10 @@ const SERVICE_RULES = [
   },
 ] as const satisfies readonly HealthRule<ServiceHealth>[];
 
+/**
+ * A deploy is "faulty" if it has started, but its tasks crash or answer with errors. It is "half aborted" if only some
+ * of its services were rolled back.
+ */
 const STACK_RULES = [
   { code: 'deploy_failed', topic: 'deploy', severity: 'critical', waits: 1, find: findFailedDeploy },
   { code: 'deploy_faulty', topic: 'deploy', severity: 'warning', waits: 1, find: findFaultyDeploy },
@@ -183,9 +188,10 @@ const STACK_RULES = [
 ] as const satisfies readonly HealthRule<StackHealthInput>[];
 
 /**
- * A local volume can have copies on several nodes. A "doubt" is a reason to be unsure where its current data is: a node
- * that may have it has not answered, the data is missing, all tasks bypass it and use other copies, or it is split
- * (another copy may have data that the copy in use lacks).
+ * A local volume can have copies on several nodes, and tasks use one of them. These rules report that a node which may
+ * have newer data has not answered ('unanswered'), that the data is 'missing', that all tasks use other copies
+ * ('bypassed'), or that another copy may have data that the copy in use lacks ('split'). A standby is a PostgreSQL
+ * replica that can take over. A volume is shadowed if a VOLUME of the image takes the data that is meant for it.
  */
 const VOLUME_RULES = [
   {
@@ -206,6 +212,10 @@ const VOLUME_RULES = [
   { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: createDataLocationRule('split') },
 ] as const satisfies readonly HealthRule<Volume>[];
 
+/**
+ * A backup is 'suspect' if it is empty or much smaller than the last good one. For PostgreSQL, the "log" is the
+ * write-ahead log, a 'gap' is a lost part of it, and 'no base' means that a new base backup is needed.
+ */
 const BACKUP_RULES = [
   { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: createBackupRule('not restored') },
   { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: createBackupRule('damaged') },
@@ -226,6 +236,7 @@ const BACKUP_RULES = [
   },
 ] as const satisfies readonly HealthRule<BackupHealthInput>[];
 
+/** A backup target is a place that stores backups. */
 const TARGET_RULES = [
   { code: 'backup_password_shared', topic: 'password', severity: 'warning', waits: 20, find: findSharedPassword },
 ] as const satisfies readonly HealthRule<BackupTarget>[];

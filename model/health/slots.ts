@@ -50,8 +50,8 @@ export interface SlotHealth {
 export interface ServiceHealth {
   service: Service;
   /**
-   * Empty if the service should have no tasks, or is in a steady state. Canaries are omitted: their failure pauses the
-   * update.
+   * Empty if the service should have no tasks, or is in a steady state. Canaries (trial tasks of a new version) are
+   * omitted: their failure pauses the update.
    */
   slots: readonly SlotHealth[];
   /** The slots that lack a task although they should have one. Empty for a job. */
@@ -85,7 +85,10 @@ export function assessServiceHealth(service: Service, context: HealthContext): S
 function countSteadyTasks(service: Service, tasks: readonly Task[], context: HealthContext): number | undefined {
   if (isJob(service.spec)) return undefined;
   const replicas = getDesiredReplicas(service);
-  /** A task that has exited within this time may still be reported by a rule. */
+  /**
+   * A health rule may still report a task that has exited within this time. `times.event` is how long past events are
+   * reported.
+   */
   const lookbackMs = Math.max(context.times.event, START_TIMEOUT_MS);
   let up = 0;
   for (const task of tasks) {
@@ -111,8 +114,9 @@ export const isOnLostNode = ({ node_id }: Task, { view }: HealthContext): boolea
 export const hasExitedOnItsOwn = ({ status }: Task): boolean => isSelfTerminated(status.state) && !status.unheard;
 export const hasFailed = (task: Task): boolean => hasExitedOnItsOwn(task) && task.status.state !== 'complete';
 /**
- * Whether the task finds no node, or no free address. Waiting for its data, or for a volume that a move, a backup or a
- * restore briefly needs ("volume_held"), does not count.
+ * Whether the task finds no node, or no free address. These waits do not count: for the node with its volume
+ * ("awaits_volume"), for a user's decision because its start would put data at risk (`isHeldForData`), or for a volume
+ * that a move, a backup or a restore briefly needs ("volume_held").
  */
 export const cannotBeScheduled = ({ status }: Task): boolean =>
   status.err !== '' &&

@@ -12,8 +12,9 @@ import type { HealthView } from './problem.js';
 const formatRecord = (address: string): string => `${address.includes(':') ? 'AAAA' : 'A'} ${address}`;
 
 /**
- * Returns advice on the DNS records that still send visitors to a node that is down, and that the user must remove by
- * hand. Each sentence ends with a space.
+ * Returns advice on the public DNS records that still send visitors to the reverse proxy of a node that is down. The
+ * user must remove these records by hand, so host names whose records the swarm manages are skipped. Each sentence ends
+ * with a space.
  */
 export function adviseOnStaleDnsRecords(node: Node, view: HealthView): string {
   if (!runsProxy(node)) return '';

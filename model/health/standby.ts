@@ -1,7 +1,7 @@
 /**
  * The health rules for databases with `x-standby`: a second PostgreSQL server that is kept in sync, and is promoted if
- * the primary is lost. The standby's status is stored with the primary's volume: `trouble` is the kind of obstacle that
- * it has, and `waits_for` explains the obstacle to users.
+ * the primary is lost (a failover) or as planned (a switchover). The standby's status is stored with the primary's
+ * volume: `trouble` is the kind of obstacle that it has, and `waits_for` explains the obstacle to users.
  */
 import { parseTime } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';

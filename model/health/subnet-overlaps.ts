@@ -19,7 +19,7 @@ import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 export interface HostRouteOverlap {
   network: Network;
   subnet: IpBlock;
-  /** The route, with all nodes whose hosts have it. */
+  /** The host's IP route, with all nodes whose hosts have it. */
   route: SharedSubnet;
 }
 

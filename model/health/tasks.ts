@@ -1,10 +1,11 @@
 /**
- * The health rules for the tasks of services and jobs. Each rule returns a finding for users, or undefined. The rules
- * read a `ServiceHealth`, which has the state of each slot: "up", "starting" (as planned), "idle" (it needs no task),
- * "lost" (its node is down), "awaits_data" (it cannot run where its volume is), "held" (starting would put its data at
- * risk), "no_place" (it cannot be scheduled), "not_ready", "failed" or "slow" (stuck before it runs). A task's
- * `crashes` counts the consecutive early failures before it in its slot. A finding about a one-time event is reported
- * for `times.event`.
+ * The health rules for the tasks of services and jobs. Each rule returns a finding for users, or undefined. A finding
+ * about a one-time event is reported for the duration `times.event`.
+ *
+ * The rules read a `ServiceHealth`, which has the state of each slot: "up", "starting" (as planned), "idle" (it needs
+ * no task), "lost" (its node is down), "awaits_data" (it cannot run where its volume is), "held" (starting would put
+ * its data at risk), "no_place" (it cannot be scheduled), "not_ready", "failed" or "slow" (stuck before it runs). A
+ * task's `crashes` counts the consecutive early failures before it in its slot.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
@@ -36,6 +37,7 @@ import {
 
 /** This many consecutive short-lived tasks count as a crash loop. */
 export const CRASH_LOOP_MIN = 3;
+/** A task that fails within this time after its start counts as a crash. */
 export const SHORT_LIFE_MS: Millis = 5 * 60_000;
 /** A successful exit within this time counts as a crash too. */
 const INSTANT_EXIT_MS: Millis = 10_000;
@@ -239,8 +241,9 @@ export function findPendingTasks(
 
 /**
  * Describes a service whose tasks may still serve although their node is marked down. As long as that node's host still
- * answers, and the service has no other task, traffic keeps going to those tasks. Returns undefined for any other
- * service.
+ * answers, and the service has no other task, traffic keeps going to those tasks. Tasks that were taken out of load
+ * balancing (`withdrawn`), or whose volume is being replaced on another node, do not count. Returns undefined for any
+ * other service.
  */
 function describePossiblyServing(
   { service, slots, up, wanted }: ServiceHealth,
@@ -270,7 +273,9 @@ function describeUnhealthySlot({ state, task }: SlotHealth, { view }: HealthCont
 
 /**
  * Describes why a task has ended. The task's error may quote its output, so the error is used only if it cannot contain
- * any. A rejection is `final` if a replacement would be rejected in the same way.
+ * any. A rejection is `final` if a replacement would be rejected in the same way. The reason 'port_overdue' means that
+ * the task did not listen on its port in time, and 'answered_worse' that a canary served requests worse than the old
+ * version.
  */
 export function describeTaskFailure(task: Task): string {
   const { status } = task;

@@ -1,7 +1,7 @@
 /**
- * The request statistics for `swarm status`: the HTTP responses (`answers`) of each service, and of its canaries. The
- * nodes' reverse proxies report request counts for each sampling interval. A "period" is one such interval, which ends
- * at `at`, and a "tally" is the sum of several periods.
+ * The request statistics for `swarm status`: the HTTP responses (`answers`) of each service, and of its canaries (tasks
+ * of a new version that run beside the stable ones). The nodes' reverse proxies report request counts for each sampling
+ * interval. A "period" is one such interval, which ends at `at`, and a "tally" is the sum of several periods.
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
@@ -18,8 +18,8 @@ import { sumRecentRequests, listPeriodsSinceFix } from './requests.js';
 import { findRollbackSuggestion } from './rollback-advice.js';
 
 /**
- * Sums the service's recent requests, over the same time window as the alert rules for error rates. Returns undefined
- * if no proxy has reported on the service.
+ * Sums the service's recent requests, over the same time window as the alert rules for error rates. Periods before a
+ * rollback that fixed the errors are left out. Returns undefined if no proxy has reported on the service.
  */
 export function summarizeTraffic(service: Service, context: HealthContext): Traffic | undefined {
   const { spec } = service;

@@ -19,6 +19,10 @@ const TITLES: Record<DoubtKind, string> = {
   split: 'is split',
 };
 
+/**
+ * Returns the rule for one kind of doubt. TITLES says what each kind means. A split is reported as a failover if the
+ * other copy is just a database's former primary (`mayLackData` is then false).
+ */
 export const createDataLocationRule =
   (kind: DoubtKind) =>
   (volume: Volume, { view, now }: HealthContext): HealthFinding | undefined => {
@@ -45,7 +49,7 @@ export const findCriticalSplit = (volume: Volume, context: HealthContext): Healt
 
 /**
  * Finds a named volume that gets no data, because the image declares a VOLUME inside its mount point, so that the data
- * goes to an anonymous volume (stray data). Jobs and one-off tasks (`run`) are ignored.
+ * goes to an anonymous volume (stray data). Jobs and the one-off tasks of `swarm run` (`run`) are ignored.
  */
 export function findShadowedVolume(
   { id, name, node_id }: Volume,

@@ -40,6 +40,7 @@ export function listWritableFolders({ container_spec: { mounts } }: TaskSpec): s
   return [...new Set(writable.map(({ source }) => trimTrailingSlash(source)))].sort();
 }
 
+/** Returns the writable host folders, except those that a user has declared to be the same on all nodes. */
 export const listUnsharedFolders = (spec: ServiceSpec): string[] =>
   listWritableFolders(spec.task_template).filter((folder) => !isDeclaredShared(spec, cleanPath(folder)));
 
@@ -84,9 +85,9 @@ export function isDeclaredShared({ labels }: Pick<ServiceSpec, 'labels'>, path: 
 }
 
 /**
- * Whether the task must be scheduled on the node that has the path's data. That is not so if the path has no data, has
- * the same data on all nodes, or several tasks each use their own node's copy. `spec`: the current specification of the
- * task's service.
+ * Whether the task must be scheduled on the node that has the path's data. It need not be if the path holds no data, if
+ * the data is the same on all nodes, or if several tasks each use their own node's copy (so that this task is not the
+ * path's "sole user"). `spec` is the current specification of the task's service.
  */
 export const mustFollowData = (spec: ServiceSpec, { path, source }: HostBind, task: MountingTask): boolean =>
   mayHaveData(path) && isSoleUser(spec, source, task) && !isDeclaredShared(spec, path);

@@ -32,15 +32,17 @@ export const pathExists = (state: HostPathState | undefined): boolean =>
 export const getHostPathState = (node: Node, path: string): HostPathState =>
   findHostPathEntry(node, path) ?? UNKNOWN_PATH_STATE;
 
+/** `files` is a folder that is not empty, and `file` a single file. */
 export const hasContent = ({ content }: HostPathState): boolean => content === 'files' || content === 'file';
 
 /** Whether it is certain that a task would find no data at the path. */
 export const isMissingOrEmpty = ({ content }: HostPathState): boolean => content === 'missing' || content === 'empty';
 
 /**
- * Returns how recent an entry must be before a task of `specVersion` is placed. An entry's `asked_after` is the index
- * of the cluster store at which the leader queried the node. It must not precede the last change of the service or the
- * node, because the user may have created or filled the folder just before that change.
+ * Returns how recent an entry must be before a task is placed, as a raft index. `specVersion` is the raft index of the
+ * service's last change, and an entry's `asked_after` is the index at which the leader queried the node. The query must
+ * not precede the last change of the service or the node, because the user may have created or filled the folder just
+ * before that change.
  */
 export const computeMinQueryVersion = (node: Node, specVersion: number): number =>
   Math.max(specVersion, node.spec_version?.index ?? 0);
@@ -64,7 +66,8 @@ export const isKnownNonEmpty = (state: HostPathState): boolean => hasContent(sta
 export function mayReachSameData(origin: HostPathState, other: HostPathState): boolean {
   const mayBeShared = origin.shared || origin.content === 'unknown';
   if (other.content === 'unknown') return mayBeShared;
-  // `origin` may be on the server of that network file system, which has the folder on its own disk.
+  // `other` is on a network file system. `origin` may be the same folder even if it is not `shared`: its node may be
+  // the file server, which has the folder on its own disk.
   if (other.shared) return mayBeShared || hasContent(other) || !hasContent(origin);
   if (origin.content === 'special') return true;
   // A single file that several nodes have is nearly always a configuration file that is mounted without `:ro`.

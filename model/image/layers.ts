@@ -16,7 +16,10 @@ export const LAYERS_PATH = '/swarm/layers';
 export const isLayerId = (text: string): boolean => /^sha256:[0-9a-f]{64}$/.test(text);
 
 export interface MissingLayersRequest {
-  /** A name that the image will have. Only the stack in the name matters, so any tag will do. */
+  /**
+   * A name that the image will have. The name of an image that a deploy has built contains its stack, and the manager
+   * stores layers by stack. So any tag will do.
+   */
   image: string;
   /** The ids of all the image's layers, lowest first. */
   layers: readonly string[];
@@ -30,7 +33,7 @@ export interface ImageName {
 }
 
 export interface LoadLayersRequest {
-  /** Either all names are built images of one stack, or none is a built image. */
+  /** Either all are names of images that deploys of one stack have built, or none is the name of such an image. */
   names: readonly ImageName[];
   /** The configuration for one platform, exactly as `docker save` writes it. */
   config: string;

@@ -6,7 +6,7 @@
  */
 
 /**
- * The images that a deploy builds have their stack's name in this position, and no stack name maps to "partial.images"
+ * The images that a deploy builds are named "swarm.internal/STACK/...", and no stack's name maps to "partial.images"
  * (built.ts). So a user who may only upload the images of certain stacks cannot create a partial image.
  */
 const REPOSITORY = 'swarm.internal/partial.images/layers';

@@ -5,8 +5,8 @@ import type { Service, TaskSpec } from '../../proto/types.js';
 import { getImageDigest, toFullImageName, withoutDigest } from './reference.js';
 
 /**
- * The prefix of the names of such copies. A user may be limited to uploading the images of certain stacks. No stack's
- * images are named "pulled.images", so such a user cannot upload an image that poses as a copy.
+ * The prefix of the names of such copies. It keeps a user who may only upload the images of certain stacks from
+ * uploading an image that poses as a copy: no stack's images are named "pulled.images".
  */
 const COPY_PREFIX = 'swarm.internal/pulled.images/';
 
@@ -29,8 +29,8 @@ export const isPulledByDigest = ({ container_spec: { image, never_pull } }: Task
   !never_pull && getImageDigest(image) !== '';
 
 /**
- * Returns the record which proves that the service may have the image of `spec`: the leader has seen the registry show
- * that image to the service's credentials.
+ * Returns the record which proves that the service may use the image of `spec`. The leader stores such a record once it
+ * has seen that the registry grants the service's credentials access to that image.
  */
 export function findPullRecord(service: Service | undefined, spec: TaskSpec): PulledImage | undefined {
   if (!service?.pulled_images.length || !isPulledByDigest(spec)) return undefined;

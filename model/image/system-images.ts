@@ -1,4 +1,4 @@
-/** The images that nodes run for the swarm itself: HAProxy and restic. */
+/** The images that nodes run for the swarm itself: HAProxy (the reverse proxy) and restic (the backup tool). */
 import type { SystemImage } from '../../proto/gen/swarm/v1/SystemImage.js';
 import type { Cluster } from '../../proto/types.js';
 

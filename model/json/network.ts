@@ -118,7 +118,10 @@ const getHostname = (node: Node | undefined, id: string): string => node?.descri
 const getDataPathAddress = (node: Node | undefined): string =>
   node?.description?.data_path_addr || (node?.status.addr ?? '');
 
-/** Returns the nodes that take part in the network. */
+/**
+ * Returns the nodes that take part in the network. Only having an address range reserved in it (a member of the kind
+ * "range") does not count.
+ */
 function toPeersJson(members: readonly NetworkMember[], nodes: readonly Node[]): object[] {
   const ids = new Set(members.filter(({ kind }) => kind !== 'range').map(({ node_id: id }) => id));
   return nodes

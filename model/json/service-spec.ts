@@ -22,7 +22,7 @@ interface DockerSpec {
  */
 export const NETWORKS_IN_TEMPLATE_SINCE = 44;
 
-/** Throws REQUEST_UNFIT. */
+/** Converts Docker's JSON to a service specification. Throws REQUEST_UNFIT if it is invalid. */
 export function parseServiceSpec(json: unknown): ServiceSpecInput {
   const spec = fromApiJson<ServiceSpecInput>('ServiceSpec', json);
   const { Networks: topLevelNetworks, TaskTemplate: template, Mode: mode } = (json ?? {}) as DockerSpec;
@@ -52,8 +52,9 @@ export function parseServiceSpec(json: unknown): ServiceSpecInput {
 }
 
 /**
- * Parses the specification of an update. Newer clients may have read the networks in both places, so they can send
- * either list back without changing the service. If they send both, the list that they have edited counts.
+ * Parses the specification of an update. `api` is the client's minor API version. Newer clients may have read the
+ * networks in both places, so they can send either list back without changing the service. If they send both, the list
+ * that they have edited counts.
  */
 export function parseServiceUpdate(json: unknown, stored: ServiceSpec, api: number): ServiceSpecInput {
   const spec = parseServiceSpec(json);
@@ -76,7 +77,8 @@ const withNetworks = ({ task_template }: ServiceSpecInput, Networks: unknown[]):
 
 /**
  * Options of swarm-ts that Docker's services lack. A Docker client that reads a service and sends it back drops them,
- * without meaning to change them.
+ * without meaning to change them. So the fields in these three lists keep their stored values. Their meaning does not
+ * matter here.
  */
 const SERVICE_EXTENSIONS = [
   'depends_on',
@@ -135,8 +137,8 @@ export function withStoredExtensions(requested: ServiceSpecInput, stored: Servic
 }
 
 /**
- * Whether the request leaves an unset update order unchanged. Docker's clients read an unset order as stop-first, and
- * send that back. `order_unset` records that the user has never chosen an order.
+ * Whether the request leaves an unset update order (start-first or stop-first) unchanged. Docker's clients read an
+ * unset order as stop-first, and send that back. `order_unset` records that the user has never chosen an order.
  */
 const keepsUnsetUpdateOrder = ({ update_config: requested }: ServiceSpecInput, stored: ServiceSpec): boolean =>
   Boolean(requested) && isSameMessage(makeUpdateConfig({ ...requested, order_unset: true }), stored.update_config);

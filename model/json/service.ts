@@ -11,7 +11,7 @@ import { NETWORKS_IN_TEMPLATE_SINCE } from './service-spec.js';
 type Json = Record<string, unknown>;
 
 interface ServiceJsonOptions {
-  /** API version of the client. */
+  /** The client's minor API version, such as 44 for 1.44. */
   api: number;
   /** Whether to fill in defaults where the specification has no value. */
   insertDefaults?: boolean;

@@ -1,6 +1,6 @@
 /**
- * The calls with which managers search and purge the task logs that a node keeps. model/volume/calls/calls.ts describes
- * their transport.
+ * The calls with which managers search and purge the task logs that a node keeps. Each call is an HTTP request to the
+ * node, with a JSON request and a JSON result.
  */
 import { limits } from '../../lib/limits.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';

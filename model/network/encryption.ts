@@ -36,8 +36,8 @@ export const hasBothTransports = (network: NodeNetwork): boolean =>
 export const usesTunnel = (network: NodeNetwork): boolean => isEncrypted(network) || hasBothTransports(network);
 
 /**
- * Returns whether the node can use the tunnel, as its peers should see it: `ready`, `unable`, or `idle` (it has not set
- * up its tunnel, needs none, or is down). Peers wait for a node that is `idle`.
+ * Returns whether the node can use the tunnel, as its peers should see it: `ready`, `unable`, or `idle`. A node is
+ * `idle` if it has not set up its tunnel, needs none, or is down. Peers wait for a node that is `idle`.
  */
 export function getEncryptionState({ description, status }: Node): EncryptionState {
   if (!description) return 'idle';

@@ -3,8 +3,8 @@
  * Pure.
  *
  * For `swarm network verify`, that state is expressed as "facts", each with a code and values. A manager derives the
- * expected facts from the store, and the node reads the actual facts back from its kernel and its name table. The
- * command prints the differences as the sentences of fact-text.ts.
+ * expected facts from the store, and the node reads the actual facts back from its kernel and its table of DNS names.
+ * The command prints the differences as the sentences of fact-text.ts.
  */
 import { groupBy } from '../../lib/group-by.js';
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
@@ -183,8 +183,9 @@ export function listPublishedPortBackends(records: NetworkRecords): (LoadBalance
 
 /**
  * Who gets a DNS name if several claim it, highest priority first. Within a network, only the claims of the highest
- * priority count. So a task that is starting or stopping leaves its stable names (such as that of its slot) to a task
- * that is serving. "idle task" means a task that is not serving, and "by hand" a standalone container.
+ * priority count. Some DNS names, such as that of a slot, pass from a task to its replacement. While one of the two is
+ * starting or stopping, such a name resolves to the task that is serving. "idle task" means a task that is not serving,
+ * and "by hand" a standalone container.
  */
 const NAME_PRIORITIES = ['service', 'serving task', 'idle task', 'by hand'] as const;
 type NamePriority = (typeof NAME_PRIORITIES)[number];
@@ -224,7 +225,7 @@ function sortNameAddresses(names: ReadonlyMap<string, { addresses: string[] }>):
 
 /**
  * Lists all claims to DNS names. An endpoint without a task id is a standalone container, a service without a virtual
- * IP resolves to its tasks, and `lasting_names` are a task's stable names.
+ * IP resolves to its tasks, and `lasting_names` are the DNS names that pass from a task to its replacement.
  */
 function listNameClaims(records: NetworkRecords, onlyNetworkId?: string): Record<NamePriority, NameClaim[]> {
   const claims: Record<NamePriority, NameClaim[]> = { service: [], 'serving task': [], 'idle task': [], 'by hand': [] };

@@ -1,7 +1,7 @@
 /**
  * A short DNS name such as "db" should resolve within the caller's own stack first. This file finds container hostnames
- * that break this rule. They can, because an engine answers for the hostnames of its own containers before it asks our
- * name server. It does so also in the ingress network, which stacks share, and that cannot be disabled. Pure.
+ * that break this rule. A hostname can do so because an engine resolves the hostnames of its own containers before it
+ * asks our name server. That happens also in the ingress network, which stacks share, and it cannot be disabled. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';

@@ -1,8 +1,11 @@
 /**
- * FROZEN: a wire format, although it reads like English. `swarm network verify` compares a node's actual and expected
- * network state as lists of "facts", each a code with values. A "member" is another node of the cluster. Versions up to
- * 0.21 send facts as these lines, and compare them byte by byte, so any change here reports false differences during an
- * upgrade. For the same reason, this file shares no text with others. To reword what users read, edit fact-text.ts.
+ * The text form in which swarm-ts up to 0.21 exchanges network "facts". A fact is a code with values that describes one
+ * part of a node's network state. `swarm network verify` compares a node's actual facts with the expected ones. In the
+ * lines, a "member" is another node of the cluster.
+ *
+ * FROZEN: this is a wire format, although it reads like English. The old versions compare the lines byte by byte, so
+ * any change here reports false differences during an upgrade. For the same reason, this file shares no text with
+ * others. To reword what users read, edit fact-text.ts.
  */
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkFactFormats } from './facts.js';

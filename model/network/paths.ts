@@ -26,8 +26,8 @@ export interface BrokenPath {
 }
 
 /**
- * Whether the node answers the managers. If it does not, its silence says nothing about the network, and its own report
- * may be outdated.
+ * Whether the node answers the managers. If it does not, failed probes of it say nothing about the network, and its own
+ * report may be outdated.
  */
 export function isResponsive({ status }: Node): boolean {
   const reason = getNodeReason(status);

@@ -29,5 +29,8 @@ export const isLoopback = (address: string): boolean =>
 export const isValidHostAddress = (address: string): boolean =>
   isAddress(address) && !isInBlockList(NON_HOST_ADDRESSES, address);
 
-/** Whether the interface was made for containers. Such bridges and veth pairs carry no traffic between hosts. */
+/**
+ * Whether the interface was made for containers. `sw-` and `vx-` are the bridges and VXLAN devices of our overlay
+ * networks. Such interfaces carry no traffic between hosts.
+ */
 export const isContainerInterface = (name: string): boolean => /^(docker|br-|veth|sw-|vx-)/.test(name);

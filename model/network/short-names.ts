@@ -55,7 +55,7 @@ export function selectStack(
 export const SLOT_PLACEHOLDER = '#';
 
 /**
- * Whether `name` (in lower case) could be the stable DNS name of one of the service's tasks, in some slot or on some
+ * Whether `name` (in lower case) could be a DNS name that identifies one of the service's tasks by its slot or its
  * node.
  */
 export function mayBeTaskDnsName(service: NetworkService, name: string): boolean {

@@ -65,6 +65,6 @@ function listNetworkFaults({ network_problem, encryption_problem, wireguard_key 
     },
   ];
   if (network_problem !== '') return createFaults('overlay', network_problem);
-  // Encryption is optional: for a host that never had a key, this is not a fault.
+  // Encryption is optional: for a host that never had a WireGuard key, this is not a fault.
   return wireguard_key !== '' && encryption_problem !== '' ? createFaults('encrypted', encryption_problem) : [];
 }

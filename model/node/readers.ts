@@ -12,5 +12,5 @@ export const READER_VALUE = 'read';
 export const allowsReads = (labels: Node['spec']['labels']): boolean =>
   labels[READER_LABEL]?.toLowerCase() === READER_VALUE;
 
-/** Ignores the role, so that a node's reads continue while it is promoted or demoted. */
+/** Ignores whether the node is a worker or a manager, so that its reads continue while it is promoted or demoted. */
 export const isReaderNode = (node: Node | undefined): boolean => node !== undefined && allowsReads(node.spec.labels);

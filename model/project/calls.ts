@@ -15,7 +15,10 @@ import type { MergeStep } from './merge.js';
 export interface MovedSeed {
   digest: string;
   manifest: string;
-  /** Whether the last merge had no conflicts. */
+  /**
+   * Whether the last merge had no conflicts. A conflict is a change that a merge skips, as when a task has changed the
+   * same file.
+   */
   isSettled: boolean;
   /**
    * `taskPaths` are the files that the project has too, but that a task wrote first. `pending` are the merge steps that

@@ -9,8 +9,9 @@ import { listFolderMounts } from './mounts.js';
 
 /**
  * Returns a version for each folder that the services mount. If services disagree, the first one wins. `since` becomes
- * the modification time of the files. `is_data` marks a folder whose content only tasks write. The last three fields
- * matter only for rollbacks, and get their defaults.
+ * the modification time of the files. `is_data` marks a folder whose content only tasks write. Three fields matter only
+ * for rollbacks, and get their defaults: `is_first` (no earlier version exists), `former_digest` (the version to return
+ * to if the deploy fails) and `is_reverted` (the folder has returned to it).
  */
 export function deriveFolderVersions(specs: readonly ServiceSpec[], since: string): FolderVersion[] {
   const mounts = specs.flatMap(({ task_template }) => listFolderMounts(task_template));

@@ -2,7 +2,8 @@
  * The three-way merge of a project's files (a local folder that a deploy has uploaded) into a volume that tasks may
  * have written to. As with dpkg's conffiles, a changed file is applied only where the volume still has what the project
  * last put there. What a task has written is kept, and reported as a conflict. The three sides are `base`, `desired`
- * and `found`. A manifest lists files, folders and links by path. Pure.
+ * and `found`. A manifest (`FilesetManifest`) lists files, folders and links by path, and a "leaf" is a file or a link.
+ * Pure.
  */
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import {
@@ -87,8 +88,8 @@ export function planMerge({
   dataFolders,
   replaced = [],
 }: MergeInput): MergePlan {
-  // Paths that the project returns to their content from before the last merge. Such a change is applied even in
-  // `dataFolders`. Otherwise, a single file that a task has stored there would block a rollback.
+  // The paths at which the project undoes the last merge, as a rollback does. Such a change is applied even in
+  // `dataFolders`. Otherwise, one binary file that a task has stored in such a folder would block the rollback.
   const revertedPaths = new Set(
     replaced.flatMap(([path, entry]) => (hasSameContent(desired.get(path), entry ?? undefined) ? path : [])),
   );

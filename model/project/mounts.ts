@@ -57,9 +57,9 @@ export function isReproducibleVolume(
 }
 
 /**
- * Returns the spec for a second container of a database (a standby, or one that loads a backup), which may need its
- * settings from the project. The container gets read-only copies of the project files, so that nothing is merged into a
- * real volume. The mount of `keptVolume` is unchanged.
+ * Returns the spec for a second container of a database (a PostgreSQL standby server, or a container that loads a
+ * backup), which may need configuration from the uploaded project files. The container gets read-only copies of the
+ * project files, so that nothing is merged into a real volume. The mount of `keptVolume` is unchanged.
  */
 export function withReadOnlyProjectCopies(spec: ContainerSpec, keptVolume: string): ContainerSpec {
   const findProjectMount = ({ type, source }: Mount): ProjectMount | undefined =>

@@ -4,8 +4,8 @@ import { isDependencyBehind } from './stack-history.js';
 
 /**
  * Warns if a service in the revision (a stored deploy or rollback of a stack) is newer than the database migration job
- * that it depends on. That happens if somebody has rolled back only the job. With `together: false`, the job counts as
- * older even if the service's own deploy did not change the job.
+ * that it depends on. That happens if somebody has rolled back only the job. With `together: false`, the warning does
+ * not require that the job and the service were changed by the same deploy.
  */
 export function listMissingMigrationWarnings(
   { number, services }: StackRevision,

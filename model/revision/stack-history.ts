@@ -20,8 +20,8 @@ export const isRevisionInEffect = ({ state, rollback_on_failure }: StackRevision
   state !== 'superseded' && !(state === 'failed' && rollback_on_failure);
 
 /**
- * Whether the revision fails if it makes no progress for `limits.deploy_progress_ms`. A user's own timeout (0 means
- * none) replaces that rule.
+ * Whether the revision fails if it makes no progress for `limits.deploy_progress_ms`. That applies to rollbacks, and to
+ * deploys that roll back on failure, unless the user has set a `timeout` (0 means none).
  */
 export const hasProgressDeadline = ({ timeout, rollback_on_failure, cause }: StackRevision): boolean =>
   timeout === 0 && (rollback_on_failure || cause === 'rolled_back');
@@ -58,7 +58,10 @@ export const findLastRequestedRevision = (history: StackHistory): StackRevision 
 export const listChangedServices = ({ steps, steps_done }: StackRevision): string[] =>
   steps.slice(0, steps_done).flatMap(({ service, removes }) => (removes ? [] : [service]));
 
-/** Whether the revision records a removal of the stack that no rollback has undone. */
+/**
+ * Whether the revision records a removal of the stack that no rollback has undone. A removal can be undone for some
+ * hours, and its `target` is the number of the revision that this brings back.
+ */
 export const isRemoval = ({ removal }: StackRevision): boolean => removal !== null && !removal.is_undone;
 
 export interface RevisionTable {

@@ -5,7 +5,7 @@
 import type { RequestTally } from '../usage/requests.js';
 
 export interface RequestTotals extends Pick<RequestTally, 'requests' | 'errors'> {
-  /** Counted since swarmd started. Nodes before 0.17.0 omit it. */
+  /** Counted since swarmd started. Nodes older than version 0.17.0 omit it. */
   disrupted?: DisruptionCounts;
 }
 /** Requests that arrived while a service had no task. The proxy holds (queues) them until a task is back. */
@@ -14,7 +14,7 @@ export interface DisruptionCounts {
   held: number;
   /** Requests that the proxy answered with 502, 503 or 504. */
   lost: number;
-  /** Held requests that have no answer yet. Nodes before 0.21.0 omit it. */
+  /** Held requests that have no answer yet. Nodes older than version 0.21.0 omit it. */
   waiting?: number;
 }
 

@@ -1,4 +1,7 @@
-/** Reads a website's TLS certificates and key from PEM, in the forms in which authorities and tools hand them out. */
+/**
+ * Reads a website's TLS certificates and key from PEM, in the forms in which certificate authorities and tools hand
+ * them out.
+ */
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { decodeText } from '../../lib/decode-text.js';
@@ -14,6 +17,10 @@ export interface SitePem {
   notAfter: Millis;
 }
 
+/**
+ * Why the PEM cannot be used. 'other_key' means that the key belongs to none of the certificates, and 'other_host' that
+ * the certificate is for another host name.
+ */
 export interface PemFault {
   fault:
     | 'not_pem'

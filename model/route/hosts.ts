@@ -29,7 +29,7 @@ export const formatRouteUrl = (route: Route): string =>
 
 /**
  * Returns the routes that the proxies currently serve. While a deploy is in progress, these may still be the former
- * routes.
+ * routes (`are_served`).
  */
 export const getServedRoutes = ({ spec, former_routes: former }: Service): Route[] =>
   (former?.are_served ? former : spec).routes;
@@ -39,6 +39,10 @@ export const listClaimedHosts = ({ spec, previous_spec: previous, former_routes:
   ...new Set([...spec.routes, ...(previous?.routes ?? []), ...(former?.routes ?? [])].map(({ host }) => host)),
 ];
 
+/**
+ * Where a route's certificate comes from: a user's secret, an ACME authority, the cluster's own CA, or nowhere (plain
+ * HTTP).
+ */
 const TLS_PRECEDENCE: readonly Route['tls'][] = ['secret', 'acme', 'internal', 'none'];
 
 /**

@@ -37,7 +37,8 @@ export function createRouteReservedError(
   { route, stack, hoursLeft, isDeployedAgain }: RouteReservation,
   host: string,
 ): SwarmError {
-  // Do not suggest `--purge` if the stack was deployed again: a purge would also remove what runs under that name now.
+  // `--purge` deletes a removed stack's history, which ends the reservation. Do not suggest it if the stack was
+  // deployed again: a purge would also remove what runs under that name now.
   const purge = isDeployedAgain ? '' : `, or end the reservation by "swarm stack rm --purge ${shellQuote(stack)}"`;
   const remedy = `${adviseOnSharingResource('host', host)}${purge}`;
   return swarmError('ROUTE_RESERVED', {

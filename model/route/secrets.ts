@@ -1,6 +1,7 @@
 /**
- * The secrets of a service: those that its tasks get as files or as the values of variables, and those with the TLS
- * certificates and the basic authentication users of its HTTP routes.
+ * The secrets of a service: those that its tasks get as files or as the values of the stack's stored variables
+ * (`${NAME}` in a stack file), and those with the TLS certificates and the basic authentication users of its HTTP
+ * routes.
  */
 import type { Route, SecretReference, ServiceSpec } from '../../proto/types.js';
 
@@ -13,8 +14,8 @@ export type SecretUser = Pick<ServiceSpec, 'task_template'> & Partial<Pick<Servi
 export const hasOwnCertificate = ({ tls }: Route): boolean => tls === 'secret';
 
 /**
- * Returns the secrets of a route's certificate and of its `users`. The certificate's `secret_id` and `secret_name` are
- * fields of the route itself.
+ * Returns the secrets of a route's certificate and of its basic authentication `users`. The certificate's `secret_id`
+ * and `secret_name` are fields of the route itself.
  */
 export const listRouteSecrets = (route: Route): SecretIdentity[] => [
   ...(hasOwnCertificate(route) ? [route] : []),

@@ -1,8 +1,8 @@
 /**
  * Normalizes and validates the HTTP routes of one service. Like an Ingress rule, a route sends the requests for a host
  * and a path to a port of the tasks, or redirects them. Users write routes in `ServiceSpec.routes`, or as text in the
- * service label `swarm-ts.route` (the route label). A route may name secrets, whose versions have names such as "cert"
- * and "cert.v2". Pure.
+ * service label `swarm-ts.route` (the route label). A route may name secrets, for its certificate or its basic-auth
+ * users. A deploy stores each new content of a secret as a version, with names such as "cert" and "cert.v2". Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import type { Route, ServiceSpec } from '../../proto/types.js';

@@ -1,7 +1,7 @@
 /**
- * Canary analysis: compares the HTTP error rate and latency of the canaries with those of the stable tasks, period by
- * period. A period has the counts between two reports of the reverse proxies, as one tally for each version. In a
- * tally, `timed` is the number of requests whose latency is known.
+ * Canary analysis: compares the HTTP error rate and latency of the canaries (tasks of a new version) with those of the
+ * stable tasks, period by period. A period has the counts between two reports of the reverse proxies, as one tally for
+ * each version. In a tally, `timed` is the number of requests whose latency is known.
  */
 import type { Millis } from '../../lib/clock.js';
 import { computeErrorProbability, computeExcessErrors } from '../usage/error-significance.js';
@@ -18,8 +18,8 @@ const MIN_REQUESTS = 10;
  */
 const FALSE_POSITIVE_RISK = { abort: 1e-7, doubt: 1e-3 };
 /**
- * Canaries count as slow if they are this much slower in each of `periods` periods. That is longer than most programs
- * need to warm up.
+ * Canaries count as slow if, in each of `periods` periods, their latency is at least `factor` times that of the stable
+ * tasks and at least `extraSeconds` more. These periods last longer than most programs need to warm up.
  */
 const SLOWNESS_THRESHOLD = { factor: 2, extraSeconds: 0.2, periods: 18, minRequests: 100 };
 /** The mean latency of this many requests includes the rare requests that take very long. */
@@ -67,7 +67,10 @@ function describeExcessLatency(periods: readonly TalliesByVersion[]): string | u
   return `they took ${computeLatencyMillis(canary)} ms on average, against ${computeLatencyMillis(stable)} ms`;
 }
 
-/** Stable tasks with far fewer requests than the canaries would mostly miss the rare slow requests, and seem faster. */
+/**
+ * Whether the stable tasks have enough requests for a comparison. Stable tasks with far fewer requests than the
+ * canaries would mostly miss the rare slow requests, and seem faster.
+ */
 const hasComparableLatencies = ({ stable, canary }: TalliesByVersion): boolean =>
   canary.timed > 0 && stable.timed >= Math.min(canary.timed / 2, MANY_REQUESTS);
 

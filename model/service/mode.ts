@@ -27,9 +27,9 @@ export function getJobSize({ mode }: Pick<ServiceSpec, 'mode'>): { concurrent: n
 }
 
 /**
- * Whether a job is executed again when `spec` replaces `before`. A change of only its policies (such as backup
- * settings) starts none. A scheduled job only does if `force_update` was incremented: by a user, or by the leader at a
- * scheduled time.
+ * Whether a job is executed again when `spec` replaces `before`. A job without a schedule runs again after any change,
+ * except one that only affects its policies, such as backup settings. A scheduled job runs again only if `force_update`
+ * was incremented, either by a user or by the leader at a scheduled time.
  */
 export function isNewRun(spec: ServiceSpec, before?: ServiceSpec): boolean {
   if (!isJob(spec)) return false;

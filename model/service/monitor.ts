@@ -49,8 +49,9 @@ export function computeMonitorPeriods(config: UpdateConfig | null, task: TaskSpe
 }
 
 /**
- * Whether the user has chosen the monitor period. The default of 5 s does not count: commands store it along with any
- * other update setting, and Docker's clients send back the 5 s that they were shown.
+ * Whether the user has chosen the monitor period. The default of 5 s does not count: commands store the default
+ * whenever they store any other update setting, and Docker's clients send back the 5 s that the API showed them. 0
+ * means unset.
  */
 export const hasCustomMonitor = (config: UpdateConfig | null): boolean =>
   config !== null && config.monitor !== 0 && config.monitor !== DEFAULT_MONITOR_NANOS;

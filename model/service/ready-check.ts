@@ -1,6 +1,7 @@
 /**
- * Defaults and validation for the readiness check (`x-ready`), which decides whether a task may get connections. A
- * check has either an HTTP `path` or a `command`. Durations are in nanoseconds, and 0 or "" means unset. Pure.
+ * Defaults and validation for the readiness check (the key `x-ready` in a stack file), which decides whether a task may
+ * get connections. A check has either an HTTP `path` or a `command`. Durations are in nanoseconds, and 0 or "" means
+ * unset. Pure.
  */
 import type { Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';

@@ -1,3 +1,4 @@
+/** Counts the running, desired and completed tasks of a service. */
 import { getJobSize } from './mode.js';
 import { isAtLeast, isTerminal, isDesiredToRun } from '../task/state.js';
 import type { Node, Service, Task } from '../../proto/types.js';

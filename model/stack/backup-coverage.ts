@@ -28,9 +28,9 @@ export interface StackDataLocation {
 }
 
 /**
- * Lists the data of all stacks, except volumes that have opted out of backups, and stacks that were restored as a copy
- * under another name. A project folder that the managers have no record of (in `volumes`) has no data yet, and is left
- * out too. `specs` must include all services, since stacks may share a volume.
+ * Lists the data of all stacks, except volumes that have opted out of backups or are labelled as caches, and stacks
+ * that were restored as a copy under another name. A project folder that the managers have no record of (in `volumes`)
+ * has no data yet, and is left out too. `specs` must include all services, since stacks may share a volume.
  */
 export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackDataLocation[] {
   const volumeRecords = groupBy(volumes, ({ name }) => name);

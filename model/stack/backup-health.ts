@@ -13,8 +13,8 @@ import { formatSuspectStackBackupAdvice } from './operation-text.js';
 import { findStackBackupPolicy } from './backup.js';
 
 /**
- * `services` are the stack's services. A stopped stack does not change, so its backups are never overdue. Neither are
- * they while a backup or restore (`operation`) is running.
+ * `services` are the stack's services. A stopped stack does not change, so its backups are never overdue. Backups are
+ * also not overdue while a backup or restore (`operation`) is running. `id` is the stack's name.
  */
 export function listStackBackupProblems(
   { id, status, operation, history }: StackBackup,

@@ -1,7 +1,7 @@
 /**
- * What the top-level `x-backup` of a stack covers. That option creates backup sets: backups of the whole stack as of
- * one moment. They are stored in restic repositories at a backup target (S3, SFTP or a folder). A policy is the stored
- * form of such backup settings. Pure.
+ * Decides which volumes the stack file's top-level option `x-backup` covers, and with which settings. That option
+ * schedules "backup sets": backups of the whole stack as of one point in time. The backup tool restic stores them in
+ * repositories at a backup target (S3, SFTP or a folder). A policy is the stored form of backup settings. Pure.
  */
 import { makeBackupPolicy, makeBackupRetention, makeVolumePolicy } from '../../proto/blank.js';
 import type {
@@ -38,8 +38,9 @@ export const isCoveredByStackBackup = ({ stack_backup: policy }: ServiceSpec, so
   policy !== null && !policy.excluded.includes(source);
 
 /**
- * Returns the backup policy for a covered volume without a policy of its own. Its method `stop` briefly stops the
- * tasks. It has no schedule, since the stack's schedule applies.
+ * Returns the backup policy for a covered volume without a policy of its own. Its backup method is `stop`: the tasks
+ * are stopped briefly, for at most `max_pause`, while the files are read. It has no schedule, since the stack's
+ * schedule applies.
  */
 export function buildInheritedPolicy(policy: StackBackupPolicy, service: string): BackupPolicy {
   const { target, max_pause, timeout } = policy;

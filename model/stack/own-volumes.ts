@@ -23,7 +23,7 @@ export interface VolumeOwnershipInput {
   found: readonly (VolumeLocation & { stack: string | undefined })[];
   /** The managers' records of volumes, which list the known copies of each. */
   records: readonly Volume[];
-  /** By volume name: another removed stack that needs the volume in case its removal is undone. */
+  /** By volume name: another stack that was removed, and would need the volume if a user undid that removal. */
   held: ReadonlyMap<string, string>;
 }
 

@@ -11,7 +11,9 @@ export const createOwnerEndedError = ({ spec }: Pick<Task, 'spec'>): TaskError =
   reason_code: 'owner_ended',
 });
 
-/** The options that a service in a pod cannot have, each with the reason. */
+/**
+ * The stack file options (canary deploys and autoscaling) that a service in a pod cannot have, each with the reason.
+ */
 export const OPTIONS_FORBIDDEN_IN_PODS = {
   'x-canary': 'a canary has no counterpart in the other services',
   'x-autoscale': 'they need the same number of replicas',

@@ -1,7 +1,7 @@
 /**
- * Predicates for a task's readiness check (`x-ready`). Readiness is unrelated to the task state `ready`, which means
- * that the task's container is prepared. A task without any check stays `starting` until it listens on the port to
- * which its service's HTTP routes lead.
+ * Predicates for a task's readiness check (the key `x-ready` of a stack file), which is like a readiness probe in
+ * Kubernetes. Readiness is unrelated to the task state `ready`, which means that the task's container is prepared. A
+ * task without any check stays `starting` until it listens on the port to which its service's HTTP routes lead.
  */
 import type { Task, TaskState } from '../../proto/types.js';
 import { getTaskReason } from '../reasons.js';

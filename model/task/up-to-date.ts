@@ -18,7 +18,8 @@ export interface NodeGetter {
 
 /**
  * Whether the task needs no replacement. If only the placement has changed, a task is up to date as long as its node
- * satisfies the new placement (as in swarmkit's IsTaskDirty). Every change of a job starts a new run.
+ * satisfies the new placement (as in swarmkit's IsTaskDirty). A job's task is up to date if it belongs to the job's
+ * current run, since every change of a job starts a new run.
  */
 export function isUpToDate(task: Task, service: Service, nodes: NodeGetter): boolean {
   if (isJobService(service)) return isInCurrentRun(task, service);
@@ -67,8 +68,8 @@ function compareSpecs(task: Task, { spec }: Service): SpecDifference {
 
 /**
  * Returns the task's spec with the service's restart policy, if the task has no policy and the service has only added
- * "do not restart after exit code 0", as `restart: "no"` does. That change needs no replacement: the task may never
- * exit, and if it does, its successor gets the policy.
+ * "do not restart after exit code 0", as `restart: "no"` in a stack file does. That change needs no replacement: the
+ * task may never exit, and if it does, its successor gets the policy.
  */
 function ignoreAddedRestartPolicy({ restart_policy: policy }: TaskSpec, actual: TaskSpec): TaskSpec {
   if (actual.restart_policy !== null || policy === null) return actual;

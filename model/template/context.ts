@@ -15,7 +15,8 @@ export interface TemplateNode {
 
 /**
  * Returns the values that the templates of a task may use. A task of a global service has slot 0, and gets the node's
- * id as its slot.
+ * id as its slot. A one-off task of `swarm run` gets the id of the service that it was started from, which its field
+ * `run` names.
  */
 export function buildTemplateContext(
   task: Pick<Task, 'id' | 'node_id' | 'slot' | `service_${'id' | 'name' | 'labels'}`> & Partial<Pick<Task, 'run'>>,

@@ -105,7 +105,7 @@ export function validateContainerTemplate(text: string, what: string): void {
 }
 /**
  * Returns the position of the first action that swarm-ts expands in a value of a specification, or -1. `findOwnActions`
- * returns undefined if all actions are ours.
+ * returns the positions of such actions, or undefined if no action is meant for another program.
  */
 export function findFirstTemplateIndex(text: string): number {
   const at = text.indexOf('{{');

@@ -40,9 +40,10 @@ export const listEntryTypes = (kind: TimelineEntryKind): EntryType[] =>
 const ROUTINE_TYPE_PATTERN = /^((managers|stack)_backup\.|volume\.(?!relocated))/;
 
 /**
- * Returns the entry types of the kind `changes`, without those that recur automatically, such as backups, certificate
- * renewals and autoscaling. Most of the recurring types are recognized by their storage quota (`getRetentionBudget`),
- * which is not the one for `changes`.
+ * Returns the entry types of users' own changes: those of the kind `changes`, without those that recur automatically,
+ * such as backups, certificate renewals and autoscaling. The timeline limits its size by a separate quota for each
+ * group of types (`getRetentionBudget`). Most of the recurring types are recognized by having another quota than
+ * `changes`.
  */
 export const listEditTypes = (): EntryType[] =>
   listEntryTypes('changes').filter(

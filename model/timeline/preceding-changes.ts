@@ -39,8 +39,9 @@ export function buildFailureContext(
 
 /**
  * The entry types that can make something fail. The other types only report progress or results. 'task.visited' means
- * that a user has accessed a task's container, 'run.started' is a one-off task, and 'volume.started' is an operation on
- * a volume, such as a move.
+ * that a user has accessed a task's container, 'run.started' is a one-off task, 'canary.*' concerns the trial tasks of
+ * a new version, 'cluster.rotated' is a rotation of keys or tokens, and 'volume.started' is an operation on a volume,
+ * such as a move.
  */
 export const POSSIBLE_CAUSE_TYPES: readonly EntryType[] = [
   'service.created',

@@ -21,6 +21,10 @@ interface FillerTexts {
   remedy?: (filler: DiskFiller, node: string) => string;
 }
 
+/**
+ * The texts for each kind of filler. `kept_logs` are the copies of task logs that the node stores on its disk.
+ * `is_unlimited` marks a log without a size limit.
+ */
 const FILLER_KINDS = {
   task_log: {
     name: ({ name }) => `the log of task ${name}`,

@@ -1,7 +1,7 @@
 /**
  * A significance test: whether the canaries (tasks of a new version), or a new release, have so many more HTTP errors
- * than the stable tasks that chance does not explain it. A period is one reporting interval, with the counts of
- * requests and errors of each version.
+ * than the stable tasks (those of the old version) that chance does not explain it. A period is one reporting interval,
+ * with the counts of requests and errors of each version.
  */
 import { combineVersions, computeErrorRate, sumByVersion, type TalliesByVersion } from './requests.js';
 
@@ -17,8 +17,8 @@ export const computeExcessErrors = (period: TalliesByVersion): number =>
 
 /**
  * Returns an upper bound for the probability that an equally good version looks this bad, or 1 if the difference is
- * small. With equal versions, chance alone decides which side gets a period's errors, even if the error rate changes
- * between periods.
+ * small. The excess errors are computed for each period and then summed. That stays valid if the error rate changes
+ * between periods: with equally good versions, chance alone decides which version gets a period's errors.
  */
 export function computeErrorProbability(periods: readonly TalliesByVersion[]): number {
   const { stable, canary } = sumByVersion(periods);

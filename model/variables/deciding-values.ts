@@ -75,7 +75,8 @@ export function isDecidingInCommand(container: ContainerTexts, text: string): bo
 
 /**
  * Returns the variables whose placeholders keep the managers from telling where a database server has its data, or
- * whether a database's image runs the server at all.
+ * whether a database's image runs the server at all. `chosenPath` is the data directory that the container's settings
+ * name.
  */
 export function findHidingVariables({ image, command, args, env }: ContainerTexts): string[] {
   const words = [...command, ...args];

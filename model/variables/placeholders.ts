@@ -54,7 +54,7 @@ export function filterUsedReferences(
   return references.filter(({ name, in_files }) => in_files || named.has(name));
 }
 
-/** Returns the stored variables that the data of a secret or config refers to. */
+/** Returns the stored variables that the data of a secret or config refers to, as listed in one of its labels. */
 export const listPayloadVariables = ({ labels }: { labels: Record<string, string> }): string[] =>
   labels[VARIABLES_LABEL]?.split(',') ?? [];
 

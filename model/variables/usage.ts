@@ -9,7 +9,10 @@ import { parseVariableSecretName } from './names.js';
 
 export interface VariableUsage extends Pick<StoredVariable, 'name' | 'set_at' | 'author'> {
   version: number;
-  /** Null if the value is sealed (secret). */
+  /**
+   * Null if the variable is sealed, which means that only tasks may read it. Otherwise the variable is plain, and its
+   * value is shown, with anything that looks like a password masked.
+   */
   value: string | null;
   /** The services that have the current value. */
   users: string[];

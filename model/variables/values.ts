@@ -1,4 +1,7 @@
-/** Restrictions on the values of variables: their encoding, and the size of their expansion. Pure. */
+/**
+ * Restrictions on the values of the variables that stack files and env files interpolate: their encoding, and the size
+ * of their expansion. Pure.
+ */
 import { limits } from '../../lib/limits.js';
 
 /**

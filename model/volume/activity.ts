@@ -4,11 +4,15 @@
  *
  * Several nodes may have a copy of a local volume, and the "true copy" is the one that its tasks use. A restore first
  * "stages" the data beside the volume, and then puts it in place ("adoption"). A test is a restore whose result is
- * discarded. A backup set is the backup of a whole stack.
+ * discarded. A backup set is the backup of a whole stack. A standby is a PostgreSQL replica on another node, and a
+ * switchover is its planned promotion.
  */
 import type { StackBackup, Volume } from '../../proto/types.js';
 
-/** Each activity with its description for the manual, in the order of the columns of the conflict table. */
+/**
+ * Each activity with its description for the manual, in the order of the columns of the conflict table. `x-on-loss:
+ * restore` in a stack file asks for a restore when the volume's node is lost.
+ */
 export const ACTIVITIES = [
   ['backup', 'the backup of a volume'],
   ['test', '`volume restore --test`'],
@@ -76,7 +80,7 @@ export const isRelocating = (volume: Volume): boolean => isBeingMoved(volume) ||
 /** Whether the volume's operation is a switchover or a failover to the database's standby. */
 export const isPromoting = ({ operation }: Volume): boolean => operation !== null && operation.promotion !== 'none';
 
-/** Whether a lagging standby is about to take over. */
+/** Whether a standby is being promoted although it may lack commits of its primary. */
 export const isForcingFailover = ({ operation }: Volume): boolean => operation?.forced ?? false;
 
 /**

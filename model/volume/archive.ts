@@ -34,8 +34,8 @@ export const isWalReceiver = (labels: Record<string, string>): boolean =>
 /** Where containers mount the receiver's volume, which has one folder for each chain. */
 export const SPOOL_PATH = '/archive';
 /**
- * The folder in a part that contains the segments. Files that are not segments are repeated in each part of their
- * chain.
+ * The folder in a part that contains the segments. Files in it that are not segments are stored again in each part of
+ * their chain.
  */
 export const PART_PATH = `${SPOOL_PATH}/wal`;
 /** The suffix of the segment that is still being written. */
@@ -81,9 +81,9 @@ export const getLastFingerprint = (parts: readonly Pick<ArchivePart, 'fingerprin
 type PartExtent = Pick<Required<ArchivePart>, 'until' | 'position' | 'fingerprint'>;
 
 /**
- * Returns the snapshot tags that say how far the WAL of a new part reaches. The part continues the `stored` parts of
- * its chain, whose tags may be ahead of what the leader has recorded. So the new part's tags are raised to theirs.
- * Otherwise a restore would prefer an earlier part with less WAL.
+ * Returns the snapshot tags that say how far the WAL of a new part reaches. The new part continues the `stored` parts
+ * of its chain. The tags of those parts may be ahead of what the leader has recorded, so the new part's tags are raised
+ * to at least theirs. Otherwise a restore would prefer an earlier part with less WAL.
  */
 export function computePartExtent(
   part: PartExtent & Pick<ArchivePart, 'first'>,

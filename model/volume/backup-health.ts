@@ -34,7 +34,8 @@ export interface BackupProblem {
 
 /**
  * A volume that no service uses does not change, so it has no backup problems. `ref` is how users name the volume in
- * commands.
+ * commands. A restore test is a trial restore that proves the backups usable. `restore_failure` says why the volume of
+ * a lost node was not restored automatically.
  */
 export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volume.id): BackupProblem[] {
   const { policy, in_use, has_data, backup_status: status } = volume;

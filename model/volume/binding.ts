@@ -1,8 +1,8 @@
 /**
  * Decides which tasks must run on the node that has the data of a local volume. Several nodes may have a volume of the
  * same name. The volume's record in the cluster store (`Volume`) names the node with the authoritative copy, called the
- * true copy. A service whose tasks must run there is "bound" to the volume, and is listed in the record's `services`. A
- * volume's name is "stable" if it depends neither on the node nor on the task id.
+ * true copy. A service whose tasks must run there is "bound" to the volume, and is listed in the record's `services`.
+ * Only volumes whose names depend neither on the node nor on the task id are considered.
  */
 import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { VOLUMES_LEVEL } from '../features/table.js';
@@ -27,7 +27,10 @@ export interface VolumeBinding {
   volume: Volume | undefined;
 }
 
-/** Whether the store has records of volumes. It has none until all managers support them. */
+/**
+ * Whether the store has records of volumes. It has none until all managers support them, which the cluster's feature
+ * level (a version number) shows.
+ */
 export const tracksVolumes = (cluster: Cluster | undefined): boolean => (cluster?.feature_level ?? 0) >= VOLUMES_LEVEL;
 
 /**
@@ -43,8 +46,8 @@ export function isSoleUser(spec: ServiceSpec, source: string, task: MountingTask
 }
 
 /**
- * Whether the service's tasks share one copy of the volume (`x-shared`). The tasks of a global service cannot, since
- * they run on all nodes.
+ * Whether the service's tasks share one copy of the volume (the stack file's option `x-shared`). The tasks of a global
+ * service cannot, since they run on all nodes.
  */
 export const isSharedBy = ({ mode, volumes }: ServiceSpec, source: string): boolean =>
   Boolean(mode.replicated ?? mode.replicated_job) &&
@@ -117,7 +120,8 @@ export function listVolumesUsedByTask(task: Task, view: Pick<VolumeLookup, 'volu
  * Returns the effective policy for a task that cannot run on the node with its volume: `wait` for that node, `restore`
  * a backup on another node, or start there with an `empty` volume. `inherit` means that the volume sets no policy. A
  * volume with backups then defaults to `wait`, since its data evidently matters. A shared volume never gets `empty`: a
- * task that left it would no longer see what the other tasks write.
+ * task that left it would no longer see what the other tasks write. Neither does a volume with a PostgreSQL `standby`
+ * server.
  */
 export function resolveOnLossPolicy(
   { policy }: Pick<Volume, 'policy'>,

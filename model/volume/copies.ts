@@ -1,9 +1,11 @@
 /**
  * Pure functions on the stored record of a local volume, which lists the volume's copies on all nodes. Tasks use the
- * authoritative copy (the "true copy") on `node_id`, and a service that must run there is "bound" to it. Each other
- * copy is `stale` (another copy has replaced it), `split` (diverged: it may have data that the true copy lacks), or
- * `copied` (made by a user, and still identical). A copy's `name` is "" unless it was set aside under another name. A
- * `mark` is a random id that identifies a copy. A "clone" is the volume of a database's standby server.
+ * authoritative copy, the "true copy", which is on `node_id`. Each other copy has one of these states:
+ * - `stale`: another copy has replaced it.
+ * - `split`: it has diverged, and may have data that the true copy lacks.
+ * - `copied`: a user has made it, and it is still identical.
+ *
+ * A copy's `name` is "" unless it was set aside under another name.
  */
 import { makeStandbyStatus, makeVolumeCopy } from '../../proto/blank.js';
 import type { VolumeCopyInput } from '../../proto/gen/swarm/v1/VolumeCopy.js';
@@ -18,14 +20,15 @@ export const findCopyOnNode = ({ copies }: Volume, nodeId: string): VolumeCopy |
 export const hasSplitCopy = ({ copies }: Volume): boolean => copies.some(({ state }) => state === 'split');
 
 /**
- * Like `hasSplitCopy`, but ignores former primaries, whose extra data can only be writes that were never acknowledged.
+ * Like `hasSplitCopy`, but ignores the copies of former database primaries (`failed_over`), whose extra data can only
+ * be writes that were never acknowledged.
  */
 export const mayLackData = ({ copies }: Volume): boolean =>
   copies.some(({ state, cause }) => state === 'split' && cause !== 'failed_over');
 
 /**
- * Whether some service is bound to the true copy (`services`), or will be again once it is scaled back to a single task
- * (`spread_services`).
+ * Whether some service is "bound" to the true copy, and so must run on its node (`services`), or will be again once it
+ * is scaled back to a single task (`spread_services`).
  */
 export const hasBoundServices = ({ services, spread_services }: Volume): boolean =>
   services.length + spread_services.length > 0;
@@ -38,8 +41,8 @@ export const isServiceBoundTo = ({ services, spread_services }: Volume, service:
   services.includes(service) || spread_services.includes(service);
 
 /**
- * Whether a task that uses this copy may keep using it. Only `x-on-loss: empty` creates such a copy: it lets a task
- * that cannot reach its data start on another node.
+ * Whether a task that uses this copy may keep using it. Only the stack file option `x-on-loss: empty` creates such a
+ * copy: it lets a task that cannot reach its data start on another node.
  */
 export const isForkedCopy = (copy: VolumeCopy | undefined): boolean =>
   copy?.state === 'split' && copy.cause === 'forked';
@@ -52,6 +55,7 @@ export function hasReplacedCopyOnNode(volume: Volume, nodeId: string): boolean {
 
 /**
  * Whether the copy is really the true copy under another node id, as after its host has left and rejoined the cluster.
+ * A `mark` is a random id that is stored beside a copy's files, and identifies that copy.
  */
 export const isReturnedTrueCopy = (volume: Volume, { mark }: VolumeCopy): boolean =>
   mark !== '' && mark === volume.mark;
@@ -87,8 +91,8 @@ export function withMergedCopies(volume: Volume, other: Volume, disposition: Cop
 }
 
 /**
- * What happens to the volumes of standbys. `redundant` means that the true copy has all their data, so the leader
- * deletes them.
+ * What happens to "clones": the volumes of a PostgreSQL database's standby servers. `redundant` means that the true
+ * copy has all their data, so the leader deletes them.
  */
 export type CloneDisposition = CopyDisposition | 'redundant';
 
@@ -122,8 +126,8 @@ export function withoutStandby(volume: Volume, disposition: CloneDisposition, no
 
 /**
  * Returns the entry that lists a standby's volume as an ordinary copy. It is `undated`, since `since` says nothing
- * about the age of its data. A write after `settled_at` would turn a stale copy into a split one. So that field stays
- * empty, because the standby's server still writes while it stops.
+ * about the age of its data. `settled_at` stays empty: the standby's server still writes while it stops, and a write
+ * after `settled_at` would turn a stale copy into a split one.
  */
 export const convertCloneToCopy = (
   id: string,
@@ -198,7 +202,8 @@ export const withFilledCopy = (volume: Volume, change: TrueCopyChange): Volume =
 
 /** Returns the volume after its data was discarded. The next task starts with an empty volume. */
 export function withoutTrueCopy(volume: Volume, now: string): Volume {
-  // When none of its data is left, the name is free for any stack.
+  // `creator` is the stack that owns the volume's name. When no copy and no backup is left, the name is free for any
+  // stack.
   const creator = volume.copies.length > 0 || volume.backup_status.last_good_at !== '' ? volume.creator : '';
   return withTrueCopy({ ...volume, has_data: false, creator }, { nodeId: '', oldCopy: markStale(now), now });
 }
@@ -216,8 +221,9 @@ export const withEmptiedData = (volume: Volume): Volume => ({
 });
 
 /**
- * Ends a survey (the query of all nodes for their copies) that is still waiting for nodes, so that it cannot overrule a
- * user. Copies that those nodes report later become split.
+ * Ends a survey (the query of all nodes for their copies) that is still waiting for nodes, or is due after a restore of
+ * the managers (`after_recovery`), so that it cannot overrule a user. Copies that those nodes report later become
+ * split.
  */
 export const withSurveyEnded = (volume: Volume): Volume =>
   volume.survey === 'after_recovery' || volume.awaited_nodes.length > 0

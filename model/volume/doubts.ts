@@ -53,7 +53,8 @@ export function createDoubtView(
 /**
  * - `unanswered`: since a recovery of the managers, some nodes have not reported their copies.
  * - `missing`: the true copy is gone from its node, or was replaced (otherwise the field `missing` is `present`).
- * - `bypassed`: a service now has several replicas (`spread_services`), and all of them use other copies.
+ * - `bypassed`: a service now has several replicas (it is in `spread_services`), and all of them use other copies. With
+ *   `x-shared` in the stack file, they would share the true copy.
  * - `split`: another copy may have data that the true copy lacks.
  */
 export type DoubtKind = 'unanswered' | 'missing' | 'bypassed' | 'split';
@@ -224,6 +225,7 @@ class VolumeAdviceFormatter {
     return `"swarm volume use ${this.#ref} ${nodeId === undefined ? 'NODE' : this.formatNodeArgument(nodeId)}"`;
   }
 
+  /** Advises how to continue with the data of a former PostgreSQL standby, whose volume is `clone`. */
   describeReturnToClone(nodeId: string, clone: string): string {
     const { name, node_id } = this.#volume;
     const node = this.formatNodeArgument(nodeId);
@@ -297,6 +299,11 @@ class VolumeAdviceFormatter {
     return `bring back hosts until most members of ${storeName} have their data, or else ${lastResort}`;
   }
 
+  /**
+   * Advises how to use a fallback. Its `asOf` is Infinity if it has every confirmed write. `needsAloneFlag` adds
+   * `--alone`, without which one member of a clustered store is not restored. A `suspect` backup was empty or had
+   * shrunk, so the command names the last good one.
+   */
   #describeFallback(fallback: VolumeFallback, needsAloneFlag = false): string {
     const data = this.#describeDataAge(fallback);
     if (fallback.kind === 'backup') {

@@ -28,6 +28,7 @@ import { resolveOnLossPolicy, tracksVolumes } from './binding.js';
 import { formatExactVolumeRef, listStableVolumeNames, writesToVolume } from './names.js';
 import { getDataNodeId } from './sharing.js';
 
+/** The API client (`cluster`) with the methods that a drain needs, and the context (`call`) to pass to each of them. */
 type DrainAccess = ClusterAccess<'getCluster' | 'listVolumes' | 'listTasks' | 'moveVolume' | 'cancelVolumeOperation'>;
 
 export interface DrainMoves<Response> {
@@ -48,7 +49,8 @@ export async function fetchMovableVolumes(access: VolumeRecordAccess): Promise<V
 
 /**
  * Throws DRAIN_WITHOUT_MOVE if the node has all the data of a service whose replicas are not bound to the volume, and
- * so would not follow a move. After the drain, those replicas would wait forever, or all start empty.
+ * so would not follow a move. After the drain, those replicas would wait forever, or all start empty. The error
+ * suggests `x-shared`, which makes all tasks of a service use the one copy of a volume.
  */
 export async function ensureReplicasFollowMoves(
   { cluster, call }: ClusterAccess<'listTasks'>,
@@ -152,6 +154,10 @@ type MoveRequester<Response> = (
   record: Volume,
 ) => Promise<{ answer: Response; takesAlong: (other: Volume) => boolean }>;
 
+/**
+ * Requests or previews a move for each of the node's bound volumes. `node: ''` lets the managers choose the
+ * destination, and `max_pause: 0` uses the default limit for how long the tasks may be stopped.
+ */
 async function requestMoves<Response>(
   node: Node,
   records: VolumeRecords,

@@ -1,7 +1,7 @@
 /**
  * When the authoritative copy of a local volume (the "true copy") is lost, other data can take its place: the
- * database's standby, a backup, or an older copy on another node. This file ranks these fallbacks. The leader and all
- * advice for users follow this one ranking. Pure.
+ * database's standby (a second PostgreSQL server that replicates it), a backup, or an older copy on another node. This
+ * file ranks these fallbacks. The leader and all advice for users follow this one ranking. Pure.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
@@ -26,14 +26,17 @@ interface NodeView {
   nodes: { get(id: string): Node | undefined };
 }
 
-/** Whether the node of the true copy is down or removed, or no longer has the copy (`missing` is not `present`). */
+/**
+ * Whether the node of the true copy is down or removed, or no longer has the copy. The field `missing` has the value
+ * 'present' as long as the copy exists.
+ */
 export const isTrueCopyLost = ({ node_id, missing }: Volume, { nodes }: NodeView): boolean =>
   (nodes.get(node_id)?.status.state ?? 'down') === 'down' || missing !== 'present';
 
 /**
- * Returns the fallbacks that can be used now, the newest data first. A copy with an empty `name` still has the volume's
- * own name. Other copies were set aside under their `name`, and count only if they are a "clone": the volume of a
- * former standby.
+ * Returns the fallbacks that can be used now, the newest data first. `volume.copies` lists the copies other than the
+ * true one. A copy whose `name` is "" still has the volume's own name on its node. Any other copy was renamed to
+ * `name`, and counts only if it is the volume of a former standby (a "clone").
  */
 export function listFallbacks(volume: Volume, { nodes }: NodeView): VolumeFallback[] {
   const copies = volume.copies
@@ -58,6 +61,7 @@ export function listFallbacks(volume: Volume, { nodes }: NodeView): VolumeFallba
 export function findStandbyFallback(volume: Volume): (VolumeFallback & { nodeId: string }) | undefined {
   const { standby, generation, survey } = volume;
   if (standby?.generation !== generation || survey !== 'done') return undefined;
+  /** Whether the standby has every confirmed write. It does not if a failover to a lagging standby is being forced. */
   const isComplete = ['in_sync', 'stopping', 'promoting'].includes(standby.phase) && !isForcingFailover(volume);
   if (isComplete) return { kind: 'standby', nodeId: standby.node_id, asOf: Infinity };
   const { last_clone: clone } = standby;
@@ -82,8 +86,12 @@ function findBackupFallback({ backup_status: status }: Volume): VolumeFallback |
 }
 
 /**
- * The `cause` says why a copy has diverged. With these causes, its `since` is when the managers discovered that, and
- * not when the copy stopped being the true copy. So the age of its data is unknown.
+ * A copy's `since` is normally when it stopped being the true copy. With these causes of divergence, `since` is only
+ * when the managers discovered the divergence, so the age of the data is unknown:
+ * - `found`: a node has reported a copy that no record knew.
+ * - `guessed`: several copies were found, and another one was chosen.
+ * - `replica`: another task of the service has used the copy.
+ * - `written`: its files have changed after it was replaced.
  */
 const DISCOVERED_CAUSES: readonly VolumeCopy['cause'][] = ['found', 'guessed', 'replica', 'written'];
 

@@ -1,8 +1,8 @@
 /**
  * Finds the volumes that hold the data of one member of a clustered data store that a user runs, such as etcd. A
  * member's data is only valid together with the data of its peers, so it should not be restored alone. Users declare
- * such a data store by giving its services one `quorum.group`, or by the backup option `same_dump`. Otherwise it is
- * guessed from replicas that each have a volume of their own. Pure.
+ * such a data store by giving its services one `quorum.group`, or by the backup option `same_dump` (all members are
+ * restored from the dump of one). Otherwise it is guessed from replicas that each have a volume of their own. Pure.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
@@ -21,7 +21,7 @@ export interface DataStoreMembership {
   service: Service;
   /** All services of the data store. */
   services: Service[];
-  /** A task for each member. */
+  /** A task for each member, derived from its service's spec and slot. */
   members: MountingTask[];
   /** Only the names of the volumes suggest a clustered data store. The replicas may be independent shards. */
   isGuessed: boolean;

@@ -1,6 +1,6 @@
 /**
- * Resolves the names of the local volumes that the managers track. A mount's source may be a template. The volume name
- * that it expands to is "stable" if it is the same on every node, and for every task of a slot.
+ * Resolves the names of the local volumes that the managers track. A mount's source may be a template. The managers can
+ * track the volume only if the name that it expands to depends neither on the node nor on the task's id.
  */
 import { SwarmError } from '../../lib/errors.js';
 import type { Task, Volume } from '../../proto/types.js';
@@ -27,7 +27,7 @@ export function resolveStableVolumeName(source: string, task: MountingTask): str
   return first === second ? first : undefined;
 }
 
-/** Returns the stable names of the task's local volumes. */
+/** Returns the names of the task's local volumes, except those that depend on the node or on the task's id. */
 export function listStableVolumeNames(task: MountingTask): string[] {
   if (task.spec.container_spec.mounts.length === 0) return [];
   return [...new Set(listLocalVolumes(task.spec).flatMap((source) => resolveStableVolumeName(source, task) ?? []))];

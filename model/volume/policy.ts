@@ -1,8 +1,8 @@
 /**
  * Helpers for a service's volume policies (`ServiceSpec.volumes`). A policy sets a volume's backups, whether all tasks
- * share one copy of it, whether its database has a standby, and `on_loss`. `on_loss` says what a task does when the
- * volume's node is lost: `wait`, `restore` a backup, start `empty`, or `inherit` the cluster's setting. `stack_backup`
- * is the policy for backups of the whole stack.
+ * share one copy of it, whether its database has a standby (a PostgreSQL replica on another node), and `on_loss`.
+ * `on_loss` says what a task does when the volume's node is lost: `wait`, `restore` a backup, start `empty`, or
+ * `inherit` the cluster's setting. `stack_backup` is the policy for backups of the whole stack.
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
@@ -15,8 +15,8 @@ export function listNamedVolumeSources({ container_spec: { mounts } }: TaskSpec)
 }
 
 /**
- * Returns the volumes of the service's PostgreSQL database whose write-ahead log (WAL) is archived continuously. An
- * empty `backup.service` means this service.
+ * Returns the volumes of the service's PostgreSQL database whose write-ahead log (WAL) is archived continuously, as the
+ * backup method `postgres` does. An empty `backup.service` means this service.
  */
 export const listArchivedVolumes = ({ name, volumes, task_template }: ServiceSpec): string[] =>
   filterMountedPolicies(volumes, task_template)
@@ -85,8 +85,8 @@ export function findUntrackedReason(spec: ServiceSpec, source: string): string |
 }
 
 /**
- * The allowed values of the cluster's on-loss setting. A restore loses what was written since the backup, so it is
- * never a default.
+ * The allowed values of the cluster's on-loss setting. (`x-backup` is the stack file's key for a volume's backups.) A
+ * restore loses what was written since the backup, so it is never a default.
  */
 export const CLUSTER_ON_LOSS_CHOICES = 'wait or empty. Only a volume with x-backup can choose restore';
 
@@ -96,5 +96,6 @@ export const formatRetention = (keep: BackupPolicy['keep']): string =>
     .flatMap(([period, count]) => (count ? [`${period} ${count}`] : []))
     .join(', ');
 
+/** An error message. A volume is "shared" if all tasks of a service use the same copy of it. */
 export const SHARED_NEVER_EMPTY =
   'a shared volume cannot have on-loss "empty", since a task that started elsewhere would not share it';

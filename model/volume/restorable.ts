@@ -9,7 +9,7 @@ import { pickLaterTime, type RestorableSpan } from './spans.js';
 /**
  * Returns the restorable span since the last gap in the WAL or the last restore. It lasts from the end of the oldest
  * base backup to the last archived commit. Earlier spans can only be found by listing the backups themselves. Returns
- * undefined if the backup method archives no WAL, or if there is no base backup yet.
+ * undefined if the volume's backup policy archives no WAL, or if there is no base backup yet.
  */
 export function getRestorableSpan({ archive }: BackupStatus): RestorableSpan | undefined {
   if (!archive?.has_base || archive.restorable_from === '') return undefined;

@@ -1,8 +1,8 @@
 /**
- * With `x-shared`, all tasks of one or more services run on the node with one copy of a local volume, and use it
- * together. If several nodes have a copy, each with its own record (`Volume`) in the store, this file chooses one. A
- * service is "bound" to a record if its tasks must run on that record's node. The leader and the dry run of a deploy
- * both call this, so that they agree. Pure.
+ * If a stack file marks a local volume with `x-shared`, all tasks of one or more services run on the node with one copy
+ * of that volume, and use it together. If several nodes have a copy, each with its own record (`Volume`) in the cluster
+ * store, this file chooses one. A service is "bound" to a record if its tasks must run on that record's node. The
+ * leader and the dry run of a deploy both call this, so that they agree. Pure.
  */
 import { isDesiredToRun } from '../task/state.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
@@ -19,7 +19,7 @@ export interface MountingService {
 }
 
 export interface SharedRecordCandidates {
-  /** The store's records with the volume's name. Replicas without `x-shared` leave one record for each node. */
+  /** The cluster store's records with the volume's name. Replicas without `x-shared` leave one record for each node. */
   records: readonly Volume[];
   getNode: (volume: Volume) => Node | undefined;
   /** Whether a service with `x-shared` may run on the node with this record's data. */

@@ -60,13 +60,13 @@ export const spanCovers = ({ from, until }: RestorableSpan, at: string): boolean
   parseTime(from) <= parseTime(at) && parseTime(at) <= parseTime(until);
 
 /**
- * Extends the last part up to the time that the managers have recorded for the archive (`stored_until`). An idle
- * database gets no new parts, so only that record shows that the last part is still up to date.
+ * Extends the last part up to the time until which the managers have recorded the archive as complete (`stored_until`).
+ * An idle database gets no new parts, so only that record shows that the last part is still up to date.
  */
 export function withStoredUntil(parts: readonly ArchivePart[], archive?: ArchiveStatus | null): ArchivePart[] {
   const last = parts.findLast(({ chain }) => chain === archive?.chain);
   const { stored_until: until = '', stored_position: position = '' } = archive ?? {};
-  // Copy the recorded WAL position along with the time, since the part that both came from may have been removed.
+  // Copy the recorded WAL position along with the time. Both may come from a later part that has since been removed.
   const extendPart = (part: ArchivePart): ArchivePart => ({
     ...part,
     until: pickLaterTime(until, part.until),

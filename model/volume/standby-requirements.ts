@@ -1,6 +1,7 @@
 /**
- * The requirements for `x-standby`, a second PostgreSQL server that can take over. Stack files and managers both check
- * them, each by converting its own form of a service to a StandbyCandidate. Pure.
+ * The requirements for the stack file option `x-standby`, which gives a PostgreSQL service a standby: a second server
+ * that can take over. The stack file loader and the managers both check them, each by converting its own form of a
+ * service to a StandbyCandidate. Pure.
  */
 import type { BackupPolicy } from '../../proto/types.js';
 import { EXEC_LABEL, isExecOff } from '../labels.js';
@@ -28,6 +29,10 @@ export interface StandbyCandidate {
   isShared: boolean;
   /** If its node is lost, the volume's policy (`x-on-loss`) lets a task start on another node without the data. */
   mayStartEmpty: boolean;
+  /**
+   * How the volume is backed up (option `x-backup`), if at all. A standby allows only "postgres" (continuous WAL
+   * archiving) and "dump" (the output of a dump command).
+   */
   backupMethod: BackupPolicy['method'] | undefined;
 }
 
@@ -58,7 +63,10 @@ function findServiceProblem({
 /** Whether the command starts the server directly. A custom script might start a standby, or only a client. */
 export const startsPostgres = (args: readonly string[]): boolean => /^(postgres$|-)/.test(args[0] ?? 'postgres');
 
-/** A placeholder in the command stands for a "sealed" variable: a secret value that only the task's node fills in. */
+/**
+ * Returns why a standby cannot run this command. The command may contain a placeholder for a "sealed" variable, a
+ * secret value that only the task's node fills in. If the program's name has one, it cannot be checked.
+ */
 export function findStandbyCommandProblem(args: readonly string[]): string | undefined {
   const [sealedVariable] = startsPostgres(args) ? [] : listPlaceholderNames(args[0] ?? '');
   if (sealedVariable !== undefined)

@@ -35,8 +35,9 @@ export const formatCloneVolumeName = (id: string, nodeId: string): string => `${
 export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(formatStandbyName(''));
 
 /**
- * Whether no standby is in sync, but the managers are working on one. They need a user's help if a standby is
- * `impossible`, or is `failing` on a node where one has already failed.
+ * Whether no standby is in sync, but the managers are working on one. They need a user's help if the standby's
+ * `trouble` is `impossible` (none can get in sync until a user changes something), or is `failing` on a node where a
+ * standby has already failed.
  */
 export function isAwaitingStandbySync(volume: Volume): boolean {
   const { trouble, node_id = '', failed_nodes = {} } = volume.standby ?? {};

@@ -18,7 +18,8 @@ export const isEmptyBackup = ({ kind, bytes }: BackupSize): boolean =>
 
 /**
  * `good` are the good backups in the repository, oldest first. Only a backup of the same kind is a valid baseline,
- * since a dump is much smaller than the files. `emptyAccepted` means that a user has accepted an empty backup.
+ * since a database dump is much smaller than the database's files. `emptyAccepted` means that a user has accepted an
+ * empty backup.
  */
 export function isSuspectBackup(backup: BackupSize, good: readonly BackupSize[], emptyAccepted: boolean): boolean {
   const last = good.findLast(({ kind }) => kind === backup.kind);
@@ -27,10 +28,10 @@ export function isSuspectBackup(backup: BackupSize, good: readonly BackupSize[],
 }
 
 /**
- * A more lenient test for a volume in the backup of a whole stack. That backup includes all of the stack's volumes, of
- * which many stay empty forever, and spool folders become empty again. Small volumes are not compared, and an empty
- * backup passes if the last one was empty too. A volume with its own schedule is compared at any size, since this
- * backup becomes the baseline of its next backup.
+ * A more lenient test, for a volume that is backed up as part of a whole stack. Many volumes of a stack stay empty
+ * forever, or become empty again, like a mail queue. So a backup of files is compared only if the last good one had at
+ * least `set_suspect_bytes_min`, and an empty backup passes if the last one was empty too. A volume with its own backup
+ * schedule is compared at any size, since this backup becomes the baseline of its next one.
  */
 export function isSuspectInStackBackup(
   backup: BackupSize,

@@ -55,7 +55,8 @@ const hasUsedTarget = ({ backup_status: { repository, restored } }: Volume, { sp
 
 /**
  * Returns which nodes have received the password through this target. Older versions did not record that, so it is
- * inferred from the volumes. It stays `unrecorded` if the target is for volumes that no worker has backed up so far.
+ * inferred from the volumes. The result is 'workers' if a worker has received it, and 'managers' if only managers have.
+ * It stays 'unrecorded' (unknown) if the target is for volumes that no worker has backed up so far.
  */
 function inferTargetExposure(view: PasswordView, target: BackupTarget): BackupTarget['password_known_to'] {
   if (target.password_known_to !== 'unrecorded') return target.password_known_to;

@@ -14,8 +14,9 @@ export function parseWalOffset(position: string): bigint {
 export const pickFurtherPosition = (a: string, b: string): string => (parseWalOffset(b) > parseWalOffset(a) ? b : a);
 
 /**
- * A checksum of the WAL that distinguishes one history from another. A database that was reset to an earlier state
- * writes different bytes at the same positions, so its position alone proves nothing once it has caught up.
+ * A checksum of the last bytes of the WAL, which distinguishes one history of a database from another. A database that
+ * was reset to an earlier state writes different bytes at the same positions. Once it has reached its old position
+ * again, the position alone does not reveal the reset.
  */
 export interface WalFingerprint {
   segment: string;

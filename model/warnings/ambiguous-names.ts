@@ -10,7 +10,10 @@ import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { listClusterNetworks, usesMesh } from '../network/needs.js';
 import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
 
-/** Returns a key of the settings that determine which DNS names a service has and sees. */
+/**
+ * Returns a key of the settings that determine which DNS names a service has and sees. `usesMesh` says whether the
+ * service is attached to the ingress network.
+ */
 function computeNamingKey(spec: ServiceSpec): string {
   const { labels, task_template: template } = spec;
   return JSON.stringify([

@@ -1,7 +1,8 @@
 /**
  * Warns, in the plan (dry run) of a deploy, about data in anonymous volumes, which a task's successor does not get.
  * Each changed service has its new `spec` and its spec `before`. The `forecast` says which tasks the deploy would
- * replace, and is absent outside a plan. Paths that a user has labeled as caches get no warning.
+ * replace, and is absent outside a plan. A "target" is a mount path in the container. Paths that a user has labeled as
+ * caches get no warning.
  */
 import { SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -69,9 +70,9 @@ export async function listAnonymousVolumeWarnings(
 
 /**
  * Whether the service is likely to keep data at `target`, a VOLUME of its image. A database's image may declare volumes
- * that this service does not use, so for a recognized database only its data paths count. The others get a warning once
- * a task has written to them. `isGuess` means that only the environment suggests a database, so its paths are not
- * trusted.
+ * that this service does not use, so for a recognized database only its data paths count. Its other volumes get a
+ * warning only once a task has written to them. `isGuess` means that only the environment variables suggest a database,
+ * so its data paths are not trusted.
  */
 function mayHoldData({ task_template: { container_spec: container } }: ServiceSpec, target: string): boolean {
   const server = recognizeServer({ ...container, words: [...container.command, ...container.args] });
@@ -97,7 +98,7 @@ function guessImageVolumes(image: string): string[] {
   return typeof major === 'number' ? [getPostgresVolumePath(major)] : [];
 }
 
-/** Older managers do not support these calls. */
+/** Turns a failed call into undefined, since older managers do not support these calls. */
 const ignoreSwarmError = <Answer>(request: Promise<Answer>): Promise<Answer | undefined> =>
   request.catch((error: unknown) => {
     if (error instanceof SwarmError) return undefined;
@@ -154,6 +155,7 @@ function listNewVolumeWarnings(
   ];
 }
 
+/** Warns about the data that tasks have written to anonymous volumes, and that their replacements will not get. */
 function listLeftBehindWarnings(
   spec: ServiceSpec,
   existingVolumes: readonly AnonymousVolume[],

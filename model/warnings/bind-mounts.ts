@@ -125,9 +125,10 @@ function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: B
 }
 
 /**
- * Returns the folders for which nothing keeps the service's tasks on the node with the data. A service's only task is
- * kept there, since it returns to its folder. So is a task that waits for a local volume: it leaves only with a volume
- * move, which has its own warning.
+ * Returns the folders for which nothing keeps the service's tasks on the node with the data. Two kinds of tasks are
+ * kept there without a constraint. A task that is the folder's only user is always placed on the node with that folder.
+ * A task whose local volume has the policy to wait for a lost node (`onLoss`) leaves only with a volume move, which has
+ * its own warning.
  */
 function listUnpinnedFolders(spec: ServiceSpec, context: BindMountContext): string[] {
   const { records: volumeContext } = context;

@@ -1,6 +1,6 @@
 /**
- * Warns if a deploy creates a service that asks for canaries. A new service (one without a spec `before`) has no old
- * version beside which canaries could run.
+ * Warns if a deploy creates a service that asks for canaries: tasks that try a new version beside the old one. A new
+ * service (one without a spec `before`) has no old version, so it gets none.
  */
 import type { ProposedChanges } from './proposal.js';
 

@@ -19,7 +19,7 @@ export interface ComposeWarningContext {
   stack: string;
   services: ProposedChanges['services'];
   projects: readonly ComposeProject[];
-  /** `added`: the volumes that the stack has not used so far. `missing`: those of them that no node has. */
+  /** `added`: the volumes that this deploy adds to the stack. `missing`: those of them that no node has. */
   added: readonly string[];
   missing: readonly string[];
 }

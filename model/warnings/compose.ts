@@ -23,8 +23,8 @@ interface ResourceClaim {
 
 /**
  * Each service has its new `spec` and its spec `before` (null if it is new). `filled` are the new volumes that get
- * their data before any task starts. There are no warnings outside a dry run (only that has a `forecast`), if the
- * manager is older, or if the caller is not an administrator.
+ * their data before any task starts. `forecast` is set only in a dry run. Returns no warnings without it, or if the
+ * request fails because the manager is older or the caller is not an administrator.
  */
 export async function listComposeWarnings(
   { services, forecast, filled = [] }: ProposedChanges,
@@ -44,8 +44,8 @@ export async function listComposeWarnings(
     const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
     const missing = volumes.filter((name) => !existing_volumes.includes(name) && !filled.includes(name));
     const context: ComposeWarningContext = { stack, services, projects, added: volumes, missing };
-    // The Compose project with the stack's name is checked against all claims. Another project may share a folder on
-    // purpose, so it is checked only against the claims that this deploy adds.
+    // The Compose project with the stack's name is checked against all resources that the services use. Another project
+    // may share a folder on purpose, so it is checked only against the resources that this deploy adds.
     const running = projects.flatMap((project) =>
       listRunningProjectWarnings(project, project.name === stack ? claims : addedClaims, context),
     );

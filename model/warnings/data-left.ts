@@ -4,6 +4,7 @@
  *
  * The managers keep a record (`Volume`) of where a volume's data is. A task is "bound" to the volume if it must run on
  * that node. The volume's on-loss policy says whether a task that cannot run there waits, or starts `empty` elsewhere.
+ * A "standby" is a second PostgreSQL server that replicates a volume's database.
  */
 import { capitalize } from '../../lib/human.js';
 import { collectItems } from '../../lib/listing.js';
@@ -197,8 +198,8 @@ async function listDrainWarnings(
 }
 
 /**
- * Returns advice about the volumes that tasks wait for. `node` is the node's name for a command, or undefined if a
- * drain deadline stops the tasks anyway.
+ * Returns advice about the volumes that tasks wait for. `node` is the node's name, for use in a suggested command. It
+ * is undefined if a drain deadline stops the tasks anyway.
  */
 function describePartialMove(
   plan: DrainMoves<MovePreview | undefined> | undefined,
@@ -280,8 +281,8 @@ function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeRe
 }
 
 /**
- * Whether the volume has only files that a deploy has uploaded, so that any node can recreate it. The store tracks it
- * only after a task has written to it.
+ * Whether the volume has only files that a deploy has uploaded, so that any node can recreate it. The managers keep a
+ * record of such a volume only after a task has written to it.
  */
 const hasOnlyProjectFiles = (name: string, { spec }: Task, node: Node, { volumes }: VolumeRecords): boolean =>
   spec.container_spec.project_mounts.some((mount) => mount.volume === name && mayBeReproducible(mount)) &&

@@ -52,6 +52,7 @@ export function listNodeRemovalWarnings(
   ];
 }
 
+/** A copy with the cause 'failed_over' is that of a PostgreSQL primary whose standby has taken over. */
 const describeSplitCopy = ({ cause }: VolumeCopy): string =>
   cause === 'failed_over'
     ? 'a former primary, whose synchronous commits are all in the true copy'

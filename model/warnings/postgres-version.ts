@@ -40,7 +40,7 @@ const isSameImage = (a: string, b: string): boolean =>
 
 /**
  * Returns the sources of the mounts with the data directory. A service that only uses the image's client programs has
- * none. If PGDATA has a placeholder for a secret value, every writable mount counts.
+ * none. If PGDATA has a placeholder for a secret value, the directory is unknown, so every writable mount counts.
  */
 function listDataMountSources({ env, mounts }: ContainerSpec): string[] {
   const folder = env.findLast((variable) => variable.startsWith('PGDATA='))?.slice('PGDATA='.length);

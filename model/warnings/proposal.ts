@@ -38,6 +38,7 @@ export type WarningRuleMethod =
   | 'listAnonymousVolumes'
   | 'listNetworks'
   | 'listRoutes';
+/** The API client (`cluster`), and the context (`call`) to pass to each of its methods. */
 export type WarningRuleAccess = ClusterAccess<WarningRuleMethod>;
 
 /** Returns the specifications of all services, as they will be after the changes. */

@@ -1,6 +1,6 @@
 /**
- * Builds the warnings that are printed below a task list, which has too little room for reasons. They explain why tasks
- * fail their readiness check, or do not listen yet on the port to which their HTTP routes lead.
+ * Builds the warnings that are printed below a table of tasks, since the table's cells are too small for the reasons.
+ * They explain why tasks fail their readiness check, or do not listen yet on the port to which their HTTP routes lead.
  */
 import { groupBy } from '../../lib/group-by.js';
 import type { Task } from '../../proto/types.js';

@@ -1,8 +1,10 @@
 /**
  * Warns about what a recovery of the managers (from a backup, or with --force-new-cluster) means for tasks with local
- * volumes. The recovered state may be out of date about which node has a volume's data. Volumes with a driver are not
- * affected, and a volume's on-loss policy says what its tasks do if its node is lost: with `empty`, they may start
- * without their data. Pure.
+ * volumes. The recovered state may be out of date about which node has a volume's data, so new tasks wait until all
+ * nodes have reported. Volumes with a driver are not affected. Pure.
+ *
+ * A volume's on-loss policy says what its tasks do if the node with its data is lost. With `empty`, they may start
+ * without the data, and so do not wait for nodes that are down.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { Volume } from '../../proto/types.js';

@@ -2,9 +2,9 @@
  * Warns before a change gives a service a new, empty volume although its data is in a volume with another name. That
  * happens if a user renames a volume, a service or a stack. Pure.
  *
- * `context.volumes` are the managers' records of local volumes, which outlast their services. A record lists the
- * services that are "bound" to it, which means that they must run on its node. A service with several tasks is not
- * bound, and has one record for each node.
+ * `context.volumes` are the managers' records of local volumes, which outlast their services. A service with a single
+ * task must run on the node that has its volume, and the record lists it as "bound" to that volume. A service with
+ * several tasks is not bound: it has a separate volume, with its own record, on each node ("per-node volume").
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -30,8 +30,8 @@ interface LeftBehindData {
 
 export interface VolumeRenameWarning {
   /**
-   * The new volume. The warning does not apply if an engine already has this volume, which the store's records do not
-   * show.
+   * The new volume. The caller must drop the warning if some node's engine already has this volume. The managers'
+   * records cannot tell that.
    */
   source: string;
   text: string;
@@ -80,7 +80,8 @@ function listReplacedMountWarnings(
     const name = resolveSlotVolumeName(before, old.source, slot);
     const recordsWithName = context.volumes.filter((volume) => volume.name === name);
     const boundRecords = recordsWithName.filter((volume) => isServiceBoundTo(volume, spec.name));
-    // If a service has always had several tasks, each task uses the per-node volume of its node.
+    // If no record is bound to the service, it has always had several tasks. Its data is then in the per-node volumes
+    // that are in use.
     const usedRecords =
       boundRecords.length > 0
         ? boundRecords
@@ -109,8 +110,8 @@ function listRenamedStackWarnings(spec: ServiceSpec, mount: Mount, context: Volu
   const suffix = `_${stripStackPrefix(stack, source)}`;
   const getStackName = ({ name }: { name: string }): string => name.slice(0, -suffix.length);
   // The names alone prove little, since many stacks have a service "db" with a volume "db". So the record's `purposes`
-  // (which image has mounted the volume at which path) must match too. An older record has none, and needs a similar
-  // stack name instead.
+  // (which image has mounted the volume at which path) must match too. A record from an older version has no
+  // `purposes`. It matches if its stack's name is similar to the new stack's name.
   const isSimilar = (volume: Volume): boolean =>
     stack.includes(getStackName(volume)) || getStackName(volume).includes(stack);
   const isSameKind = (volume: Volume): boolean =>
@@ -128,8 +129,8 @@ function listRenamedStackWarnings(spec: ServiceSpec, mount: Mount, context: Volu
 }
 
 /**
- * Warns if a service and its volume were both renamed. Then only the image and the mount's target, which a record keeps
- * in `purposes`, show that the old and the new volume belong together.
+ * Warns if a service and its volume were both renamed. The old volume is then recognized by its record's `purposes`:
+ * the same image has mounted it at the same path. It must also belong to a service that the deploy no longer contains.
  */
 function listRenamedServiceWarnings(
   spec: ServiceSpec,
@@ -158,7 +159,7 @@ function listRenamedServiceWarnings(
   ];
 }
 
-/** Returns the data in the `old` volumes, unless the managers already know of data under the name `next`. */
+/** Returns the data in the `old` volumes, unless the managers already know of data under the name `newName`. */
 function listLeftBehindData(
   old: readonly Volume[],
   next: string | undefined,
@@ -179,7 +180,10 @@ function listLocalMounts({ task_template: task }: ServiceSpec): Mount[] {
   );
 }
 
-/** One slot is enough unless a volume's name is a template. */
+/**
+ * Returns the slots whose volumes must be compared. One slot is enough unless a volume's name is a template, which may
+ * differ for each slot.
+ */
 function listSlotNumbers({ mode, task_template: task }: ServiceSpec): number[] {
   const count = listLocalVolumes(task).some((source) => source.includes('{{')) ? mode.replicated?.replicas : 1;
   return Array.from({ length: count || 1 }, (_, index) => index + 1);
@@ -192,7 +196,7 @@ const formatLocations = (leftData: readonly LeftBehindData[]): string =>
 
 /**
  * Returns advice on how to keep using the old volume `name`. If the new volume holds a local folder that the deploy
- * uploads, it has no entry under `volumes` yet, so the user must add one.
+ * uploads, it has no entry under `volumes` yet, so the user must add one, which names that folder in `x-folder`.
  */
 function formatKeepNameAdvice({ task_template: task }: ServiceSpec, { source }: Mount, name: string): string {
   const folder = task.container_spec.project_mounts.find(({ volume }) => volume === source);

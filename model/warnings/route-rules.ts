@@ -44,7 +44,7 @@ export function listRuleBypassWarnings({ name, routes, endpoint_spec }: ServiceS
 /**
  * Warns if a route lacks rules of the route above it (same host, shorter path), since routes do not inherit rules. The
  * caller asks only about guarded routes: a route without any rules below a private route is a deliberate exception, but
- * one with rules of its own looks as if it added to those of its parent.
+ * a route with rules of its own looks as if they were added to its parent's rules.
  */
 function listUninheritedRuleWarnings(route: Route, routes: readonly Route[]): string[] {
   const others = routes.filter((other) => other !== route);
@@ -83,8 +83,8 @@ const listLostRules = (previous: Route, next: Route): string[] =>
   Object.entries(RULE_PREDICATES).flatMap(([key, hasRule]) => (hasRule(previous) && !hasRule(next) ? `"${key}"` : []));
 
 /**
- * A route may lose a rule unnoticed: it is redefined without the rule, or a route with a shorter path gets its
- * requests.
+ * Warns about rules that a change drops. A route may lose a rule unnoticed: it is redefined without the rule, or a
+ * route with a shorter path gets its requests.
  */
 export function listDroppedRuleWarnings({ services }: ProposedChanges): string[] {
   const guarded = services.flatMap(({ spec, before }) =>

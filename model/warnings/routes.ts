@@ -27,6 +27,7 @@ import type { ProposedChanges } from './proposal.js';
 
 type ProposedChange = ProposedChanges['services'][number];
 
+/** Whether a route sends requests to the service's tasks, and does not just redirect them. */
 const isRouted = (spec: ServiceSpec | null): boolean => spec?.routes.some(leadsToTasks) ?? false;
 const becomesRouted = ({ spec, before }: ProposedChange): boolean => isRouted(spec) && !isRouted(before);
 
@@ -42,7 +43,10 @@ export const listRouteLabelWarnings = ({ name, labels }: ServiceSpec): string[] 
     .filter((label) => label !== ROUTE_LABEL && /^swarm(-ts)?[.-]routes?\b/i.test(label))
     .map((label) => `${name}: the label ${label} has no effect. Routes are read from ${ROUTE_LABEL}`);
 
-/** Proxies reach tasks through the ingress network, which may be less isolated than the service's own networks. */
+/**
+ * Warns about the side effects of a service's first route. Proxies reach tasks through the ingress network (the routing
+ * mesh), which may be less isolated than the service's own networks.
+ */
 export async function listRoutedNetworkWarnings(
   { services, networks: created = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listNetworks' | 'getCluster'>,

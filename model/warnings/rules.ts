@@ -46,7 +46,8 @@ type ServiceRule = (spec: ServiceSpec, proposal: ProposedChanges, access: Warnin
 
 /**
  * The rules by their topics, in the order in which users read the warnings. A topic is only a short id of its rule, and
- * is returned with each warning.
+ * is returned with each warning. "Route" and "rule" in the functions' names mean an HTTP route of the reverse proxy and
+ * its access rules. A sealed variable is a secret value that the cluster stores for a stack.
  */
 const RULES = {
   compose: listComposeWarnings,

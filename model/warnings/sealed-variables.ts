@@ -9,7 +9,8 @@ import {
 /**
  * The cluster can store variables for a stack. A "sealed" one is secret: the specification has only a placeholder,
  * which the task's node replaces with the value. The managers read a database's command and environment to learn where
- * it has its data. This warns if such a placeholder hides that location.
+ * it has its data. They use that to keep a second server away from the data, and to choose how to back it up. This
+ * function warns if such a placeholder hides that location.
  */
 export function listSealedVariableWarnings({
   name,

@@ -1,8 +1,10 @@
 /**
- * Warns about what happens to the tasks and the copies of a volume when services get `x-shared`, which makes all their
- * tasks use one copy on one node. Until then, each node may have its own copy of the local volume, each with a record
- * (`Volume`) in the cluster store. A service is "bound" to a record if its tasks must run on that node. A volume with a
- * driver needs no sharing, since every node may reach its data.
+ * Warns when a deploy marks a local volume as shared (`x-shared` in the stack file), so that all tasks of its services
+ * use one copy on one node. Until then, each node may have its own copy, each with a record (`Volume`) in the cluster
+ * store. The warnings say which tasks will move, and which copies will no longer be used.
+ *
+ * A service is "bound" to a record if its tasks must run on that record's node. A volume with a driver needs no
+ * sharing, since every node may reach its data.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { compareNaturally } from '../../lib/human.js';

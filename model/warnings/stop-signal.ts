@@ -7,8 +7,8 @@ import { DEFAULT_STOP_GRACE_NANOS } from '../service/defaults.js';
 const SIGKILL_EXIT_CODE = 137;
 
 /**
- * Returns the warnings for `tasks`, which a change of their service has stopped. A status with `unheard` is ignored,
- * since it is only the last known state from a node that is down.
+ * Returns the warnings for `tasks`, which a change of their service has stopped. Tasks with `status.unheard` are
+ * ignored: their node is down, and the status is only the last known one.
  */
 export function listStopSignalWarnings(tasks: readonly Task[]): string[] {
   const killed = tasks.filter(

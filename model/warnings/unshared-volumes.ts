@@ -1,8 +1,8 @@
 /**
  * Warns if a service's tasks seem to share a volume, as they would on a single host, although each node gives them a
- * separate copy. That happens to a local volume of a service with several tasks. A service with one task, or with
- * `x-shared`, is instead "bound" to one copy: its tasks run on the node that has it. `x-on-loss: empty` declares that
- * the data is dispensable.
+ * separate copy. That happens to a local volume of a service with several tasks. A service with one task, or whose
+ * stack file gives the volume `x-shared`, is instead "bound" to one copy: its tasks run on the node that has it.
+ * `x-on-loss: empty` declares that the data is dispensable.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -30,7 +30,10 @@ export async function listUnsharedVolumeWarnings(
 ): Promise<string[]> {
   const all = proposal.services.flatMap(({ spec, before }) => listUnsharedVolumes(spec, before));
   if (all.length === 0) return [];
-  /** The managers' records of volumes, and the nodes. Undefined if the managers keep no such records. */
+  /**
+   * The managers' records of volumes, and the nodes. Undefined if the managers keep no such records. A volume that
+   * `has_driver` is not local, so it needs no warning.
+   */
   const context = await fetchVolumeContext(access);
   const localVolumes = all.filter(
     ({ name }) => !context?.volumes.some((volume) => volume.name === name && volume.has_driver),
@@ -68,7 +71,8 @@ function listUnsharedVolumes(spec: ServiceSpec, before: ServiceSpec | null): Uns
 
 /**
  * Whether the volume holds a single local file that the deploy uploads. Such a file is rarely written to, and each node
- * gets the same content.
+ * gets the same content. `project_mounts` lists the uploaded files and folders, and `is_data` marks those that only
+ * tasks write.
  */
 const isSettingsFile = ({ task_template: { container_spec } }: ServiceSpec, source: string): boolean =>
   container_spec.project_mounts.some(({ volume, file, is_data }) => volume === source && file !== '' && !is_data);

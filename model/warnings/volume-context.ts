@@ -1,7 +1,8 @@
 /**
  * Fetches the cluster state that the warnings about volumes need, and derives which volumes a service depends on. The
- * store's record of a volume names the node with its authoritative copy, called the true copy. A service is "bound" to
- * the volume if its tasks must run there. A volume with a driver binds no service, since every node may reach its data.
+ * managers' record of a volume names the node with its authoritative copy, called the true copy. A service is "bound"
+ * to the volume if its tasks must run there. A volume with a driver binds no service, since every node may reach its
+ * data.
  */
 import { SwarmError } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';
@@ -21,6 +22,7 @@ export interface VolumeWarningContext {
   volumes: readonly Volume[];
   nodes: readonly Node[];
 }
+/** The API client (`cluster`), and the context (`call`) to pass to each of its methods. */
 export type VolumeContextAccess = ClusterAccess<'getCluster' | 'listVolumes' | 'listNodes'>;
 
 /** Returns undefined while some managers are too old to track volumes. In that case, no task waits for its data. */
@@ -48,8 +50,8 @@ export async function fetchVolumeRecords({ cluster: api, call }: VolumeRecordAcc
 }
 
 /**
- * Returns the volumes that have their data on the node, and that an existing service is bound to. A service with
- * several tasks is not bound.
+ * Returns the volumes that have their data on the node, and that an existing service is bound to. A service whose tasks
+ * each use their own copy is not bound.
  */
 export const listBoundVolumesOnNode = (node: Node, volumes: readonly Volume[]): Volume[] =>
   volumes.filter(

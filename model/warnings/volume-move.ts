@@ -19,11 +19,11 @@ export interface PlannedVolumeMove {
   from: Node;
   /** The name of the new node. Undefined if the managers choose one when the move starts. */
   to: string | undefined;
-  /**
-   * `tasks` are the tasks that move. `moving` are the volumes that move, and `volumes` finds any volume of the cluster.
-   */
+  /** The tasks that move with the volumes. */
   tasks: readonly Task[];
+  /** The volumes that move. */
   moving: readonly Volume[];
+  /** All volumes of the cluster, whether they move or not. */
   volumes: { byName(name: string): Iterable<Volume> };
 }
 

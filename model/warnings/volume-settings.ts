@@ -1,8 +1,9 @@
 /**
- * Warnings about a service's volumes that can be derived from its specification alone. `x-shared` (all tasks use one
- * copy) and on-loss (what a task does if the volume's node is lost) only work for a service that is "bound" to the
- * volume, so that its tasks run on the node with the data. They do not work for "untracked" volumes, which have a
- * driver, or a name that depends on the node or task.
+ * Warnings about a service's volumes that can be derived from its specification alone. Two volume options of a stack
+ * file may have no effect: `x-shared` (all tasks use one copy), and on-loss (what a task does if the volume's node is
+ * lost). Both only work for a service that is "bound" to the volume, which means that its tasks run on the node with
+ * the data. Neither works for an "untracked" volume: one with a driver, or with a name that depends on the node or
+ * task.
  */
 import type { Mount, ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
@@ -41,6 +42,10 @@ function explainUnbound(spec: ServiceSpec, source: string): string | undefined {
 const formatPerSlotAdvice = (source: string): string =>
   `To give each replica its own persistent data, name the volume "${source}-{{.Task.Slot}}"`;
 
+/**
+ * Returns the warnings of the volume's backup method: the way in which its data is read, such as by a database dump.
+ * `backup.service` names the service that runs the backup, and "" means this one.
+ */
 function listBackupMethodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): string[] {
   if (!backup || (backup.service !== '' && backup.service !== spec.name)) return []; // that service gets the warnings
   return getBackupMethod(backup).listWarnings?.(spec, source, backup) ?? [];

@@ -1,7 +1,8 @@
 /**
  * Warnings about the data of local volumes that depend on the cluster's state. Each change has a service's new `spec`
  * and its spec `before` (null if it is new). `context` has the managers' records of which node has each volume's data,
- * and is undefined if they keep none. A service's "required" volumes are those that tie its tasks to a node.
+ * and is undefined if they keep none. A service's "required" volumes are those that tie its tasks to a node, and it is
+ * "stranded" if its constraints forbid the node with its data.
  */
 import { SwarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -101,7 +102,10 @@ function listOtherCreatorWarnings(
   });
 }
 
-/** Warns if backups must run commands in a task, although the cluster or the service forbids exec. */
+/**
+ * Warns if a volume's backup policy (`x-backup`) must run commands in a task, although the cluster or the service
+ * forbids exec.
+ */
 function listExecOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: VolumeWarningContext): string[] {
   if (!cluster.spec.exec_off && !isExecOff(labels)) return [];
   const cause = cluster.spec.exec_off ? '"swarm update --exec=off"' : `the label ${EXEC_LABEL}=off`;
@@ -111,8 +115,9 @@ function listExecOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: Volu
 }
 
 /**
- * Warns once, when a service gets a volume name that other services use on other nodes. `earlier` are the preceding
- * services of the same change.
+ * Warns once, when a service gets a volume name that other services use on other nodes, so that it has separate data.
+ * Skips volumes that the managers already have a `record` of, or that the service's tasks share (`x-shared`). `earlier`
+ * are the preceding services of the same change.
  */
 function listSeparateDataWarnings(
   spec: ServiceSpec,

@@ -2,9 +2,10 @@
  * Formats a ContainerSpec as a flat list of settings with the keys and units of a stack file, so that a deploy's dry
  * run and the event history can show differences.
  *
- * `message({…})` maps each field to a formatter, and `at(key, formatter)` gives the field its key in a stack file.
- * `always` shows even a zero value, `hidden` shows nothing, `named` shows each list item under its own name, and
- * `mapping` shows a map without the given keys. A setting's `exact` is its whole value, if `text` leaves something out.
+ * `message({…})` maps each field of a protobuf message to a formatter, and `at(key, formatter)` gives the field its key
+ * in a stack file. `always` shows even a zero value, `hidden` shows nothing, `named` shows each list item under its own
+ * name, and `mapping` shows a map without the given keys. A setting's `exact` is its whole value, if `text` leaves
+ * something out.
  */
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import { STACK_LABEL } from '../labels.js';
@@ -80,7 +81,11 @@ const mountFormat: SettingFormatter<Mount> = (mount) => [
   ...mountFieldsFormat(mount),
 ];
 
-/** A local file or folder that a deploy uploads. `digest` identifies its content. */
+/**
+ * A file or folder that a deploy uploads from the user's project (the folder with the stack file). `digest` identifies
+ * its content. Its volume counts as data even before a task writes to it if the volume began without project files
+ * (`is_data`), or if another service mounts it too or it had data before the first deploy (`is_bound`).
+ */
 const projectMountFormat = message<ProjectMount>({
   target: hidden,
   path: at('source', always),
@@ -110,7 +115,10 @@ const configFormat: SettingFormatter<ConfigReference> = ({ config_name, config_i
   ...message<typeof fields>({ file: fileFormat })(fields),
 ];
 
-/** A variable whose value the cluster stores for the stack, in a secret for each version. */
+/**
+ * A variable whose value the cluster stores for the stack, in a secret for each version. `in_files`: the value is also
+ * filled into the task's secrets or configs.
+ */
 const storedValueFormat: SettingFormatter<VariableReference> = ({ secret_name, secret_id, in_files }) => [
   {
     path: [],

@@ -76,8 +76,8 @@ function diffTaskSpecs(old: TaskSpec | null, next: TaskSpec): SettingDifference[
 }
 
 /**
- * Maps each field of a network's specification to its key in a stack file. `message` formats an object, `at` names the
- * key of a field, and `hidden` leaves a field out.
+ * Maps each field of a network's specification to its key in a stack file. `message` formats an object, and `mapping` a
+ * map, without the keys that it is given. `at` names the key of a field, and `hidden` leaves a field out.
  */
 const networkFormat = message<NetworkSpec>({
   name: hidden,

@@ -71,7 +71,7 @@ function splitIntoParts(value: unknown): NamedParts | undefined {
 
 /**
  * Returns a list item with its name: a variable's name, the path of a mount, secret or config in the container, a
- * port's numbers and protocol, or the volume of a policy.
+ * port's numbers and protocol, or the volume that a volume policy (such as backup settings) is for.
  */
 function toNamedItem(item: unknown): [name: string, value: unknown] | undefined {
   if (typeof item === 'string') {

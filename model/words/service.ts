@@ -1,10 +1,14 @@
 /**
  * Formats a ServiceSpec as a flat list of settings with the keys and units of a stack file, so that a deploy's dry run
- * and the event history can show differences. Keys that begin with `x-` are extensions of swarm-ts.
+ * and the event history can show differences. Keys that begin with `x-` are this project's extensions of the Compose
+ * format.
  *
- * `message({…})` maps each field to a formatter, and `at(key, formatter)` gives the field its key in a stack file.
- * `always` shows even a zero value, `hidden` shows nothing, `named` shows each list item under its own name, and
- * `mapping` shows a map without the given keys. A setting's `exact` is its whole value, if `text` leaves something out.
+ * The file is a table, built from these combinators:
+ * - `message({…})` maps each field of a protobuf message to a formatter.
+ * - `at(key, formatter)` gives the field its key in a stack file.
+ * - `always` shows even a zero value, and `hidden` shows nothing.
+ * - `named` shows each list item under its own name.
+ * - `mapping` shows a map without the given keys.
  */
 import { formatSize } from '../../lib/units.js';
 import { formatQuorum } from '../disruption/members.js';
@@ -171,6 +175,10 @@ const canaryFormat = message<Canary>({
   promote_after: at('promote', (after) => (after === 0 ? toSetting('manual') : duration(after))),
 });
 
+/**
+ * Formats an HTTP route. `text` is shown to users. `exact` is the whole value for comparisons, including the ids of the
+ * route's secrets.
+ */
 const routeFormat: SettingFormatter<Route> = (route) => {
   const text = `${formatRoute(route)}${route.from_label ? ' (by the label)' : ''}`;
   const ids = [route.secret_id, route.users?.secret_id].filter(Boolean).join(' and ');

@@ -34,7 +34,8 @@ export async function resolveDataPath(
   const local = await findSourceAddress(managers);
   // Whether the chosen address should appear on this host later. While a host boots, it may reach the managers before
   // the intended interface is up. `local` is then only a temporary stand-in for the chosen address. But an advertised
-  // address that was never on this host belongs to something external, such as a NAT gateway, and is not waited for.
+  // address that was never on this host (`advertiseInterface` is "") belongs to something external, such as a NAT
+  // gateway, and is not waited for.
   const isChosenExpectedHere = chosen !== '' && (dataPathAddr !== '' || advertiseInterface !== '');
   return { announced: chosen === '' ? local : chosen, local, ...(isChosenExpectedHere && { isStandIn: true }) };
 }

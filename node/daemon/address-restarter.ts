@@ -27,7 +27,7 @@ export class AddressRestarter implements LifecyclePart {
     return this.#restarting;
   }
 
-  /** What the administrator must do about the address, or "". */
+  /** What the administrator must do about this host's changed IP address, or "". */
   get notice(): string {
     return this.#watcher.notice;
   }

@@ -15,7 +15,10 @@ import type { LifecyclePart } from '../parts.js';
 import type { ControlSocket } from './control-socket.js';
 import type { SwarmdOptions } from './options.js';
 
-/** Creates the folders of the API's sockets. Tasks may mount them before the API is served. */
+/**
+ * Creates the folders of the API's sockets. This is a separate component, because tasks may mount these folders before
+ * the API is served.
+ */
 export function createSocketFoldersPart({ dockerApi }: SwarmdOptions): LifecyclePart {
   return {
     start: async () => {

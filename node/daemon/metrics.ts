@@ -10,7 +10,8 @@ import type { SwarmdOptions } from './options.js';
 /**
  * Returns the component of the daemon that serves Prometheus metrics if `swarmd --metrics` is set. Otherwise the
  * metrics code is not even loaded. While this host runs a manager, the exporter also reads that manager's metrics,
- * through `manager.probe`. `faults` collects the daemon's problems, which are reported to the managers.
+ * through `manager.probe`. `membership` is this host's membership in the swarm, and reports when its manager starts or
+ * stops. `faults` collects the daemon's problems, which are reported to the managers.
  */
 export function createMetricsPart(
   { metricsAt: listenAddress, version, clock, log }: SwarmdOptions,

@@ -3,10 +3,13 @@ import type { LocalStatusInput } from '../../proto/gen/swarm/v1/LocalStatus.js';
 import type { HostMembership } from '../membership/membership.js';
 
 /**
- * `member` is the running agent and manager, if this host is in a swarm. `blocked` is the error that keeps a stored
- * membership from being resumed. `isChanging`: a command such as `join` or `leave` is running. `addressNotice`: what
- * the administrator must do about the host's address, or "". In the result, `manager` is the local manager's raft
- * status.
+ * Returns the status from the host's membership in a swarm:
+ * - `member`: the running agent and manager, if this host is in a swarm. Its `manager.standing` is the local manager's
+ *   raft status.
+ * - `blocked`: the error that keeps the daemon from rejoining its swarm after a start.
+ * - `isChanging`: a command such as `join` or `leave` is running.
+ *
+ * `addressNotice` says what the administrator must do about the host's address, or is "".
  */
 export function buildLocalStatus(
   { member, blocked, isChanging }: HostMembership,

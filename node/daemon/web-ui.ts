@@ -10,7 +10,8 @@ import type { SwarmdOptions } from './options.js';
 /**
  * Returns the component of the daemon that serves the web UI on the network. `options.page` has the web UI's settings,
  * and is only set with `swarmd --ui`. Without it, the component does nothing, and the web UI's code is not even loaded.
- * `faults` raises an alert if the web UI cannot be served.
+ * `membership` tells whether this host is in a swarm and runs a manager. `faults` raises an alert if the web UI cannot
+ * be served.
  */
 export function createWebUiPart(
   options: SwarmdOptions,

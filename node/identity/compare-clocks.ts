@@ -9,10 +9,12 @@ import type { LiveIdentity } from '../../proto/rpc/identity.js';
 const TIMEOUT_MS = 3_000;
 
 /**
- * Sends this host's time to a manager, and gets the manager's time. Returns CLOCK_WRONG if they differ by more than
- * SKEW_MAX, and 'unknown' without a usable response. With a wrong clock the manager's certificate cannot be verified,
- * so the call skips the verification (`trust: 'nobody'`). The result must therefore only be used to explain an error.
- * `shows`: the identity to present as a client certificate.
+ * Sends this host's time to a manager, and gets the manager's time. Returns a CLOCK_WRONG error if they differ by more
+ * than SKEW_MAX, 'same' if they do not, and 'unknown' without a usable response. `shows` is the identity to present as
+ * a client certificate.
+ *
+ * With a wrong clock the manager's certificate cannot be verified, so the call skips the verification (`trust:
+ * 'nobody'`). The result must therefore only be used to explain an error.
  */
 export async function compareClocks(
   { addr, shows }: { addr: string; shows?: LiveIdentity },

@@ -33,8 +33,9 @@ export function decideRootStep({ certificatePem, rootPem }: Identity, announced:
 }
 
 /**
- * Whether the roots in this host's own manager can be applied without confirmation by another manager. They may be
- * stale, so they may only remove roots, and only if this node's certificate stays valid without those.
+ * Whether the list of roots in the cluster store of this host's own manager (`stored`) can be applied without
+ * confirmation by another manager. That list may be stale. So it may only remove trusted roots, and only if this node's
+ * certificate stays valid without them.
  */
 export function onlyRemovesRoots(identity: Identity, stored: string): boolean {
   const trusted = splitCertificates(identity.rootPem);
@@ -74,8 +75,9 @@ export class RootReconciler {
       run: (signal) => this.#run(signal),
     });
     this.#worker.start('idle');
-    // Wakes the worker when the node's certificate or roots change, but only if it is idle. A renewal that makes no
-    // progress is such a change too, and must not end the backoff.
+    // Wakes the worker when the node's certificate or roots change, but only if it is idle. A renewal may return a
+    // certificate that still comes from the old root. That also changes the certificate, and must not cut the backoff
+    // short.
     this.#unwatch = options.identity.watch(() => {
       if (this.#worker.isIdle) this.#worker.wake();
     });

@@ -12,7 +12,10 @@ export class IdentityStore {
   #keyRing: KeyRing | undefined;
   readonly #writes = new Mutex();
 
-  /** `ring`: the keys with which the private key on the disk is currently sealed (encrypted). */
+  /**
+   * `live` holds the identity that connections currently use. `ring` has the keys with which the private key on the
+   * disk is currently sealed (encrypted).
+   */
   constructor(stateDir: string, live: LiveIdentity, ring?: KeyRing) {
     this.#stateDir = stateDir;
     this.#live = live;

@@ -1,8 +1,7 @@
 /**
- * Runs this node's agent, and passes the managers' updates on to the node's other parts.
- *
- * Owns: the agent, and the managers' notice for this node's administrator.
- * Writes: the managers' addresses, and whether this node may read the cluster's state, to node.json.
+ * Runs this node's agent, and passes the managers' updates on to the node's other parts. It keeps the managers' latest
+ * notice (a message for this node's administrator). It also saves the managers' addresses, and whether this node may
+ * read the cluster's state (`mayRead`), in node.json.
  */
 import { Agent, type StopReason } from '../../agent/agent.js';
 import { createJournalFile } from '../../agent/directories/journal-file.js';
@@ -81,6 +80,7 @@ export class AgentHost implements LifecyclePart, AgentOwner {
       owner: this,
       managers: () => manager.addresses,
       ownPort: () => (manager.current ? parseAddr(file.state.listenAddr).port : undefined),
+      /** The address on which this node sends and receives overlay traffic. */
       dataPath: () => resolveDataPath(file.state, interfaces()),
       engine: options.engine,
       probes: createHostProbes(options.engine, options.clock),
@@ -89,6 +89,7 @@ export class AgentHost implements LifecyclePart, AgentOwner {
       tasksDir: options.tasksDir,
       dockerApi: options.dockerSocket,
       apiAt: options.apiAt && formatAddr(options.apiAt),
+      /** The address of the web UI. */
       pageAt: options.pageAt && formatAddr(options.pageAt),
       listeners: [
         ...toOwnListeners({ '--listen-addr': parseAddr(file.state.listenAddr) }),
@@ -99,6 +100,7 @@ export class AgentHost implements LifecyclePart, AgentOwner {
       commands: options.commands,
       sendProbe,
       sendSyn,
+      /** Returns the requirements for being a node that this host fails to meet. */
       shortcomings: options.shortcomings,
       disk: readDiskSpace,
       meter: createMeter(options),
@@ -126,12 +128,20 @@ export class AgentHost implements LifecyclePart, AgentOwner {
     return `this node is not connected to a manager: ${disconnectReason}${hint}`;
   }
 
+  /**
+   * Returns this node's part of the description that the agent sends to the managers. `faults` are the daemon's lasting
+   * problems, such as a port that it cannot open.
+   */
   describe(): ReturnType<AgentOwner['describe']> {
     const { identity, file, diskMonitor, faults } = this.#options;
     const notice = file.state.role === 'manager' ? diskMonitor.notice : '';
     return { tlsInfo: computeTlsInfo(identity.current), notice, faults: faults?.confirmed };
   }
 
+  /**
+   * Applies an update from the managers. `roots` are the root CA certificates to trust, and `rootsWithin` is the time
+   * within which the node should get a new certificate after a rotation.
+   */
   onUpdate(update: NodeUpdate): void {
     const { file, roles, roots, remote, log } = this.#options;
     const { notice, managers, mayRead } = update;
@@ -165,7 +175,8 @@ export class AgentHost implements LifecyclePart, AgentOwner {
 
 /**
  * Returns what measures this node's resource usage. If the engine's address is known, it also measures what fills the
- * disks.
+ * disks, including the node's log archive (`keptLogs`). The `guard` of the engine's service unit refuses requests while
+ * the engine is stopped.
  */
 function createMeter({
   meter,

@@ -1,7 +1,7 @@
 /**
- * While this node's agent is not connected to a manager, compares this host's clock with the managers' clocks. A wrong
- * clock makes TLS reject all calls except this comparison. With this check, `swarm status` can name the cause, both
- * here and on the managers.
+ * While this node's agent is not connected to a manager, compares this host's clock with the managers' clocks. With a
+ * wrong clock, certificates look expired or not yet valid, so TLS rejects all calls except this comparison. With this
+ * check, `swarm status` can name the cause, both here and on the managers.
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -43,6 +43,10 @@ export class ClockSkewChecker implements LifecyclePart {
     return this.#worker.stop();
   }
 
+  /**
+   * Runs one check, and returns the delay until the next, or 'idle' for no further check. `compareClocks` presents this
+   * node's certificate (`shows`), and returns an error if the clocks differ, or else a string: 'same' if they agree.
+   */
   async #run(signal: AbortSignal): Promise<NextRun> {
     const { identity, managers, hasSession, clock } = this.#options;
     const addrs = hasSession() ? [] : managers();

@@ -17,7 +17,10 @@ export interface MemberDependencies {
   /** Returns this host's current addresses. */
   interfaces: () => readonly InterfaceAddress[];
   engine: Engine;
-  /** The engine that serves managers' requests about task containers. Without it, such requests are rejected. */
+  /**
+   * The address of the engine that serves managers' requests about task containers. Without it, such requests are
+   * rejected.
+   */
   engineAddr?: string | undefined;
   /** Socket of the Docker API on this host. */
   dockerSocket?: string | undefined;
@@ -29,9 +32,9 @@ export interface MemberDependencies {
   listeners?: readonly OwnListener[];
   /** Folder in memory for the files of tasks' secrets and configs. */
   tasksDir: string;
-  /** What tasks may do on this host beyond a plain container (`swarmd --allow`). */
+  /** The extra privileges that the administrator allows tasks on this host (`swarmd --allow`). */
   allowed: readonly string[];
-  /** Folder in memory for the files of the reverse proxy. Undefined: the node serves no routes. */
+  /** Folder in memory for the files of the reverse proxy. Undefined: the node runs no reverse proxy. */
   proxyDir?: string | undefined;
   /** Runs the programs that set up networks. */
   commands: CommandRunner;

@@ -80,8 +80,8 @@ export class ManagerHost implements LifecyclePart {
   }
 
   /**
-   * Opens the first manager of a new cluster: `found` means that it founds the raft group. Any other manager waits for
-   * `open`.
+   * Opens the manager only if it is the first of a new cluster. `found` means that it founds the raft group. Any other
+   * manager waits for `open`.
    */
   async start(): Promise<void> {
     const { seed } = this.#options;
@@ -128,6 +128,10 @@ export class ManagerHost implements LifecyclePart {
     diskMonitor.clearFull();
   }
 
+  /**
+   * `sealWith` encrypts the node's private key with the manager's keys. The `filesetsFolder` holds the files that users
+   * have uploaded with their stacks.
+   */
   async #openManager(start: ManagerStart): Promise<void> {
     const { stateDir, identity, identities, file, engine, onRemoved, onRoots, clock, random, log } = this.#options;
     const { listenAddr, advertiseAddr } = file.state;
@@ -193,8 +197,9 @@ export class ManagerHost implements LifecyclePart {
 
   /**
    * Makes sure that the other managers have a quorum, before the local log is removed: without one, that log may be all
-   * that is left of the swarm. Sends a join request as a member that still has a log, and throws unless a leader
-   * responds. A leader responds only after a majority without this manager has confirmed its leadership.
+   * that is left of the swarm. Sends a join request as a member that still has a log (`empty: false`), and throws
+   * unless a leader responds. A leader responds only after a majority without this manager has confirmed its
+   * leadership.
    */
   async #assertMajority(): Promise<void> {
     const { identity, file, clock, random } = this.#options;
@@ -212,7 +217,7 @@ export class ManagerHost implements LifecyclePart {
     try {
       await joinClient.requestJoin({ empty: false });
     } catch (error) {
-      if (!hasCode(error, 'MANAGER_EXPELLED')) throw error; // an expulsion also proves a majority
+      if (!hasCode(error, 'MANAGER_EXPELLED')) throw error; // this refusal also proves a majority
     }
   }
 

@@ -1,5 +1,6 @@
 /**
- * `swarm init`: creates a cluster. node.json, which records that this host is a member, is written last: it is the
+ * `swarm init`: creates a cluster. `HostMembership` says whether this host is in a swarm, and a `SwarmMember` runs its
+ * agent and its manager. The file node.json, which records that this host is a member, is written last: it is the
  * commit point.
  */
 import { X509Certificate } from 'node:crypto';

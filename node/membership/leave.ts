@@ -124,7 +124,9 @@ async function ignoreDamagedFile<T>(reading: Promise<T>): Promise<T | undefined>
   }
 }
 
-/** Whether this is one of several managers, and so counts toward their quorum. */
+/**
+ * Whether this is one of several managers, and so counts toward their quorum. `standing` is the manager's raft status.
+ */
 function isOneOfSeveralManagers({ manager, state }: SwarmMember): boolean {
   return manager ? manager.standing.managers > 1 : state.role === 'manager';
 }

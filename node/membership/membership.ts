@@ -6,8 +6,8 @@
  *
  * The commands in this folder (such as init, join and leave) change the membership.
  *
- * Owns: the SwarmMember, and resuming it from the state directory.
- * Never: runs two changes at the same time.
+ * This class owns the SwarmMember, and resumes it from the state directory.
+ * It never runs two changes at the same time.
  */
 import type { StopReason } from '../../agent/agent.js';
 import { assert } from '../../lib/assert.js';

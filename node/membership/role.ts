@@ -1,16 +1,12 @@
 /**
  * Decides the next step of this node's promotion to manager or demotion to worker. This is a pure function of state
  * that is either on disk or sent again by the managers after the daemon starts. So a crash between any two steps is
- * repaired by deciding again. `rest` means that nothing is left to do.
+ * repaired by deciding again.
  *
- * Promotion: `renew` (get a manager's certificate) -> `appoint` (node.json says manager) -> `open` (the manager joins
- * the raft group, or resumes from its log).
- * Demotion: `renew` -> `retire` (the manager is closed, node.json says worker) -> `wipe` (the raft folder is removed).
- * Halted by a full disk: `suspend` (the manager is closed) -> `open`, until it succeeds.
- *
- * The raft log is removed only after node.json says worker, and a manager is opened only after it says manager. So a
- * worker's raft folder is a leftover, and must never be used again. This matters because the group may readmit a
- * removed member only without its old log: a vote must not be forgotten (raft paper, 5.2).
+ * The raft log is removed only after node.json (the file with this node's settings) says worker, and a manager is
+ * opened only after it says manager. So a worker's raft folder is a leftover, and must never be used again. This
+ * matters because the group may readmit a removed member only without its old log: a vote must not be forgotten (raft
+ * paper, 5.2).
  */
 import type { NodeRole } from '../../proto/types.js';
 
@@ -22,7 +18,7 @@ export interface NodeRoleState {
    * certificate.
    */
   certificateRole: NodeRole;
-  /** The role in node.json, the file with this node's settings. */
+  /** The role in node.json. */
   storedRole: NodeRole;
   /** Whether the raft folder exists. */
   hasLog: boolean;
@@ -34,6 +30,18 @@ export interface NodeRoleState {
   mustRecheckRole: boolean;
 }
 
+/**
+ * The steps:
+ * - `rest`: nothing is left to do.
+ * - `renew`: request a certificate for the new role.
+ * - `appoint`: write the role manager to node.json.
+ * - `open`: start the manager, which joins the raft group or resumes from its log.
+ * - `suspend`: close a manager that a full disk has halted. `open` is then retried until it succeeds.
+ * - `retire`: close the manager, and write the role worker to node.json.
+ * - `wipe`: remove the raft folder.
+ *
+ * A promotion is `renew`, `appoint`, `open`. A demotion is `renew`, `retire`, `wipe`.
+ */
 export type RoleStep = 'rest' | 'renew' | 'appoint' | 'open' | 'suspend' | 'retire' | 'wipe';
 
 export function decideRoleStep(state: NodeRoleState): RoleStep {

@@ -8,8 +8,9 @@ import { parseUnlockKey } from '../../proto/unlock-key.js';
 import type { HostMembership } from './membership.js';
 
 /**
- * `member` is set if this node already runs. `blocked` is the error that has kept it from starting. Throws
- * SWARM_NOT_LOCKED, NOT_IN_SWARM, UNLOCK_KEY_FORMAT or UNLOCK_KEY_WRONG, without changing anything.
+ * `membership.member` is the running node, and is unset while the node cannot start. `blocked` is the error that has
+ * kept it from starting. Throws SWARM_NOT_LOCKED, NOT_IN_SWARM, UNLOCK_KEY_FORMAT or UNLOCK_KEY_WRONG, without changing
+ * anything.
  */
 export async function unlockSwarm(membership: HostMembership, request: UnlockRequest): Promise<void> {
   const { member, blocked } = membership;

@@ -58,6 +58,10 @@ export class SharedWebUi {
     this.#options = options;
     this.#files = files;
     const names = (): readonly string[] => this.#names;
+    /**
+     * Where TLS ends: at a proxy in front, or here. In the latter case, `tls.by` says whether the certificate comes
+     * from the user's 'files' or from the CA of the 'swarm'.
+     */
     const tlsTermination =
       tls.by === 'proxy' ? createProxyExposure(tls.subnets, names) : ({ kind: 'tls', names } as const);
     this.#listener = new WebUiListener({ entrance: tlsTermination, getServer: () => this.#requireServer(), log });

@@ -81,8 +81,8 @@ export async function restoreFromCopies(stateDir: string, log: Log): Promise<voi
 }
 
 /**
- * Updates the copies. Call this only after the files have proved to be consistent with each other: a complete file may
- * be older than its copy, which is then the only good one.
+ * Updates the copies. Call this only after the files have proved to be consistent with each other. Otherwise a file
+ * that is complete but outdated could overwrite its newer copy, which is then the only good version.
  */
 export async function refreshCopies(stateDir: string, log: Log): Promise<void> {
   for (const file of Object.keys(FILE_KINDS) as FileWithSpareCopy[]) {

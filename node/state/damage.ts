@@ -36,7 +36,10 @@ export function toLogDamagedError(error: unknown, nodeId: string, others: readon
   return swarmError('LOG_DAMAGED', { why: getErrorMessage(error), advice }, { cause: error });
 }
 
-/** Adds to an error of `swarm restore` where the damaged state is now. `folder`: "" if it was not moved. */
+/**
+ * Extends an error of `swarm restore` with the folder to which the damaged state was moved. `folder` is "" if the state
+ * was not moved.
+ */
 export function toRestoreError(error: unknown, folder: string): unknown {
   if (folder === '') return error;
   const { code, message } = asSwarmError(error);

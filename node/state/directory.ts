@@ -54,7 +54,10 @@ const LOGS_FOLDER = 'logs';
 const PROJECT_FILES_FOLDER = 'project-files';
 /** Everything that is removed or set aside when a membership ends or is replaced. */
 const MEMBERSHIP_ENTRIES = [SPARE_FOLDER, LOGS_FOLDER, PROJECT_FILES_FOLDER, ...CORE_ENTRIES];
-/** Cluster backups do not contain filesets (uploaded project files), so this folder is kept during a restore. */
+/**
+ * Cluster backups do not contain filesets (a stack's local files that a deploy has uploaded, also called project
+ * files), so this folder is kept during a restore.
+ */
 const FILESETS_FOLDER = 'filesets';
 /** Prefix of folders that contain the state that a restore has replaced. */
 const SET_ASIDE_PREFIX = 'replaced-';
@@ -89,7 +92,10 @@ export function parseNodeState(text: string, path: string): NodeState {
   return { advertiseInterface: '', ...state } as NodeState; // files of earlier versions lack this field
 }
 
-/** Commits the membership: this host is a member, and needs the files in the folder. */
+/**
+ * Writes node.json and its spare copy, and removes the marker. From then on this host is a member, and needs the files
+ * in the folder.
+ */
 export async function saveNodeState(stateDir: string, state: NodeState): Promise<void> {
   await writeWithCopy(stateDir, NODE_FILE, `${JSON.stringify(state, null, 2)}\n`);
   await rm(join(stateDir, UNFINISHED_MARKER), { force: true });
@@ -129,7 +135,10 @@ export async function dropKeys(stateDir: string, log: Log): Promise<void> {
   );
 }
 
-/** Restores lost files from their copies. Call this before reading anything in the folder. Throws STATE_DAMAGED. */
+/**
+ * Restores lost files from their copies in the spare folder. Call this before reading anything in the folder. Throws
+ * STATE_DAMAGED.
+ */
 export async function repairStateDirectory(stateDir: string, log: Log): Promise<void> {
   const marker = join(stateDir, UNFINISHED_MARKER);
   if (existsSync(join(stateDir, NODE_FILE))) {

@@ -2,8 +2,8 @@
  * Manages node.json, the file with the settings of a host that is a member of a swarm: its role, its addresses and the
  * managers that it knows.
  *
- * Owns: the file's content in memory, and its writes, which run one at a time.
- * Never: creates the file before `create`, since the file's existence makes this host a member.
+ * This class holds the file's content in memory, and runs its writes one at a time.
+ * It never creates the file before `create` is called, since the file's existence makes this host a member.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -78,7 +78,10 @@ export class NodeFile implements LifecyclePart {
     return this.#saving.settled();
   }
 
-  /** Queues a write, which stores the state that is current when it runs. */
+  /**
+   * Queues a write, which stores the state that is current when it runs. The state also records the network interface
+   * that has the advertised address.
+   */
   async #save(): Promise<void> {
     const { stateDir, interfaces } = this.#options;
     this.#state = withAdvertiseInterface(this.#state, interfaces());

@@ -45,8 +45,8 @@ export interface AuthorizationOptions {
   /** Whether this worker may read the cluster's state. Checked with each call. */
   isReader: (nodeId: string) => boolean;
   /**
-   * Returns why the role of an authenticated user (`holder`) forbids a method, such as "LocalNode.Leave". If omitted,
-   * users may call no method.
+   * Returns why the role of an authenticated user (`holder`, the owner of a certificate or sign-in) forbids a method,
+   * such as "LocalNode.Leave". If omitted, users may call no method.
    */
   refusalByRole?: ((holder: GrantHolder, method: string) => SwarmError | undefined) | undefined;
   peer: string;

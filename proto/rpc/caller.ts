@@ -5,7 +5,8 @@ import type { NodeRole } from '../types.js';
 export type { Role };
 
 /**
- * An authenticated user: the holder of a grant, which is the stored name and role behind a certificate or a sign-in.
+ * An authenticated user. The managers store a record (a "grant") with the name and role for each client certificate or
+ * sign-in to the web UI, and the user is its holder.
  */
 export interface GrantHolder {
   /** The grant's id. "" for a certificate from a version that did not store grants. */

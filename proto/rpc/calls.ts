@@ -7,7 +7,8 @@ import { getServiceMethods } from '../messages.js';
 import { LISTS, type ListMethod } from './lists.js';
 
 /**
- * The name of a call on the wire. The streaming variants of list calls, such as StreamNodes, do not count separately.
+ * The name of a call on the wire. The streaming variants of list calls, such as StreamNodes, are left out. LISTS names
+ * that variant for each list call.
  */
 export type ControlCallName = Exclude<keyof ControlCalls, (typeof LISTS)[ListMethod]['stream']>;
 

@@ -17,8 +17,8 @@ import { buildTlsOptions, type LiveIdentity } from './identity.js';
 import { getPeerChain } from './peer-chain.js';
 
 /**
- * Long, since either side may be overloaded. Clients that send nothing cannot exhaust the port meanwhile, since new
- * connections evict them.
+ * The timeout is long, since either side may be overloaded. Clients that send nothing cannot exhaust the port
+ * meanwhile, since new connections evict them.
  */
 const HANDSHAKE_TIMEOUT_MS = 60_000;
 /**

@@ -1,6 +1,7 @@
 /**
  * A gRPC client for one daemon. `swarm` uses it in place of grpc-js, which takes longer to load than most commands take
- * to run. It gets its connections from a `DaemonDialer`, and has no name resolution, load balancing, retries or TLS.
+ * to run. A `DaemonDialer` opens its connections, so the client itself has no name resolution, load balancing, retries
+ * or TLS.
  */
 import type { Client } from '@grpc/grpc-js';
 import { constants, type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
@@ -151,8 +152,8 @@ class ClientCall extends Duplex {
   }
 
   /**
-   * Ends the call with its gRPC status. If the response has one of our error codes, `handleErrorCode` may return
-   * 'broken'. The status is then discarded, so that the call fails as if the connection had broken.
+   * Ends the call with its gRPC status. If the response has a swarm-ts error code, the connection is told about it. If
+   * the connection answers 'broken', the status is discarded, so that the call fails as if the connection had broken.
    */
   #finish(session: ClientHttp2Session): void {
     if (this.#isFinished) return;
@@ -259,7 +260,8 @@ export async function unary<C extends Client, M extends UnaryMethod<C>>(
 }
 
 /**
- * Returns the response of `method`, joined from the slices of its stream. Undefined if the daemon lacks that stream.
+ * Returns the response of `method`, joined from the chunks ("slices") of its stream. Undefined if the daemon lacks that
+ * stream.
  */
 function fetchStreamedList(
   client: Client,

@@ -32,8 +32,8 @@ export interface DaemonDialer {
 export class DaemonConnection {
   isClosed = false;
   /**
-   * The headers of each call: the feature level (which options this version knows), and the user's name for the history
-   * of changes.
+   * The headers of each call: the feature level (a number that says which options this version knows), and the user's
+   * name for the history of changes.
    */
   readonly headers: Readonly<Record<string, string>>;
   readonly dialer: DaemonDialer;

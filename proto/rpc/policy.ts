@@ -43,7 +43,13 @@ const [reads, creates, updates, removes, acts] = [
   withEffect('acts'),
 ];
 
-/** By gRPC service and method. `reads(USERS)` means that the method only reads, and that USERS may call it. */
+/**
+ * By gRPC service and method. `reads(USERS)` means that the method only reads, and that USERS may call it.
+ *
+ * In method names, a "run" is a one-off task of `swarm run`, a "fileset" is a local file or folder that a deploy
+ * uploads, and a "grant" is a user's access to the cluster. The services `TimelineCopies` and `UsageCopies` let
+ * managers exchange their event history and their resource usage history.
+ */
 const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
   Control: {
     GetCluster: reads(READERS),

@@ -1,4 +1,7 @@
-/** Finds out who listens at an address by a TLS handshake alone, so that the reason for a failure is known at once. */
+/**
+ * Finds out who listens at an address by a TLS handshake alone, without a gRPC call, so that the reason for a failure
+ * is known at once.
+ */
 import type { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
 import type { Clock } from '../../lib/clock.js';

@@ -53,7 +53,7 @@ interface OpenConnection {
   isTrusted?: () => boolean;
 }
 
-/** Looks up in the cluster's state what a node with a valid certificate is still allowed to do. */
+/** Looks up in the cluster's state what a node with a valid certificate is currently allowed to do. */
 export interface NodeAuthState {
   /** Whether the node was removed from the cluster, and raft no longer needs its vote. */
   isRemoved: (nodeId: string) => boolean;
@@ -68,8 +68,8 @@ interface RpcServerOptions extends Partial<NodeAuthState>, Pick<AuthorizationOpt
   log: Log;
   idleMs?: Millis;
   /**
-   * The maximum number of anonymous connections: those without a valid certificate. The limits call such callers
-   * strangers.
+   * The maximum number of anonymous connections: those without a valid certificate. Such callers are also called
+   * "strangers".
    */
   strangersMax?: number;
 }
@@ -223,8 +223,8 @@ export class RpcServer {
   }
 
   /**
-   * Returns the certificate's content, or the error if it is invalid. `between` in a connection are the intermediate
-   * certificates that the peer has sent.
+   * Returns the certificate's content, or the error if it is invalid. `intermediates` are the intermediate certificates
+   * that the peer has sent, which a connection has in its field `between`.
    */
   #tryVerify(
     certificate: X509Certificate,

@@ -1,7 +1,7 @@
 /**
- * Validates a Compose project after its stack files are merged. These checks cannot run earlier, because a later file
- * may add what an earlier file leaves out. `context.refused` has the YAML paths for which a problem has been reported
- * already, so that none is reported twice.
+ * Validates a Compose project (a stack's services, networks, volumes, secrets and configs) after its stack files are
+ * merged. These checks cannot run earlier, because a later file may add what an earlier file leaves out.
+ * `context.refused` has the YAML paths for which a problem has been reported already, so that none is reported twice.
  */
 import { suggestWord } from '../../lib/suggestion.js';
 import { checkForManagers } from './managers.js';
@@ -33,6 +33,10 @@ interface CheckContext extends ReadContext {
   stack: string | undefined;
 }
 
+/**
+ * Adds all problems to `context.problems`. Among the checks in other files, `checkPods` is for services that share a
+ * network namespace, `checkRoutes` for HTTP routes, and `checkForManagers` for settings that the managers would refuse.
+ */
 export function checkProject(project: Project, context: CheckContext): void {
   for (const [name, service] of Object.entries(project.services)) {
     const path = `services.${name}`;

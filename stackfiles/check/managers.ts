@@ -20,7 +20,10 @@ import { lacksUnit } from '../../lib/units.js';
 /** Reports a problem at a YAML path. `message` is appended directly to the path, so it begins with ": ". */
 type AddProblem = (code: ProblemCode, path: string, message: string) => void;
 
-/** `routePorts`: the container ports that HTTP routes lead to, by service key. */
+/**
+ * `routePorts`: the container ports that HTTP routes lead to, by service key. A service's `x-pre-deploy` is a command
+ * that runs as a separate job before the service is updated, so the name of that job is checked too.
+ */
 export function checkForManagers(
   project: Project,
   stack: string,

@@ -70,6 +70,10 @@ function findPairingProblem(member: ServiceConfig, owner: ServiceConfig, ownerKe
   return `each replica joins the one of ${ownerKey} with the same number, so both need the same replica count, not ${memberReplicas} and ${ownerReplicas}`;
 }
 
+/**
+ * Checks for options that a member cannot use, since it has no network of its own. `x-route` gives a service an HTTP
+ * route. A volume's `x-backup` with the method `postgres` connects to the database over the network.
+ */
 function checkMemberKeys(
   { services, volumes, source }: Project,
   key: string,

@@ -1,6 +1,7 @@
 /**
  * Checks the HTTP routes of a stack for settings that managers would refuse. The managers' errors could not point to
- * the line in the stack file. `Project` is the parsed stack file, and a service's key is its name in that file.
+ * the line in the stack file. `Project` is the parsed stack file, and a service's key is its name in that file. Routes
+ * are written under the key `x-route`, or in a service label (`from_label`).
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';

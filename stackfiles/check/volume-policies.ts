@@ -64,7 +64,10 @@ function checkStandby(project: Project, key: string, { addProblem, warn }: Probl
   if (reason !== undefined) addProblem('VALUE', path, `the volume cannot have a standby: ${reason}`);
 }
 
-/** Returns why the top-level `x-backup` does not cover the volume, or undefined if it does. */
+/**
+ * Returns why the top-level `x-backup` (`project.backup`, the backup of the whole stack) does not cover the volume, or
+ * undefined if it does.
+ */
 function explainMissingStackBackup({ backup, volumes }: Project, key: string): string | undefined {
   if (volumes[key]?.['x-backup'] === false) return 'remove "x-backup: false"';
   return backup ? undefined : ADD_STACK_BACKUP_ADVICE;
@@ -72,7 +75,8 @@ function explainMissingStackBackup({ backup, volumes }: Project, key: string): s
 
 /**
  * A backup's commands run in a task of one service. Checks that this service is named or is the only candidate, and
- * that it is suitable.
+ * that it is suitable. A restore of a database dump runs the backup's `load` command once the server is ready. So it
+ * needs a health check or a `ready` command, unless `load_offline` says that `load` runs without the server.
  */
 function checkBackupService(
   project: Project,

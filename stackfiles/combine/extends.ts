@@ -67,6 +67,10 @@ export class ExtendsResolver {
     return base ? mergeServices(base, ownKeys) : ownKeys;
   }
 
+  /**
+   * Returns the service that `extendsNode` refers to. `extendsKeys` and `text` parse the two forms of `extends`: a map
+   * with `service` and `file`, or just a service's name.
+   */
   #resolveBase(extendsNode: StackNode, chain: readonly string[]): MapNode | undefined {
     const { service, file } =
       extendsNode.kind === 'map'

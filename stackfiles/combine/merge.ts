@@ -72,6 +72,10 @@ function mergeMaps(base: MapNode, override: MapNode, path: string): MapNode {
   return { ...withoutTag(base), entries };
 }
 
+/**
+ * Returns a list with the source position of `base`: its place in the file (`at`), its YAML path, and the file that it
+ * comes from (`origin`).
+ */
 function createList(base: StackNode, items: StackNode[]): ListNode {
   const { at, path, origin } = base;
   return { kind: 'list', at, path, origin, items };
@@ -207,7 +211,10 @@ function toLongForm(node: StackNode, key: string): StackNode {
   return { kind: 'map', at, origin, path, entries: new Map([[key, { key, keyAt: at, value: node }]]) };
 }
 
-/** If the override sets a backup method, drops the inherited keys that belong to other methods. */
+/**
+ * Merges a volume's `x-backup`, its backup policy. If the override sets `method` (how the data is read, such as by a
+ * database dump), drops the inherited keys that belong to other methods.
+ */
 const mergeBackup: MergeRule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map') return isEmptyScalar(override) ? base : override;
   const entries = new Map(base.entries);
@@ -232,7 +239,7 @@ const CREATION_KEYS = [...CONTENT_KEYS, 'driver', 'driver_opts'];
 /**
  * Merges two definitions of a volume, secret or config. One file may create the object, and another may declare it
  * external. As with Docker, the later file decides, and keys that only the other kind needs are removed. `file`,
- * `environment` and `content` replace each other.
+ * `environment` and `content` replace each other. A volume's "x-" keys for its backups, failover and sharing are kept.
  */
 const mergeDefinition: MergeRule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map') return isEmptyScalar(override) ? base : override;

@@ -58,7 +58,10 @@ function getItems(service: StackNode, key: string): readonly StackNode[] {
   return value?.kind === 'list' ? value.items : [];
 }
 
-/** Returns the names of the secrets or configs that a service uses, in either form. */
+/**
+ * Returns the names of the secrets or configs that a service uses, in the short or the long syntax, including the
+ * secrets of its HTTP routes.
+ */
 function listSecretOrConfigNames(service: StackNode, kind: 'secrets' | 'configs'): string[] {
   const mounted = getItems(service, kind).flatMap((item) => {
     const source = item.kind === 'map' ? item.entries.get('source')?.value : item;
@@ -68,7 +71,10 @@ function listSecretOrConfigNames(service: StackNode, kind: 'secrets' | 'configs'
   return routes ? [...mounted, ...listRouteSecrets(routes)] : mounted;
 }
 
-/** Returns the secrets that `x-route` names: it is a route in short or long form, or a list of them. */
+/**
+ * Returns the secrets that the key `x-route` names: a TLS `certificate`, and the `users` for password protection. The
+ * key's value is an HTTP route in short or long form, or a list of them.
+ */
 function listRouteSecrets(node: StackNode): string[] {
   if (node.kind === 'list') return node.items.flatMap(listRouteSecrets);
   if (node.kind === 'map') {

@@ -37,6 +37,7 @@ export class StackTreeReader {
   readonly #includedTrees = new ResultCache<MapNode>();
   /** Variables of included files, by their env files. */
   readonly #includeVariables = new ResultCache<VariableScope>();
+  /** Limits how much the replacement of variables may expand the files. */
   readonly #budget = new ExpansionBudget();
   readonly #context: ReadContext;
   readonly #problems: ProblemCollector;
@@ -72,6 +73,7 @@ export class StackTreeReader {
     return first && others.reduce(mergeFiles, first);
   }
 
+  /** Replaces the variables. `stored` are the variables that the cluster stores for the stack. */
   #interpolate(tree: MapNode): MapNode {
     const { problems, warnings, stored, skipInterpolation } = this.#context;
     return skipInterpolation
@@ -131,6 +133,7 @@ export class StackTreeReader {
     for (const item of include.kind === 'list' ? include.items : []) {
       const included = this.#readInclude(item, includeChain);
       if (included) merger.add(included);
+      /** A top-level `x-backup` is the backup policy of the whole stack, unless it is only a YAML template. */
       const backup = included?.entries.get('x-backup');
       if (backup && isStackPolicy(backup.value))
         warnAt(

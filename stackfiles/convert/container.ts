@@ -1,4 +1,8 @@
-/** Converts the container part of a Compose service to a container specification: what runs in each of its tasks. */
+/**
+ * Converts the container part of a Compose service to a container specification: what runs in each of its tasks.
+ * `Project` is the parsed content of the Compose files, and a "grant" is Compose's term for a service's access to a
+ * secret or config.
+ */
 import { normalizeCapability } from '../../model/service/capabilities.js';
 import { withTag } from '../../model/image/reference.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';

@@ -40,7 +40,8 @@ export { STACK_IMAGE_LABEL, STACK_LABEL };
 /**
  * Returns the specifications of the stack. Throws a StackFileError if the content of a secret or config cannot be read.
  * The result also has hints for the planner: `retriedMigrations` (services that run once, and set no `restart`), `gaps`
- * (missing variables and env files) and `inferredBackups` (volumes that get a PostgreSQL backup without asking for it).
+ * (missing variables and env files), `chosenOrders` (update orders that the files set explicitly) and `inferredBackups`
+ * (volumes that get a PostgreSQL backup without asking for it).
  */
 export function convertProject(original: Project, stack: string): StackSpecs {
   const project = withStackDefaults(original);
@@ -225,8 +226,8 @@ const DEPENDENCY_CONDITIONS = {
 } as const;
 
 /**
- * A dependency on the job of `x-pre-deploy` always waits for its completion, also in the short form: a migration is
- * only useful once it has succeeded.
+ * A dependency on the job of `x-pre-deploy` always waits for the job to complete, even if `depends_on` names no
+ * condition: a migration is only useful once it has succeeded.
  */
 function convertDependencies(
   { depends_on = {} }: ServiceConfig,

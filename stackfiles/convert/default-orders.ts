@@ -1,8 +1,8 @@
 /**
  * Chooses the update order (`start-first` or `stop-first`) for the services whose stack files set none. The choice
- * depends on whether other services of the stack call the service. To find that out, this also searches for its host
- * name in their configs, and in the local files and folders that are uploaded for them to mount (filesets, listed in
- * `project_mounts`).
+ * depends on whether other services of the stack call the service. To find that out, the service's host name is also
+ * searched for in their configs, and in their filesets. A fileset is a local file or folder that a deploy uploads for a
+ * service to mount (listed in `project_mounts`).
  */
 import { buffer } from 'node:stream/consumers';
 import { limits } from '../../lib/limits.js';

@@ -18,7 +18,10 @@ import { listLongRunningUsers, explainUntrackedVolume } from './volume-policies.
 
 const POSTGRES_MAJOR_MIN = 13;
 
-/** Returns the key of each database's service, by the key of its volume. */
+/**
+ * Returns the key of each database's service, by the key of its volume. `fillPlainValues` fills in the values of
+ * variables that are not secret.
+ */
 export function findPostgresVolumes(project: Project): Map<string, string> {
   const entries = Object.entries(project.services).flatMap(([key, original]): [string, string][] => {
     const service = fillPlainValues(original, project);
@@ -78,6 +81,9 @@ export function hasSingleReplica({ deploy = {}, scale }: ServiceConfig): boolean
 const isReachableForBackup = (service: ServiceConfig, project: Project): boolean =>
   !isExecOff(service.deploy?.labels ?? {}) && hasOverlayNetwork(service, project);
 
+/**
+ * Whether the service joins an overlay network. In a stack, a network with the driver `bridge` becomes an overlay too.
+ */
 export function hasOverlayNetwork(service: ServiceConfig, { networks }: Project): boolean {
   const isOverlay = (key: string): boolean => {
     const { external, name = key, driver = 'overlay' } = networks[key] ?? {};

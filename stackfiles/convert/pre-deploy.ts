@@ -1,6 +1,7 @@
 /**
- * Expands `x-pre-deploy`, a command that runs before its service is updated, such as a database migration. The key is
- * short for a job with the settings of the service, and a `depends_on` that waits for the job.
+ * Expands `x-pre-deploy`, a command that runs before its service is updated, such as a database migration. This key of
+ * a stack file is shorthand for two things: a job with the settings of the service, and a `depends_on` that makes the
+ * service wait for that job.
  */
 import { EXEC_LABEL, PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import { buildCompanionTemplate } from '../../model/service/companion.js';
@@ -21,7 +22,10 @@ export function findPreDeployOwner(services: Project['services'], name: string):
   return name.endsWith(SUFFIX) && services[key]?.['x-pre-deploy'] ? key : undefined;
 }
 
-/** The labels that the job inherits. Other labels of the service could tell a proxy to send requests to the job. */
+/**
+ * The labels that the job inherits: its stack, its image, and whether `swarm exec` is forbidden. Other labels of the
+ * service could tell a proxy to send requests to the job.
+ */
 const INHERITED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_LABEL];
 
 /**

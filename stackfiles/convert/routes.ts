@@ -7,10 +7,13 @@ import type { ServiceConfig } from '../schema/service.js';
 import { getClusterObjectName } from './objects.js';
 
 /**
- * Returns a service's HTTP routes, from `x-route` and from the route label, as the managers will store them. `project`
- * is the parsed stack file. A route's `certificate` and `users` name secrets. `x-route` refers to such a secret by its
- * key in the stack file. The label uses the secret's name in the cluster, since Docker's clients pass labels on
- * unchanged. Throws INVALID_ROUTE if the label is invalid.
+ * Returns a service's HTTP routes (the host names and paths that the reverse proxy sends to it), as the managers will
+ * store them. A stack file declares routes under the key `x-route`, or in a label of the service. `project` is the
+ * parsed stack file. Throws INVALID_ROUTE if the label is invalid.
+ *
+ * A route's `certificate` and `users` (for basic authentication) name secrets. `x-route` refers to such a secret by its
+ * key in the stack file, which is translated here. The label already uses the secret's name in the cluster, since
+ * Docker's clients pass labels on unchanged.
  */
 export function convertRoutes({ deploy = {}, ports = [] }: ServiceConfig, project: Project, stack: string): Route[] {
   const getSecretName = (key: string): string => getClusterObjectName(project.secrets[key], key, stack);

@@ -69,8 +69,8 @@ export function withStoredVariables(
   const container = makeServiceSpec(spec).task_template.container_spec;
   const plainValues = source.stored.listPlainValues();
   /**
-   * Most fields keep their placeholders. But those that the managers must read to make decisions get the values of
-   * plain variables instead.
+   * Most fields keep their placeholders. But the managers must read some fields to make decisions, so
+   * `fillDecidingValues` puts the values of plain variables into those.
    */
   const inlinedFields = fillDecidingValues(container, (name) => plainValues.get(name));
   const mountedNames = {

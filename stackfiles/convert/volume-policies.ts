@@ -44,6 +44,10 @@ export function convertVolumePolicies(key: string, project: Project, stack: stri
 export const listVolumeKeys = ({ volumes = [] }: ServiceConfig): string[] =>
   volumes.flatMap(({ type, source }) => (type === 'volume' && source !== undefined ? [source] : []));
 
+/**
+ * Whether the backup runs commands in a task: because its method (such as a database dump) does, or because it has
+ * `before` or `after` hooks.
+ */
 export const hasBackupCommands = (backup: BackupConfig): boolean =>
   getBackupMethod(backup).runsInTask ?? (backup.before ?? backup.after) !== undefined;
 
@@ -70,7 +74,10 @@ export function explainUntrackedVolume({ name = '', driver = 'local', driver_opt
     : undefined;
 }
 
-/** `service`: where the backup's commands run, or "" for the service that gets this policy. */
+/**
+ * Converts an `x-backup`, with the defaults of its `method` (how the data is saved, such as by a database dump).
+ * `service`: where the backup's commands run, or "" for the service that gets this policy.
+ */
 function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput {
   const { defaults } = getBackupMethod(backup);
   const { to = '', schedule = defaults?.schedule ?? '', keep = defaults?.keep ?? null, method = 'unset' } = backup;

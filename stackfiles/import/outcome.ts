@@ -55,6 +55,10 @@ const DUMMY_TASK: TemplateContext = {
   Task: { ID: 'task', Name: 'task', Slot: '1' },
 };
 
+/**
+ * Predicts the deploy, given the variables that the cluster has `stored` for the stack. Fields that only record where
+ * the values come from (`environment_recipe`, `variables`) are cleared, since they always change with an import.
+ */
 export async function predictOutcome(
   { input, stack, cluster, values }: OutcomeInput,
   stored: VariableList,
@@ -131,8 +135,10 @@ function tryTemplate<Value>(original: Value, expand: () => Value): Value {
 }
 
 /**
- * A changed backup method changes most keys of an `x-backup`. Only the method is reported, since the rest would hide
- * it.
+ * Returns the settings that differ. `x-backup` is a volume's backup configuration, and its `method` says how the data
+ * is saved. A changed method changes most other keys of `x-backup`. Only the method is reported, since the rest would
+ * hide it. If the whole stack is backed up (`stack_backup`), a volume without a method gets `stop`, which stops its
+ * tasks during the backup.
  */
 function compareSettings(old: ServiceSpec, next: ServiceSpec): SettingDifference[] {
   const differences = diffServiceSpecs(old, next);

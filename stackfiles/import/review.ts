@@ -1,8 +1,8 @@
 /**
  * Checks that importing an env file into the cluster's stored variables does not change what a deploy does. Imported
- * variables are sealed (secret) by default, so the planner cannot read them; those that it must read have to be plain.
- * This file knows none of the rules that read values. It compares predicted deploys, and bisects to find the variables
- * that make a difference. Pure.
+ * variables are "sealed" by default: only tasks get their values, and the deploy command cannot read them. A variable
+ * whose value the deploy command needs has to be "plain" (readable). To find these variables, this file predicts the
+ * result of a deploy with and without sealing, and bisects for the variables that make a difference. Pure.
  */
 import { resolve } from 'node:path';
 import { formatShortList } from '../../lib/short-list.js';

@@ -6,8 +6,8 @@ import type { DeployPlan } from './operations.js';
 
 /**
  * Lists the data that has no backup. That is normally a note. It is a warning if the stack file has a top-level
- * `x-backup`, since the user then expects everything to be covered. Returns nothing for a rollback, whose plan has
- * `restores` set.
+ * `x-backup`, which backs up the whole stack, since the user then expects everything to be covered. Returns nothing for
+ * a rollback, whose plan has `restores` set.
  */
 export function describeBackupCoverage(
   { stack, operations, restores }: DeployPlan,
@@ -25,9 +25,14 @@ export function describeBackupCoverage(
   const missingBackupLines = describeMissingBackups(data, Infinity);
   const policy = wanted[0]?.stack_backup;
   if (!policy) return { notes: missingBackupLines, warnings: [] };
+  /**
+   * A backup method is the way in which a volume is backed up, such as stopping its tasks or dumping its database. An
+   * item without a method has no backup.
+   */
   const coveredByMethod = [...groupBy(data, ({ method }) => method)].flatMap(([method, items]) =>
     method === undefined ? [] : `${items.map(({ name }) => name).join(', ')} by the method ${method}`,
   );
+  /** "Project files" are the local files that a deploy has uploaded for bind mounts. */
   const coverage = [...coveredByMethod, 'services, secrets, configs, project files and built images'].join('; ');
   return {
     notes: [`backups to ${policy.target} (${policy.schedule || 'on request'}) cover ${coverage}`],

@@ -94,8 +94,9 @@ function listSharedNetworkEffects(
 }
 
 /**
- * Describes how the service is affected if a volume gets a backup method or a PostgreSQL standby, or loses its standby.
- * An empty `backup.service` means that this service itself runs the backup.
+ * Describes how the service is affected if a volume gets a backup method (a way to read its data, such as a dump) or a
+ * PostgreSQL standby server, or loses its standby. An empty `backup.service` means that this service itself runs the
+ * backup.
  */
 function listPolicyEffects(spec: ServiceSpec, before: ServiceSpec | undefined): PlannedTaskEffect[] {
   const listEffectTexts = ({ volumes }: Pick<ServiceSpec, 'volumes'>): string[] =>

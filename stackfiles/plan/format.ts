@@ -1,7 +1,8 @@
 /**
  * Formats the plans of deploys and rollbacks as text and as JSON. Neither contains credentials or the data of secrets,
  * because the operations do not show them. A revision is a stored deploy, and the plan of a rollback `restores` one.
- * `orphans` are services that still run, but are no longer in the stack files.
+ * `orphans` are services that still run, but are no longer in the stack files. `setVariables` names the variables that
+ * the deploy stores in the cluster.
  */
 import { maskDifferences } from '../../model/access/passwords.js';
 import { describeDowntime, encodeDowntimes } from '../../model/disruption/format.js';
@@ -73,8 +74,8 @@ const joinLines = (lines: readonly string[]): string =>
 type PlanEntry = Pick<PlanStep, 'action' | 'kind' | 'name' | 'differences' | 'why' | 'files'>;
 
 /**
- * Whether the difference is in the top-level `x-backup`. Every service's spec has a copy of that setting, but a plan
- * shows its changes only once, for the whole stack.
+ * Whether the difference is in the top-level `x-backup`, the stack's backup policy. Every service's spec has a copy of
+ * that setting, but a plan shows its changes only once, for the whole stack.
  */
 const isStackLevelKey = ({ key }: SettingDifference): boolean => /^x-backup\b(?!\.excluded)/.test(key);
 
@@ -111,7 +112,10 @@ const formatSetting = ({ key, new: value }: SettingDifference): string => `${key
 
 const MAIN_KEYS = ['image', 'deploy.mode', 'deploy.replicas', 'ports'];
 
-/** Returns the main settings of a new service, and the names of its other sections. */
+/**
+ * Returns the main settings of a new service, including its HTTP routes (`x-route`), and the names of its other
+ * sections.
+ */
 function summarizeNewService(allDifferences: readonly SettingDifference[]): string {
   const main = allDifferences.filter(({ key }) => MAIN_KEYS.includes(key) || key.startsWith('deploy.x-route'));
   const sections = allDifferences.flatMap((difference) =>

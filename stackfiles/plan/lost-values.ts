@@ -1,7 +1,7 @@
 /**
  * Finds the settings of running services whose values a deploy would lose because a variable or an env file is missing
- * on this machine. Each place in the stack file that uses such a missing source is a "gap", and its `keys` are its YAML
- * path. Pure.
+ * on this machine. Each place in the stack file that uses such a missing source is a "gap", with its YAML path in
+ * `keys`, and the name of the missing variable or file in `source`. Pure.
  */
 import { isPasswordName, maskValue } from '../../model/access/passwords.js';
 import { formatSettingKey } from '../../model/words/formatters.js';
@@ -93,8 +93,8 @@ const isWithin = (key: string, outer: string): boolean =>
   key === outer || (key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length)) && !key.endsWith('].files'));
 
 /**
- * Whether the missing variable loses the old value. A default such as "changeme" in place of a password counts as a
- * loss.
+ * Whether the setting loses its old value because the variable is missing. A default such as "changeme" in place of a
+ * password counts as a loss.
  */
 function isValueLost(difference: SettingDifference, { kind, source, keys }: VariableGap): boolean {
   const hadPassword = isPasswordName(source) || (keys[2] === 'environment' && hasPassword(difference));

@@ -39,8 +39,9 @@ export class NetworkPlanner {
   }
 
   /**
-   * Returns the operations that create the desired networks, and throws if one cannot be created. Networks with an
-   * explicit subnet come first, because that subnet could otherwise be allocated to another network.
+   * Returns an operation (`create` or `unchanged`) for each of the stack's own networks, and throws if one cannot be
+   * created. Networks with an explicit subnet come first, because that subnet could otherwise be allocated to another
+   * network.
    */
   planOperations(): NetworkOperation[] {
     const hasExplicitSubnet = ({ spec }: StackNetwork): boolean => (spec.ipam?.configs ?? []).length > 0;

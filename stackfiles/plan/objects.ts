@@ -17,8 +17,9 @@ import { at, mapping, type SettingFormatter } from '../../model/words/formatters
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 
 /**
- * Shows an object's labels as settings in a plan: the user's labels, then its stack and its version. `at` gives a
- * setting its name, and `mapping` lists the labels except the given ones.
+ * Formats an object's labels as the settings that a deploy plan shows: the user's labels, then its stack and its
+ * version. `at` gives a setting its name, and `mapping` lists all labels except the given ones. BASE_LABEL holds the
+ * name of the first version.
  */
 const formatLabels: SettingFormatter<Record<string, string>> = (allLabels) => [
   ...at('labels', mapping(STACK_LABEL, BASE_LABEL, VERSION_LABEL))(allLabels),
@@ -123,8 +124,8 @@ export class ObjectPlanner<K extends ObjectKind> {
   }
 
   /**
-   * Reuses an existing version. If it is not the newest, its label gets the next version number, because other stacks
-   * use the highest.
+   * Reuses an existing version. If it is not the newest, its version label is raised above all others, because other
+   * stacks that refer to it as an external object get the version with the highest number.
    */
   #planReuse(
     current: SecretOrConfigTypes[K]['stored'],

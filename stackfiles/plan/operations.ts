@@ -24,7 +24,10 @@ export interface DeployPlan {
   operations: PlanOperation[];
   /** Set for a rollback: the number of the revision that it returns to. */
   restores?: number;
-  /** The names of the jobs and migrations that get their new specification without running again. */
+  /**
+   * The names of the jobs and migrations (jobs that other services wait for) that get their new specification without
+   * running again.
+   */
   skipped?: string[];
   /** For a rollback: the objects that were removed with the stack, and are created again first. */
   recovered?: ObjectName[];
@@ -58,7 +61,7 @@ export type ServiceOperation = ChangeDescription & {
   name: string;
   /** An explanation for the user. */
   why?: string;
-  /** The operation only repeats a failed run, and changes no setting. */
+  /** The operation only repeats a failed run of the service, and changes no setting. */
   isRetry?: true;
   /** Lines that describe what the service's mounts of project files become, and which files change. */
   files?: string[];

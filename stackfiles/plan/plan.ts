@@ -36,7 +36,7 @@ export interface PlanInput {
    */
   ofRevisions?: readonly string[] | undefined;
   images: ResolvedImages;
-  /** Names of the migration jobs whose last run has failed. */
+  /** Names of the database migration jobs whose last execution has failed. */
   failedJobs?: ReadonlySet<string>;
   prune: boolean;
 }
@@ -46,7 +46,8 @@ export interface PlanInput {
  * 1. Networks, secrets and configs. Services refer to them, and an error here does no harm.
  * 2. Removal of unwanted services (with `prune`), which frees what new services need.
  * 3. Services, each after those it depends on.
- * 4. Removal of unused versions of secrets and configs.
+ * 4. Removal of unused versions of secrets and configs. A changed secret or config is stored as a new version, under a
+ *    new name.
  *
  * Throws SECRET_NOT_FOUND, CONFIG_NOT_FOUND, STACK_NAME_TAKEN, MODE_CHANGE, and USAGE for an invalid network. The
  * caller must then change nothing.
@@ -109,8 +110,8 @@ function collectUsedSecretAndConfigIds(
   const planned = new Map(operations.map((operation) => [operation.current?.id, operation]));
   const specs = services.flatMap((service) => {
     const operation = planned.get(service.id);
-    // A rollback may need the removed service: the deploy stores the current state as a revision, if no revision has it
-    // yet.
+    // If the cluster keeps revisions, keep the secrets and configs of a removed service. The deploy first stores the
+    // current state as a revision (unless one has it already), and a rollback to that revision needs them.
     if (operation?.action === 'remove') return ofRevisions ? [service.spec] : [];
     // An update normally replaces `previous_spec` by the current specification. After an unfinished or failed update,
     // the managers keep the old `previous_spec` for rollbacks instead.

@@ -3,8 +3,8 @@
  * bind-mount, and that a deploy uploads. Read-only paths are copied for each task. Writable paths are merged into a
  * volume, where files that tasks have written take precedence.
  * In a `ProjectMount`, `volume` is empty for a read-only copy, `file` is empty for a folder, `digest` is empty if there
- * are no files, and `is_data` means that the volume has begun without project files. `preview` is the managers' dry run
- * of the change. Pure.
+ * are no files, and `is_data` means that the volume was created without project files, and only has what tasks write.
+ * `preview` is the managers' dry run of the change. Pure.
  */
 import { posix } from 'node:path';
 import { groupBy } from '../../lib/group-by.js';

@@ -1,7 +1,10 @@
 /**
- * Warnings about the target revision of a stack's rollback. A revision is a stored deploy, rollback or removal of the
- * stack, and a history lists the oldest first. A rollback's `restores` is the revision that it returned to. A removal's
- * `target` is the revision that served until then. A `fault` is a failure after all tasks had started. Pure.
+ * Warnings about the target revision of a stack's rollback. A revision is the stored record of one deploy, rollback or
+ * removal of the stack, and a history lists the oldest first.
+ *
+ * In the revision of a rollback, `restores` is the number of the revision that it returned to. In that of a removal,
+ * `removal.target` is the revision that was serving until then. A revision's `fault` is a failure that came after all
+ * its tasks had started. Pure.
  */
 import { listMissingMigrationWarnings } from '../../model/revision/missing-migrations.js';
 import {

@@ -42,7 +42,8 @@ export interface RollbackInput {
 
 /**
  * Changes only services. Networks, secrets, configs and volumes stay, so that the rollback can be undone. Throws
- * REVISION_UNRESTORABLE with all reasons; the caller must then change nothing.
+ * REVISION_UNRESTORABLE with all reasons; the caller must then change nothing. A rollback keeps the services' current
+ * policies, such as backup settings, and warns about that.
  */
 export function planRollback(input: RollbackInput): DeployPlan {
   const { target, revisions, services, recoverable = [], level = FEATURE_LEVEL } = input;
@@ -77,7 +78,11 @@ export function planRollback(input: RollbackInput): DeployPlan {
   const skipped = target.services.filter(
     (spec) => canSkipOnRollback(target.services, spec, level) && hasVersionSucceeded(spec, target, revisions),
   );
-  /** The skipped jobs whose volumes may hold what another version of the job has written. */
+  /**
+   * The skipped jobs whose volumes may hold what another version of the job has written. If the job exists, that is so
+   * if it has another version now. If it was removed with the stack, that is so unless the rollback returns to the
+   * revision that served until the removal.
+   */
   const skippedWithStaleVolumes = skipped.filter((spec) =>
     byName.has(spec.name) ? !hasVersion(liveSpecs, spec) : numberBeforeRemoval !== number,
   );

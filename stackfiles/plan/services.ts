@@ -183,10 +183,10 @@ function keepScale(wanted: ServiceSpecInput, current: Service | null): ServiceSp
 }
 
 /**
- * Keeps what the file does not set, as docker/cli's deployServices does: `force_update`, and the pinned digest of an
- * unchanged image unless the registry has just returned a digest. So a registry that is temporarily down causes no
- * restarts. As in Docker, a manually changed image stays only if no registry was asked. Platforms in the file take
- * precedence over those of the image.
+ * Keeps what the file does not set, as docker/cli's deployServices does. `force_update` always stays. The pinned digest
+ * of an unchanged image stays unless the registry has just returned a digest, so a registry that is temporarily down
+ * causes no restarts. As in Docker, an image that a user has changed by hand stays only if no registry was asked.
+ * Platforms in the file take precedence over those of the image.
  */
 function keepLiveSettings(wanted: ServiceSpec, current: Service | null, images: ResolvedImages): ServiceSpec {
   const { container_spec, placement, ...task } = wanted.task_template;

@@ -3,9 +3,9 @@
  * stack's files. Pure.
  *
  * A service's spec normally has a placeholder for each variable, and a reference to its stored version. Nodes fill in
- * the value. But a plain (not secret) value that managers or nodes need for a decision, such as PGDATA, is "inlined" as
- * text. To change an inlined value, the spec needs the template from which the text was computed, which its
- * `environment_recipe` may have. Otherwise the change is "deferred" until the next deploy.
+ * the value. But a plain (not secret) value that managers or nodes need for a decision, such as PGDATA, is a "deciding"
+ * value, and is "inlined" as text. To change an inlined value, the spec needs the template from which the text was
+ * computed, which its `environment_recipe` may have. Otherwise the change is "deferred" until the next deploy.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { swarmError } from '../../lib/errors.js';
@@ -109,8 +109,9 @@ const withReferences = (spec: ServiceSpec, variables: VariableReference[]): Serv
 
 /**
  * Recomputes the environment entries that depend on the changed variables. The recipe has the entries' `templates`, the
- * keys that the stack file lists without a value (`inherited`), and what came from the deploying machine (`local_keys`,
- * `local_variables`).
+ * keys that the stack file lists without a value (`inherited`), and what came from the deploying machine: `local_keys`
+ * maps each key that was read from an env file to that file, and `local_variables` are the variables that the templates
+ * took from that machine. Of the `env_files`, a later file overrides an earlier one.
  */
 function applyRecipe(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   const { container_spec: container } = spec.task_template;

@@ -2,6 +2,7 @@
  * A deploy uploads the local folders that a stack file bind-mounts. Two git checkouts of the same commit differ in the
  * files that git ignores, so a deploy from another checkout would delete such files. This module keeps them: it adds
  * them to the upload if they are deployed and this checkout lacks them. It also warns when such a file is uploaded.
+ *
  * A fileset is the uploaded folder, and its manifest lists the files. `getTracking` classifies a path as `tracked` (an
  * ordinary file), `private` (an env file, or ignored by git), `left out` (not uploaded, as when `.swarmignore` lists
  * it) or `included` (named with "!" in `.swarmignore`).
@@ -48,7 +49,10 @@ export async function withKeptFiles(
   const { fileset } = content;
   if (!fileset || typeof listing !== 'object' || listing.file !== '' || fileset.digest === deployed?.digest)
     return content;
-  /** Empty if no folder of project files is deployed. A volume that `is_data` holds only what tasks have written. */
+  /**
+   * "" if there is no deployed folder with uploaded files. A deployed folder that `is_data` is a volume that holds only
+   * what tasks have written.
+   */
   const deployedDigest = deployed?.file === '' && !deployed.is_data ? deployed.digest : '';
   const request = {
     fileset: { stack, digest: deployedDigest },
@@ -90,7 +94,8 @@ const listAncestors = (path: string): string[] =>
 
 /**
  * Returns the deployed entries to keep. In a read-only mount, a git-ignored folder that has files in this checkout is
- * taken for build output, so its old files are not kept.
+ * taken for build output, so its old files are not kept. In a writable mount, ordinary files are kept if their folder
+ * has no files in this checkout, and all other files unless they are `included`.
  */
 function selectKeptEntries(
   listing: MountListing,

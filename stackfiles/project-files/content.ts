@@ -14,8 +14,8 @@ import type { MountListing, LocalFileset, ProjectReader } from './reader.js';
 export interface MountContentInput {
   path: string;
   /**
-   * Describes the local path, or is `missing` or `ignored`. Its `localData` is what local programs, such as databases,
-   * keep there.
+   * What the local path contains, or 'missing', or 'ignored' if .swarmignore lists it. Its `localData` are the files in
+   * which local programs, such as databases, keep their data.
    */
   listing: ReturnType<ProjectReader['list']>;
   /** The mount as the running services have it. */
@@ -55,10 +55,12 @@ export const needsVolumeState = ({ listing, deployed }: MountContentInput): bool
   typeof listing === 'object' && (listing.hasFiles || listing.localData.length > 0) && (deployed?.is_data ?? true);
 
 /**
- * Returns the content of a writable mount. A volume that started empty and that tasks have filled is a data folder, and
- * never gets local files, since those would only be data that the same program has written during development. A local
- * folder that holds a database before its first deploy is a data folder too. `volumeState.is_seeded`: the volume has
- * already received project files.
+ * Returns the content of a writable mount. Two kinds of folder become data folders, and get no local files:
+ * - One whose volume started empty, and was filled by tasks. Local files there would only be data that the same program
+ *   has written during development.
+ * - One that holds a database locally before its first deploy.
+ *
+ * `volumeState.is_seeded` means that the volume has already received project files.
  */
 export function resolveVolumeContent(
   input: MountContentInput,

@@ -1,10 +1,12 @@
 /**
- * Plans `--convert-folders`, which turns bind mounts of host folders into volumes (if writable) or uploaded copies (if
- * read-only). Decides which paths are converted, and which host folder fills each new volume. Changes nothing.
+ * Plans `swarm stack deploy --convert-folders`, which turns bind mounts of host folders into volumes (if writable) or
+ * uploaded copies (if read-only). Decides which paths are converted, and which host folder fills each new volume.
+ * Changes nothing.
  *
  * The project is the stack file with the files in its folder. A `MountLayout` says what each mounted path of the
  * project is: a bind mount on the hosts (`onHosts`), or a volume root (`roots`), which is a path with a volume of its
- * own. A volume root has a `key` if the stack file declares its volume with `x-folder`.
+ * own. A stack file can declare such a volume explicitly, by naming the path in the volume's `x-folder`. The root's
+ * `key` is then that volume's key in the file.
  */
 import { posix } from 'node:path';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
@@ -114,8 +116,8 @@ export async function planConversion(
 }
 
 /**
- * Returns the host path that holds the root's data, if tasks would use that path without a conversion. `leavingHosts`:
- * declared roots whose data is still in a host path.
+ * Returns the host path that holds the volume root's data, if tasks would use that path without a conversion.
+ * `leavingHosts` are the volume roots that are declared with `x-folder`, but whose data is still in a host path.
  */
 function findHostPath(
   { source: rootSource, volume }: VolumeRoot,
@@ -133,7 +135,7 @@ function findHostPath(
 
 /**
  * Returns why replicas on several nodes prevent the conversion. A bind mount keeps all tasks on the node that has the
- * path, but a volume does so only with `x-shared`.
+ * path, but a volume does so only if the stack file marks it `x-shared`. Otherwise each node gets a separate copy.
  */
 function findReplicaProblem({ source, key }: VolumeRoot, { project, hosts }: ConversionContext): string | undefined {
   if (key !== undefined && project.volumes[key]?.['x-shared']) return undefined;
@@ -190,7 +192,9 @@ function findUploadProblem(
 
 /**
  * Returns what a deploy sends to a converted volume, which already has its data. The project's files are uploaded only
- * if the path is `--editable` or holds only settings. Otherwise the path is treated as if .swarmignore listed it.
+ * if the user has named the path in `--editable`, or if it holds only configuration files. Otherwise nothing is
+ * uploaded, as if .swarmignore (the list of paths that deploys skip) listed it. `is_seeded` means that a volume counts
+ * as already filled with the project's files.
  */
 export function resolveConvertedContent(
   input: MountContentInput,

@@ -1,8 +1,8 @@
 /**
- * Validates the Compose key `x-folder`. A deploy turns writable bind mounts of local paths into volumes; such a path
- * with its volume is a `VolumeRoot`. With `x-folder`, an entry under `volumes` declares that it is the volume of a
- * path, and the root then has that entry's `key`. Such a volume must not hide data that is stored elsewhere, or promise
- * backups that leave that data out. Pure.
+ * Validates the key `x-folder` of a stack file. A deploy turns each writable bind mount of a local path into a volume.
+ * A `VolumeRoot` is such a path (`source`) with its volume, and a `MountLayout` lists a stack's roots. With `x-folder:
+ * PATH`, an entry under `volumes` declares that it is the volume of that path. The root's `key` is then the entry's
+ * name. Such a volume must not hide data that is stored elsewhere, or promise backups that leave that data out. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { Project } from '../project.js';
@@ -11,6 +11,7 @@ import { getSubpath, findInnermost, listMountedPaths, toProjectPath } from './pa
 
 const listDeclaredRoots = ({ roots }: MountLayout): VolumeRoot[] => roots.filter(({ key }) => key !== undefined);
 
+/** Returns the closest other root whose path contains this root's path. */
 const findOuterRoot = ({ roots }: MountLayout, root: VolumeRoot): VolumeRoot | undefined =>
   findInnermost(
     roots.filter((other) => other !== root),

@@ -1,8 +1,8 @@
 /**
  * Sets `create_host_path` on bind mounts of home folders such as `~/data`, which Docker Compose creates if they are
  * missing. In a cluster, that is only safe if no node has the folder. Otherwise a task could get an empty folder on one
- * node while the data is on another. `holders` lists the nodes that have each path. `isInDoubt` means that some node
- * has not responded, and so may have it. Pure.
+ * node while the data is on another. `Project` is the parsed content of the Compose files. `holders` lists the nodes
+ * that have each path. `isInDoubt` means that some node has not responded, and so may have it. Pure.
  */
 import type { Project } from '../project.js';
 import type { DeployedStack, HostPathInfo } from './layout.js';

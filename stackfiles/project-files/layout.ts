@@ -1,7 +1,12 @@
 /**
- * Stack files may bind-mount paths relative to their own directory (the project), although the nodes may not have those
- * paths. This file decides what each such path becomes. It stays a bind mount of a host path, or becomes a volume (a
- * `VolumeRoot`), or is uploaded as a read-only copy. A top-level volume can claim a path with the key `x-folder`. Pure.
+ * Stack files may bind-mount paths relative to their own directory (the "project"), although the nodes may not have
+ * those paths. This file decides what each such path becomes:
+ * - it stays a bind mount of a host path, or
+ * - it becomes a volume (a `VolumeRoot`), or
+ * - it is uploaded, and tasks get a read-only "copy".
+ *
+ * A top-level volume with the key `x-folder: PATH` makes that path become this volume. "This machine" is where the
+ * deploy command runs. Pure.
  */
 import { posix } from 'node:path';
 import { formatProjectVolumeName } from '../../model/project/volume-name.js';
@@ -24,7 +29,7 @@ export interface DeployedStack {
   stack: string;
   /** The stack's services. */
   specs: readonly ServiceSpec[];
-  /** The names of the volumes that have been written to, according to the store or to a node. */
+  /** The names of the volumes that tasks have written to, according to the managers or to a node. */
   records: ReadonlySet<string>;
 }
 
@@ -56,8 +61,8 @@ export interface MountLayout {
   onHosts: ReadonlyMap<string, string>;
   roots: readonly VolumeRoot[];
   /**
-   * The `x-folder` roots whose data tasks have so far written to a host path. `source`: the mounted path, at or within
-   * the root.
+   * The paths that `x-folder` turns into volumes, although tasks have so far written their data to a host path.
+   * `source` is the mounted path, at or within the root.
    */
   leavingHosts: readonly { root: VolumeRoot; source: string; hostPath: string }[];
 }

@@ -1,10 +1,12 @@
 /**
  * Decides how a deploy provides the local paths that a Compose project bind-mounts, such as ./html. Uses the state of
- * the cluster and the local files, and changes nothing. Each path stays a bind mount on the hosts, becomes a volume (a
- * "root"), or is uploaded as a read-only copy. The "layout" records these decisions. A volume that `is_data` holds only
- * what tasks have written, and gets no project files.
+ * the cluster and the local files, and changes nothing. A `MountLayout` records one of three choices for each path:
+ * - It stays a bind mount on the hosts (`onHosts`).
+ * - It becomes a volume, for itself and the paths below it (a `VolumeRoot`, or "root"). The volume starts with the
+ *   local files, unless it holds only what tasks write (`is_data`).
+ * - It is uploaded as a read-only copy.
  *
- * The feature level says which features all managers support.
+ * The cluster's feature level says which features all managers support.
  */
 import { posix } from 'node:path';
 import { hasCode, swarmError } from '../../lib/errors.js';
@@ -83,7 +85,7 @@ export interface ProjectFiles {
    * its images.
    */
   convert(project: Project): StackSpecs;
-  /** The files and folders that this machine can upload. */
+  /** The files and folders that this machine can upload, one "fileset" for each mounted path. */
   filesets: readonly LocalFileset[];
   /** The project paths that stay bind mounts, by their paths on the hosts. */
   onHosts: ReadonlyMap<string, HostMount>;
@@ -163,8 +165,9 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
     needsVolumeState(contentInput) || origins.has(root.volume) ? root : [],
   );
   /**
-   * `leavingHosts` are the volumes declared with `x-folder` whose data is still in a host path. The checks for data
-   * loss below need the state of these volumes.
+   * `leavingHosts` are the paths that the stack file declares as volumes (key `x-folder`), but whose data is still in a
+   * host path. A "shadowing" root is a new volume that would hide a subfolder of a volume with data. The checks for
+   * data loss below need the state of both kinds of volumes.
    */
   const rootsNeedingData = [...layout.leavingHosts, ...findShadowingRoots(layout, deployed)].map(({ root }) => root);
   const volumeStates = await findVolumes(access, stack, [...rootsToQuery, ...rootsNeedingData]);

@@ -68,8 +68,8 @@ export function withRootVolumes(
 }
 
 /**
- * Returns the project as the checks of volume policies must see it: its services mount the volumes that claim a project
- * path with `x-folder`.
+ * Returns the project as the checks of volume policies must see it: where a volume of the stack file names a project
+ * path with `x-folder`, the services mount that volume instead of the path.
  */
 export function withDeclaredVolumes(project: Project): Project {
   const roots = [...getDeclaredFolders(project)].map(([source, key]) => ({
@@ -83,7 +83,7 @@ export function withDeclaredVolumes(project: Project): Project {
 export interface ResolvedProjectMounts {
   /** By the name of the volume. */
   volumes: ReadonlyMap<string, ProjectMount>;
-  /** By absolute path. These mounts have no target yet. */
+  /** The uploaded read-only copies, by absolute path. These mounts have no target yet. */
   copies: ReadonlyMap<string, ProjectMount>;
 }
 

@@ -56,7 +56,10 @@ function pairsResolvedBy(
   });
 }
 
-/** Build arguments need real values, so variables that the cluster stores for the stack are filled in here. */
+/**
+ * The cluster can store variables for a stack, which normally stay placeholders while the file is read. Build arguments
+ * need real values, so those placeholders are filled in here.
+ */
 const args = pairsResolvedBy((name, raw, node, context) => {
   const value = raw ?? getInheritedValue(name, node, context);
   return value && context.stored.resolveLiteral(value, node, context.problems);

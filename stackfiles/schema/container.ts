@@ -1,7 +1,8 @@
 /**
- * Readers for the container options of a service whose values have a syntax of their own. A reader turns a YAML node of
- * a stack file into a value, or reports a problem and returns undefined. Its `form` describes the accepted syntax.
- * Empty and zero values normally count as unset, unless the reader is wrapped in `withEmpty` or `withZero`.
+ * Readers (value parsers) for those container options of a service whose values have a syntax of their own. A reader
+ * turns a YAML node of a stack file into a value, or reports a problem and returns undefined. Its `form` describes the
+ * accepted syntax. Empty and zero values normally count as unset, unless the reader is wrapped in `withEmpty` or
+ * `withZero`.
  */
 import { parseSecurityOption } from './security-options.js';
 import { bytes } from './deploy.js';

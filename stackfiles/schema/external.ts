@@ -7,7 +7,8 @@ const legacyReader = record({ name: field(text, 'The older way to write `name`.'
 /**
  * Reads the key `external` of a network, volume, secret or config in a stack file: whether the object is managed
  * outside the stack. The legacy form, `external: {name: …}`, also contains the object's name. Returns undefined for an
- * invalid value. A reader's `form` describes the syntax that it accepts.
+ * invalid value. A `ValueReader` parses one YAML value, and its `form` describes the syntax that it accepts. `flag` is
+ * the reader for booleans.
  */
 export const externalOption: ValueReader<{ external: true; name?: string } | { external: false }> = defineReader(
   either(flag.form, legacyReader.form),

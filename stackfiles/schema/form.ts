@@ -69,7 +69,10 @@ export const listOf = (item: ValueForm): ValueForm => ({ kind: 'list', item });
 export const empty: ValueForm = { kind: 'empty' };
 export const anything: ValueForm = { kind: 'anything' };
 
-/** Adds keys that are resolved and removed before the record is read. */
+/**
+ * Returns the record with further keys. It is for keys such as `extends`, which are resolved and removed before the
+ * record's parser sees it.
+ */
 export function withFields(record: RecordForm, extraFields: RecordForm['fields']): RecordForm {
   return { kind: 'record', fields: { ...record.fields, ...extraFields } };
 }

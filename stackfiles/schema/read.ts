@@ -1,8 +1,8 @@
 /**
- * Parser combinators from which the schema of stack files is built. A "reader" is a function that validates a YAML
- * node, and returns its value in normal form. For an invalid value, it reports a problem with its position and returns
- * undefined, so that the rest is still read. Each reader also has a `form`, which describes what it accepts for the
- * generated docs (form.ts).
+ * Parser combinators from which the schema of stack files is built. A "reader" is a function that validates a YAML node
+ * (`StackNode`), and returns its value in normal form. For an invalid value, it reports a problem with its position and
+ * returns undefined, so that the rest is still read. Each reader also has a `form`, which describes what it accepts for
+ * the generated docs (form.ts).
  */
 import { isAbsolute, join } from 'node:path';
 import { findNearestWords, suggestWord } from '../../lib/suggestion.js';
@@ -215,6 +215,7 @@ export function reportInvalid(node: StackNode, context: ReadContext, message: st
   return context.problems.add('VALUE', node.at, `${node.path}: ${message}`);
 }
 
+/** Whether this scalar's variables could not be replaced. That has been reported, so it gets no further problems. */
 function isRefused(node: StackNode): boolean {
   return node.kind === 'scalar' && node.refused === true;
 }

@@ -1,7 +1,8 @@
 /**
  * The key `x-ready` of a service: its readiness check. Whether the settings fit together is checked later
- * (stackfiles/check). A reader turns a YAML node into a value, and its `form` describes the accepted syntax. `withZero`
- * keeps an empty mapping, which would otherwise count as unset.
+ * (stackfiles/check). A `ValueReader` turns a YAML node into a value, and its `form` describes the accepted syntax.
+ * `record` and `field` build the reader of a mapping, with the documentation of each key. `withZero` keeps an empty
+ * mapping, which would otherwise count as unset.
  */
 import { shellCommand } from './container.js';
 import { duration } from './deploy.js';

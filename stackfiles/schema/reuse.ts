@@ -1,7 +1,7 @@
 /**
  * The schemas of the Compose keys `include` and `extends`. stackfiles/combine/tree.ts and stackfiles/combine/extends.ts
- * resolve and remove these keys before the rest of a file is read. A `form` describes the accepted syntax, and the
- * texts go into the documentation.
+ * resolve and remove these keys before the rest of a file is read. A `form` describes the accepted syntax. `text` and
+ * `textOrList` are the parsers of values, and the sentences beside them go into the documentation.
  */
 import { either, listOf, scalar, type FieldForm } from './form.js';
 import { field, record, required, text, textOrList } from './read.js';

@@ -1,7 +1,8 @@
 /**
- * The key `x-route`: the HTTP routes of a service. Whether the routes fit their service and each other is checked later
- * (check/routes.ts). `defineReader` makes a parser ("reader"), which turns a YAML node into a value, or reports a
- * problem and returns undefined. Its `form` describes the accepted syntax.
+ * Parses the stack file key `x-route`: the HTTP routes by which the cluster's reverse proxy sends requests to a
+ * service. Whether the routes fit their service and each other is checked later (check/routes.ts). `defineReader` makes
+ * a parser ("reader"), which turns a YAML node into a value, or reports a problem and returns undefined. Its `form`
+ * describes the accepted syntax.
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { PROTOCOLS, TLS_MODES } from '../../model/route/check.js';

@@ -160,6 +160,10 @@ const logging = record({
   options: field(mapOf(textOrEmpty('')), 'Options of the driver.'),
 });
 
+/**
+ * `field` takes a key's reader and its description for the docs. `ignored` accepts a key without effect. `unsupported`
+ * and `forbidden` reject a key, with advice. `flag` reads a boolean.
+ */
 const serviceFields = {
   build: field(withZero(build), 'How `swarm stack deploy --build` builds the image. Without that flag, it is ignored.'),
   cap_add: field(textList, 'Linux capabilities to add, or `ALL`.'),

@@ -187,7 +187,8 @@ export const stackFileForm = withFields(topLevelKeys.form, { include: includeFie
 
 /**
  * Reads a whole stack file. Also reports services, and volume keys such as `x-backup`, that are in the wrong place
- * ("stray").
+ * ("stray"). A top-level `x-backup` is the backup policy of the whole stack, unless it is only a YAML template for
+ * reuse.
  */
 export const stackFile: ReadFunction<NonNullable<ReturnType<typeof topLevelKeys>> & { backup?: StackBackupConfig }> = (
   node,

@@ -1,7 +1,10 @@
 /**
- * Finds the volume policy keys `x-on-loss`, `x-backup`, `x-shared` and `x-standby` where they are misplaced or
- * misspelled. Other unknown "x-" keys are ignored, but if these were, the user would rely on backups or failover that
- * do not exist. Files may use these names for their own purposes too, so only values that look like a policy count.
+ * Finds volume policy keys where they are misplaced or misspelled. These keys are `x-on-loss` (what happens when a
+ * volume's node is lost), `x-backup` (backups), `x-shared` (several tasks use one copy of the volume) and `x-standby`
+ * (a replica of a PostgreSQL database).
+ *
+ * Other unknown "x-" keys are ignored, but if these were, the user would rely on backups or failover that do not exist.
+ * Files may use these names for their own purposes too, so only values that look like a policy count.
  */
 import { findNearestWords } from '../../lib/suggestion.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
@@ -64,7 +67,7 @@ function listChildren(node: StackNode | undefined): StackNode[] {
   return node?.kind === 'map' ? [...node.entries.values()].map(({ value }) => value) : [];
 }
 
-/** Returns the entries of a mapping that look like a policy. `meant`: the correctly spelled key. */
+/** Returns the entries of a mapping that look like a policy. `meant` is the correctly spelled key. */
 function findPolicyEntries(node: StackNode | undefined): (MapEntry & { meant: string })[] {
   return [...(node?.kind === 'map' ? node.entries.values() : [])].flatMap((mapEntry) => {
     const meant = guessIntendedKey(mapEntry.key, mapEntry.value);
@@ -76,7 +79,10 @@ function guessIntendedKey(key: string, value: StackNode): string | undefined {
   return /^x-/i.test(key) ? findNearestWords(key, listKeysAccepting(value))[0] : undefined;
 }
 
-/** Returns the policy keys that accept a value of this shape. */
+/**
+ * Returns the policy keys that accept a value of this shape. A backup policy is recognized by its keys `to` (the
+ * destination) and `method`.
+ */
 function listKeysAccepting(value: StackNode): string[] {
   if (findChild(value, 'to') ?? findChild(value, 'method')) return ['x-backup'];
   if (value.kind !== 'scalar') return [];

@@ -1,6 +1,7 @@
 /**
  * The stack file schema for a volume's keys `x-on-loss` (what a task does if the node with its data is lost) and
- * `x-backup`. A target is a storage for backups, and a backup set is one backup of the whole stack.
+ * `x-backup` (how the volume is backed up). A target is a place that stores backups, a method is the way in which a
+ * backup is taken, and a backup set is one backup of the whole stack.
  *
  * The schema is built from parsers (`ValueReader`). Each turns a YAML node into a value, or reports a problem and
  * returns undefined, and its `form` describes the accepted syntax. Zero, false and empty values count as unset, unless
@@ -36,6 +37,10 @@ import {
 } from './read.js';
 import type { ValueReader } from './read.js';
 
+/**
+ * The task waits for the lost node (`wait`), or starts on another node with a restored backup (`restore`) or with an
+ * empty volume (`empty`).
+ */
 export const ON_LOSS = ['wait', 'restore', 'empty'] as const;
 export const onLoss = oneOf(...ON_LOSS);
 

@@ -1,6 +1,7 @@
 /**
  * Finds the values in this machine's shell and env files that a deploy ignores, because the variables that the cluster
- * stores for the stack take precedence. An imported env file is one whose variables were copied into the cluster.
+ * stores for the stack take precedence. An imported env file is one whose variables were copied into the cluster. A
+ * `Project` is the stack as its Compose files describe it, and its `source.stored` has the cluster's variables.
  */
 import { join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE, formatVariableName } from '../../model/variables/names.js';

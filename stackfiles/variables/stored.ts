@@ -20,6 +20,7 @@ export type KeyPath = readonly (string | number)[];
 
 export const NO_VARIABLES: VariableList = { variables: [], imported_files: [], removed_names: [] };
 
+/** The keys whose values are command lines. `x-pre-deploy` is a command that runs as a job before a deploy. */
 const COMMAND_KEYS: readonly unknown[] = ['command', 'entrypoint', 'x-pre-deploy'];
 
 /** An empty value has no placeholder, so that `${NAME:-default}` sees that it is empty. */
@@ -123,8 +124,8 @@ export class StoredVariables {
 
   /**
    * Reports each value of the tree that has a sealed variable where nodes do not fill it in, and marks it as refused.
-   * Skips keys without effect: top-level `x-` keys except `x-backup`, and `build` unless images are built (`toBuild`).
-   * Also skips the `content` of secrets and configs, where sealed variables are allowed.
+   * Skips keys without effect: top-level `x-` keys except `x-backup` (the stack's backup policy), and `build` unless
+   * images are built (`toBuild`). Also skips the `content` of secrets and configs, where sealed variables are allowed.
    */
   checkSealedUses<Node extends StackNode>(
     node: Node,

@@ -17,8 +17,8 @@ import { interpolate, listTemplateVariables } from './interpolate.js';
 /** A setting that would have had another value if a missing variable or env file had been there. */
 export interface VariableGap {
   /**
-   * `unset`: the variable became empty. `default`: the file has a default for it. `file`: stored variables replace an
-   * env file. `optional file`: an optional env file is missing.
+   * `unset`: the variable became empty. `default`: the file has a default for it. `file`: an env file was not read,
+   * since variables that the cluster stores replace it. `optional file`: an optional env file is missing.
    */
   kind: 'unset' | 'default' | 'file' | 'optional file';
   /** The name of the missing variable or env file. */

@@ -36,7 +36,7 @@ export const urls = {
   node: createUrlBuilder('/nodes'),
   network: createUrlBuilder('/networks'),
   volume: createUrlBuilder('/volumes'),
-  /** `task`: the id of a task whose details are open. */
+  /** The view of all nodes with their tasks. `task`: the id of a task whose details are open. */
   map: (params: { service?: string; stack?: string; task?: string } = {}) => buildUrl('/map', params),
   /** `q`: the filter text. */
   routes: (params: { q?: string } = {}) => buildUrl('/routes', params),

@@ -8,8 +8,8 @@ import type { AlertReceiverKind } from './alerts.js';
 import type { CallSignature } from './messages.js';
 
 /**
- * Services, stacks, nodes, volumes and alert channels are given by name. To promote is to accept the canaries of an
- * update, so that it continues.
+ * Services, stacks, nodes, volumes and alert channels are given by name. An update may first run canaries (trial tasks
+ * of the new version). To promote is to accept them, so that the update continues.
  */
 export type WebUiAction =
   | { kind: 'scale'; service: string; replicas: number }
@@ -44,7 +44,11 @@ export type WebUiAction =
       mode: 'in-place' | 'copy' | 'test';
       /** The name of the new stack. Used only in the mode `copy`. */
       copyName: string;
-      /** Used only in the modes `copy` and `test`. */
+      /**
+       * Used only in the modes `copy` and `test`, which restore an isolated copy of the stack (`test` removes it
+       * afterwards). `allowEgress` lets the copy connect to the outside. `dropConstraints` ignores placement
+       * constraints that no node meets.
+       */
       allowEgress: boolean;
       dropConstraints: boolean;
     }
@@ -73,7 +77,7 @@ export interface ActionPlan {
   warnings: string[];
   /** Whether the action would change nothing, since the cluster is already in the requested state. */
   isNothing: boolean;
-  /** A hash of the state that the plan is based on. A run is refused if that state has changed. */
+  /** A hash of the state that the plan is based on. The call 'action.run' is refused if that state has changed. */
   basis: string;
 }
 

@@ -1,6 +1,8 @@
 /**
  * All calls that a browser tab can make to the web UI's server. A call has one request, after which the server streams
- * items and the tab may send inputs. The compiler requires a handler with a role for each, in web/server/calls.ts.
+ * items and the tab may send inputs. `PictureCalls` stream the live overview of the cluster's state, `Timeline` is the
+ * event history, and a `BackupSet` is the backup of a whole stack. The compiler requires a handler for each call in
+ * web/server/calls.ts, with the user role that it needs.
  */
 import type { AccessCalls } from './access.js';
 import type { ActionCalls } from './actions.js';

@@ -51,7 +51,7 @@ export interface LogLine {
   cutBytes?: number;
 }
 
-/** A timeline event, or a notice that lines are missing (a gap). */
+/** A timeline event, or a notice that lines are missing (a gap). `tone` is its severity, which decides its colour. */
 export interface LogEvent {
   is: 'event';
   at: LogEntryPosition;

@@ -6,7 +6,11 @@ import { coversStack } from '../../lib/stack-patterns.js';
 import type { GrantHolder } from '../../proto/rpc/caller.js';
 import type { WebUiAction } from './actions.js';
 
-/** The stack actions that the role `deploy` may run on its own stacks. All others, such as a restore, need an admin. */
+/**
+ * The stack actions that the role `deploy` may run on its own stacks. All others, such as a restore, need an admin.
+ * 'promote-stack' rolls out a new version that so far runs only in canary tasks. The variables are values that the
+ * cluster stores for the stack's files.
+ */
 const OWN_STACK_ACTIONS: readonly WebUiAction['kind'][] = [
   'roll-back-stack',
   'promote-stack',

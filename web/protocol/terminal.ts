@@ -23,6 +23,7 @@ export type TerminalItem =
   | { is: 'confirmation'; bytes: number }
   | { is: 'exit'; code: number };
 
+/** A message from the browser to the server. `TerminalItem` is a message in the other direction. */
 export type TerminalInput =
   | { is: 'keys'; data: string }
   | { is: 'confirmation'; bytes: number }

@@ -109,6 +109,10 @@ export interface ChartsRequest {
   until: string;
 }
 
+/**
+ * The browser's calls. `story` streams the events, `before` returns the changes that preceded a failure, and `charts`
+ * returns the usage charts.
+ */
 export interface TimelineViewCalls {
   'timeline.story': CallSignature<TimelineEventsRequest, TimelineEventsUpdate>;
   'timeline.before': CallSignature<

@@ -15,7 +15,7 @@ export interface VolumeSummary {
   /** Whether the volume has a driver or options, so that every node may reach its data. */
   hasDriver: boolean;
   isInUse: boolean;
-  /** The services that are bound to the true copy, or that have a task using it. */
+  /** The services whose tasks must run on the node with the true copy, or that have a task using it. */
   services: string[];
   /**
    * The other copies. `stale`: another copy has replaced it. `split`: it may have data that the true copy lacks.
@@ -35,7 +35,10 @@ export interface VolumeNodeLocation {
   standing: 'up' | 'down' | 'removed';
 }
 
-/** An operation on stored data, such as a move, a backup or a restore. */
+/**
+ * An operation on stored data, such as a move, a backup or a restore. A `switchover` is the planned promotion of a
+ * standby database, and a `failover` its promotion after a failure.
+ */
 export interface DataOperationSummary extends Pick<VolumeOperation, 'id' | 'automatic'> {
   kind: VolumeOperation['kind'] | 'switchover' | 'failover';
   /** `suspect`: the operation stored a backup that was empty or had shrunk, and so does not count as good. */
@@ -57,9 +60,16 @@ export interface VolumeDetail extends VolumeSummary {
   /** The reference that commands and actions use for the volume. */
   ref: string;
   tasks: { id: string; name: string }[];
-  /** What happens to the volume's tasks if its node is lost. */
+  /**
+   * What the volume's tasks do if its node is lost: wait for it, or start on another node, with a restored backup or
+   * with an empty volume.
+   */
   onLoss: 'wait' | 'restore' | 'empty';
-  /** The backup policy, without its commands, which may contain a password. */
+  /**
+   * The backup policy, without its commands, which may contain a password. `target` is the storage for the backups,
+   * `method` is how the data is read (such as with the tasks stopped, or by a dump), and `keep` says which backups are
+   * retained.
+   */
   policy: (Pick<BackupPolicy, 'target' | 'method' | 'schedule'> & { keep: string; nextAt: string }) | null;
   lastBackupBytes: number;
   /** Set if the last backup is too small to count as good. */

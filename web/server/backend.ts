@@ -7,7 +7,11 @@ import type { ClusterApi } from '../../model/cluster-api.js';
 import type { DeployMethod } from '../../client/context.js';
 import type { LocalSignInRegistry } from './access/local-sign-ins.js';
 
-/** The methods of `ClusterApi` that the web UI calls. None of them returns a key or the data of a secret. */
+/**
+ * The methods of `ClusterApi` that the web UI calls. None of them returns a key or the data of a secret. In their
+ * names, a "grant" is a user's certificate or sign-in, a "backup set" the backup of a whole stack, and the "timeline"
+ * the cluster's event history.
+ */
 export type WebUiMethod =
   | DeployMethod
   | 'getHealth'
@@ -49,7 +53,10 @@ export interface WebUiBackend {
    * only the server's own fixed requests, and never a request that a browser has written.
    */
   docker: Pick<EngineClient, 'addr' | 'get' | 'post' | 'stream' | 'upgrade'>;
-  /** Only `swarm ui` has sign-ins of its own. Those of `swarmd` are stored by the managers. */
+  /**
+   * The users' sign-ins to the web UI, if this program keeps them itself, as only `swarm ui` does. With `swarmd`, the
+   * managers store them.
+   */
   localSignIns?: Pick<LocalSignInRegistry, 'list' | 'end'>;
   clock: Clock;
   random: Random;

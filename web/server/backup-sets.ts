@@ -21,6 +21,7 @@ import { OPERATION_INTERVAL, computeProgressFraction, formatOptionalTime } from 
 
 const stackFilterSchema = v.object({ stack: v.union([v.literal(''), nameSchema]) });
 
+/** 'view' is the user role that a call needs. A live query responds again whenever its result changes. */
 export const backupSetHandlers: CallHandlerMap<BackupSetCalls> = {
   'sets.status': defineLiveQuery(
     'view',

@@ -36,7 +36,10 @@ export const emptySchema: InputSchema<EmptyRequest> = v.object({});
 /** The name or id of an object. */
 export const nameSchema: InputSchema<string> = v.pipe(v.string(), v.nonEmpty(), v.maxLength(512));
 
-/** Validates `value` against the schema, and returns the parsed value. Throws PAGE_REQUEST_INVALID. */
+/**
+ * Validates `value` against the schema, and returns the parsed value. Throws PAGE_REQUEST_INVALID ("page" means the web
+ * UI).
+ */
 export function parseInput<T>(schema: InputSchema<T>, value: unknown): T {
   const result = v.safeParse(schema, value, { abortEarly: true });
   if (result.success) return result.output;

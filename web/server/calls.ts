@@ -1,6 +1,9 @@
 /**
  * The handlers of all calls that a browser tab can make. A call without a handler is refused, and each handler names
  * the role that it requires.
+ *
+ * Backup sets are backups of whole stacks, the "picture" is the live summary of the cluster's state, and the timeline
+ * is the cluster's event history.
  */
 import type { WebUiCalls } from '../protocol/calls.js';
 import { actionCallHandlers } from './actions/handlers.js';

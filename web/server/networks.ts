@@ -93,6 +93,10 @@ async function countAddresses(context: WebUiCallContext): Promise<(AddressCounts
   return counts;
 }
 
+/**
+ * In the result, `users` are the attached services, and `holders` are everything that occupies addresses in the
+ * network, such as tasks. A holder of the kind `range` has a whole block of addresses.
+ */
 async function fetchNetworkDetail(ref: string, { cluster, call, mirror }: WebUiCallContext): Promise<NetworkDetail> {
   const response = await cluster.getNetwork({ ref }, call);
   const network = makeNetwork(response.network ?? {});

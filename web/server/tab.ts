@@ -1,6 +1,7 @@
 /**
  * The WebSocket connection of one browser tab. It validates the tab's messages, checks the user's role, and dispatches
- * each call to its handler.
+ * each call to its handler. A call is a streaming RPC: the tab can send further `input`, and gets any number of
+ * responses (`item`). In error codes and limits, "page" means the web UI.
  */
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
@@ -143,6 +144,7 @@ export class TabConnection {
     return handler;
   }
 
+  /** Converts an error for the tab. `isPassing` means that the failure is transient, so the tab may retry the call. */
   #toFailure(name: string, error: unknown): WebUiCallFailure {
     if (error instanceof SwarmError) return { code: error.code, message: error.message, isPassing: error.retryable };
     this.#context.log.error({ err: error, call: name }, 'a call of the web UI has failed');

@@ -94,7 +94,8 @@ function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
   const listTasks = ({ id }: Volume): Task[] => (usesById.get(id) ?? []).map(({ task }) => task);
   /**
    * `home` is the node with the volume's authoritative copy, and `copies` are its copies on other nodes.
-   * `volume.missing` is 'present' unless the authoritative copy has disappeared.
+   * `volume.missing` is 'present' unless the authoritative copy has disappeared. `setAsideAs` is the name under which a
+   * copy was set aside, if it was renamed.
    */
   const toSummary = (volume: Volume): VolumeSummary => {
     const services = new Set([...volume.services, ...listTasks(volume).map(({ service_name }) => service_name)]);
@@ -160,7 +161,11 @@ const roundRestorableRange = ({ from, until }: RestorableSpan): RestorableSpan =
 
 export const formatOptionalTime = (time: number): string => (Number.isFinite(time) ? formatRfc3339(time) : '');
 
-/** In the result, `tests` are the scheduled test restores, and `log` is the archive of PostgreSQL's write-ahead log. */
+/**
+ * In the result, `tests` are the scheduled test restores, `onLoss` says what happens if the volume's node is lost,
+ * `checkedAt` is the time of the last integrity check of the backups, and `log` is the archive of PostgreSQL's
+ * write-ahead log.
+ */
 async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promise<VolumeDetail> {
   const { cluster, clock, mirror } = context;
   const call = createUserCall(context);

@@ -32,8 +32,8 @@ const LIST_LIBRARIES = `SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 A
 
 /**
  * Restarts the server to preload each extension library that cannot be loaded later, such as VectorChord. The restored
- * data may lack that setting, because the service may set it in its command, or in a file outside the data folder. A
- * library that also fails to preload is skipped, and the test fails if a table needs it.
+ * data may lack the setting `shared_preload_libraries`, because the service may set it in its command, or in a file
+ * outside the data folder. A library that also fails to preload is skipped, and the test fails if a table needs it.
  */
 const PRELOAD_SCRIPT = `
 preloaded=$(sql -c 'SHOW shared_preload_libraries')
@@ -49,7 +49,7 @@ done 3<test.libraries >&2`;
 /**
  * Arguments: the superuser, its database and the query. Prints the numbers of tables and rows, then the query's first
  * row, or "failed" and its error. Trust authentication is safe here: no other client can reach the server, and its data
- * folder is discarded.
+ * folder is discarded. A `datconnlimit` of -2 marks a database whose removal was interrupted.
  */
 const CHECK_SCRIPT = `${SERVER_FUNCTIONS}
 export PGUSER="$1" PGHOST=127.0.0.1 PGHOSTADDR=127.0.0.1 PGPORT=5432 PGSSLMODE=disable PGDATABASE=template1

@@ -7,7 +7,7 @@ import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
  */
 const SEGMENT = /^[0-9A-F]{24}$/;
 
-/** Returns the first segment that is missing between other segments, or "". */
+/** Returns the first WAL segment that is missing between other segments, or "" if there is no gap. */
 export function findMissingSegment(files: readonly string[], segmentSize: number): string {
   const segments = files.filter((name) => SEGMENT.test(name)).sort();
   const expected = segments.slice(0, -1).map((name) => getNextSegment(name, segmentSize));
@@ -31,9 +31,9 @@ export const formatWaldumpTime = (time: string): string =>
 export interface RecoveryTarget {
   /** Command-line arguments for `postgres` that set the recovery target. */
   settings: string[];
-  /** The time of the last commit to replay, in RFC 3339, or "". */
+  /** The time of the last commit to replay, in RFC 3339, or "" if the replay does not stop at a particular commit. */
   lastCommit: string;
-  /** The WAL position (LSN) of the last commit to replay, or "". */
+  /** The WAL position (LSN) of the last commit to replay, or "" if the replay does not stop at a particular commit. */
   position: string;
 }
 

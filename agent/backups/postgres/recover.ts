@@ -46,7 +46,10 @@ import {
 import { runScript, type ScriptLocation } from './run-script.js';
 
 /**
- * The leader, not this node, decides whether the replay got far enough. Throws BACKUP_NOT_LOADED, and restic's errors.
+ * Unpacks the backup and replays its WAL. Returns how far the replay got; the leader, not this node, decides whether
+ * that is far enough. If the restore is only a `test` of the backup, the database is also started and queried. `isIdle`
+ * keeps the loader from running the service's own program. Throws BACKUP_NOT_LOADED, and the errors of the backup tool
+ * restic.
  */
 export const recoverDatabase: Restorer = (job) =>
   withLoader(job, { isIdle: true }, async (loader) => {
@@ -64,8 +67,8 @@ export const recoverDatabase: Restorer = (job) =>
   });
 
 /**
- * Returns the service's data folder, and the path of that folder in the volume. Also checks that the service's image
- * has the same major version as the backup.
+ * Returns the service's data folder (PGDATA), and the path of that folder in the staging volume. Also checks that the
+ * service's image has the same major version as the backup, and that no anonymous volume hides (shadows) the folder.
  */
 async function locateDataFolder(
   job: RestoreJob,
@@ -90,8 +93,8 @@ async function locateDataFolder(
 }
 
 /**
- * Unpacks the base backup, and the restic snapshots ("parts") that hold its WAL. Returns the owner of the files, and
- * the first WAL segment that is missing between other segments, or "".
+ * Unpacks the base backup, and the restic snapshots ("parts") that hold its WAL. Returns `user`, the owner of the
+ * files, and `hole`, the first WAL segment that is missing between other segments ("" if none is).
  */
 async function unpack(job: RestoreJob, sandbox: Sandbox, path: string): Promise<{ user: string; hole: string }> {
   const { restic, request } = job;
@@ -108,8 +111,12 @@ async function unpack(job: RestoreJob, sandbox: Sandbox, path: string): Promise<
 }
 
 /**
- * Replays the WAL up to the requested time `at`, or to its end if `at` is "". `isPastMoment` means that the available
- * WAL has a commit after `at`, so replay stops before it would need `missingSegment` (the first gap in the WAL, or "").
+ * Replays the WAL up to the requested time `at`, or to its end if `at` is "". `missingSegment` is the first gap in the
+ * WAL, or "".
+ *
+ * `isPastMoment` means that the available WAL has a commit after `at`. The replay then stops before that commit, so the
+ * gap does not matter. In the result, `reached` is the WAL position at which the replay ended, and `lastRecord` is the
+ * position of the last WAL record that it had to replay.
  */
 async function replayWal(job: RestoreJob, database: ScriptLocation, missingSegment: string): Promise<WalReplayResult> {
   const { at = '' } = job.request.replay ?? {};

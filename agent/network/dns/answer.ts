@@ -15,6 +15,7 @@ export interface QuerySource {
   overTcp: boolean;
 }
 
+/** Either the reply to send, or the container on whose behalf the query must be forwarded to an upstream DNS server. */
 export type DnsDecision = { reply: Buffer } | { forwardFor: DnsClient };
 
 export function resolveQuery(

@@ -19,11 +19,12 @@ import {
 import { OPTIONAL_PARTS } from '../../../host/network/optional-parts.js';
 
 export class DnsFallback {
+  /** Reports this node's network problems to the managers. */
   readonly #faults: FaultTracker;
   readonly #commands: CommandRunner;
   /**
-   * Logs that these rules cannot be installed. They are an optional part of networking, called `names` (for DNS names),
-   * and that part's `loss` text says what does not work without them.
+   * Logs that these rules cannot be installed. Networking still works without them, so they are listed in
+   * OPTIONAL_PARTS, under the key `names` (for DNS names). `loss` is the text that says what does not work then.
    */
   readonly #warning: DedupedWarning;
   /** The table as the kernel listed it after this process had created it. */

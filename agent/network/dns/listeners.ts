@@ -12,7 +12,7 @@ const TRANSPORTS = { UDP: listenUdp, TCP: listenTcp };
 export class DnsListenerSet {
   readonly #options: DnsListenerOptions;
   readonly #listeners = new Map<string, DnsListener>();
-  /** Limits the TCP connections of all addresses together. */
+  /** Limits the DNS server's TCP connections, at all addresses together. */
   readonly #connections = new EvictingPool(getConnectionLimit('nameConnections'));
   readonly #changes = new Mutex();
   #desired: ReadonlySet<string> = new Set();

@@ -1,11 +1,12 @@
 /**
- * The DNS names for the containers of this node. The table finds which container has sent a query, that container's
- * networks, and the addresses of a name in them. A name is looked up in the client's own stack first, and then in all
- * stacks; a "scope" has the names of one stack, or of all. An endpoint is a container's attachment to one network. It
- * is `serving` if it gets new connections: it runs, is healthy, and is not about to stop.
+ * The lookup table of the DNS server that answers this node's containers. It finds which container (the "client") has
+ * sent a query, that container's networks, and the addresses of a DNS name in those networks. A name is looked up in
+ * the client's own stack first, and then in all stacks; a "scope" has the names of one stack, or of all. An endpoint is
+ * a container's attachment to one network. It is `serving` if it gets new connections: it runs, is healthy, and is not
+ * about to stop.
  *
- * The names of a network are computed at the first query from the records that the managers have sent, and cached. A
- * change of the records requires a new table.
+ * The names of a network are computed at the first query from the network records (networks, services and endpoints)
+ * that the managers have sent, and cached. A change of the records requires a new table.
  */
 import { BlockList, isIPv6, SocketAddress } from 'node:net';
 import type { NetworkEndpoint } from '../../../proto/gen/swarm/v1/NetworkEndpoint.js';
@@ -42,7 +43,8 @@ export class DnsNameTable {
   readonly #nodeId: string;
   readonly #subnets = new Map<string, BlockList>();
   /**
-   * The changes that the kernel does not have yet. New addresses are left out of answers until packets can reach them.
+   * The changes of the records that are not yet applied to the kernel. Their new (`isArriving`) addresses are left out
+   * of answers until packets can reach them.
    */
   readonly #pendingChanges: PendingNameChanges | undefined;
   /** By stack. The key undefined stands for the names of all stacks. */
@@ -122,8 +124,8 @@ export class DnsNameTable {
   }
 
   /**
-   * Whether the name is a short name in some stack. While the tasks of a removed stack stop, their reconnects to "db"
-   * must not reach the "db" of another stack, such as production.
+   * Whether the name is the short name ("db" for "shop_db") of a service in some stack. While the tasks of a removed
+   * stack stop, they may reconnect to "db". They must not then reach the "db" of another stack, such as production.
    */
   #isShortName(networkId: string, name: string): boolean {
     const base = name.replace(/^(?:[^.]+\.)?tasks\./, '');
@@ -134,9 +136,9 @@ export class DnsNameTable {
   }
 
   /**
-   * Whether the name is the stable DNS name (`lasting_names`) of another stack's task, such as "es02", which a task of
-   * this stack would have too if it ran. Without this check, a clustered database that starts would join the database
-   * of another stack.
+   * Whether the name resolves to a task of another stack, although it is also the DNS name of a task of this stack that
+   * is not running yet. This concerns the per-task names that outlast task replacements (`lasting_names`), such as
+   * "es02". Without this check, a clustered database that starts would join the database of another stack.
    */
   #isOtherStacksTaskName(
     stack: string,

@@ -6,9 +6,10 @@
 import { buildNameTables, type NetworkRecords } from '../../../model/network/facts.js';
 
 /**
- * Describes the records that are not applied in the kernel yet. Removed addresses disappear from the names at once, and
- * new addresses are added when packets can reach them. If a name has only new addresses, it keeps its old addresses
- * that still exist. So clients are not refused while one task replaces another.
+ * Describes the changes to the records that are not applied in the kernel yet. DNS answers omit a removed address at
+ * once, but include a new address only when packets can reach it. If all addresses of a DNS name are still unreachable,
+ * the answer has the name's previous addresses that still belong to a task or service. So clients are not refused while
+ * one task replaces another.
  */
 export interface PendingNameChanges {
   /** Whether the address is new, and packets cannot reach it yet. */

@@ -123,9 +123,9 @@ export class NameServer {
     });
   }
   /**
-   * Forwards a query for a DNS name that is not the cluster's. The upstream servers in a task's specification fall into
-   * two groups: this server queries those in `byNode`, and leaves those in `byEngine` to the engine's resolver, since
-   * only the container can reach them.
+   * Forwards a query for a DNS name that is not the cluster's. `client` is the container that asks. The upstream
+   * servers in a task's specification fall into two groups: this server queries those in `byNode`, and leaves those in
+   * `byEngine` to the engine's resolver, since only the container can reach them.
    */
   async #forward(query: DnsQuery, client: DnsClient, { source, overTcp }: QuerySource): Promise<Buffer> {
     const { id, isStandalone } = client;

@@ -1,8 +1,8 @@
 /**
- * Tests this node's network connectivity to other nodes, by sending probes in rounds. A network path is the connection
- * to one peer over one transport (plain VXLAN or WireGuard). The monitor tells the node which paths to avoid, and the
- * managers which are broken. A path is "suspect" while its health may be about to change, and "needed" if the peer runs
- * tasks that get connections.
+ * Tests this node's network connectivity to other nodes (peers), by sending probes in rounds. "Path" here always means
+ * a network path: the connection to one peer over one transport (plain VXLAN or WireGuard). The monitor tells the node
+ * which paths to avoid, and the managers which are broken. A path is "suspect" while its health may be about to change,
+ * and "needed" if the peer runs tasks that get connections.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -36,11 +36,13 @@ export interface NetworkPathMonitorOptions {
   log: Log;
 }
 
+/** The result of a test. It includes the size of the largest packet that gets through (the working size). */
 export interface TestedPath {
   path: PeerPath;
   result: NetworkPath;
 }
 
+/** A call of `test` that waits for its probes. It ends in the round `lastRound` at the latest. */
 interface PendingTest {
   paths: readonly WatchedPath[];
   lastRound: number;

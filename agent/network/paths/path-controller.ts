@@ -115,9 +115,9 @@ export class PathController {
 
 interface PathReport {
   paths: NetworkPath[];
-  /** A line for each path that is broken. */
+  /** A diagnostic message for each path that is broken. */
   facts: NetworkFact[];
-  /** A line for each path that has a small MTU, but works. */
+  /** A remark for each path that has a small MTU, but works. */
   notes: string[];
 }
 
@@ -133,7 +133,8 @@ async function buildPathReport(
   const routeMtus = await readRouteMtus(tested, commands, vtepAddress);
   const broken: NetworkFact[] = [];
   const notes = new Map<string, string>();
-  // Of two paths to a peer, the encrypted one needs the smaller MTU, so its note wins.
+  // A peer can have a plain and an encrypted path, but gets only one note. The encrypted path has more overhead, and so
+  // leaves the smaller MTU. It is sorted last, so that its note overwrites the other.
   for (const { path, result } of tested.toSorted(
     (a, b) => computeOverheadBytes(a.path) - computeOverheadBytes(b.path),
   )) {

@@ -24,7 +24,7 @@ export interface PeerPath {
   key: string;
   peer: NetworkPeer;
   encrypted: boolean;
-  /** Whether the path is plain only because the two nodes could not establish their tunnel. */
+  /** Whether the path is unencrypted only because the two nodes could not establish their tunnel. */
   isFallback: boolean;
   /** The UDP port between the hosts. */
   port: number;
@@ -71,7 +71,8 @@ export function planPaths(
     return [...networksByIsEncrypted].map(([encrypted, networksOnPath]): PeerPath => {
       const neededNetworks = servingNetworks.filter((network) => networksOnPath.includes(network));
       const port = networksOnPath[0]?.data_path_port ?? 0;
-      // A tunnel has its own addresses, so its probes rely on the peer's ingress network only if tasks do.
+      // Whether to probe through the ingress network. A tunnel has addresses of its own to probe, so a tunnel that
+      // tasks use is probed through the ingress network only if their traffic uses that network too.
       const isInMesh = (encrypted && neededNetworks.length > 0 ? neededNetworks : networksOnPath).some((network) =>
         mesh.includes(network),
       );

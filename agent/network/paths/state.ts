@@ -15,6 +15,7 @@ const ANSWERS_TO_HEAL = 3;
 /** After so many rounds without any answer, earlier answers to smaller probes no longer count. */
 const ROUNDS_OF_SILENCE = 4;
 export const SMALL_PROBE_BYTES = 60;
+/** The binary search only tries sizes that are multiples of this. */
 const PRECISION_BYTES = 10;
 
 export interface PathState {
@@ -38,7 +39,7 @@ interface SizeSearch {
 export const UNKNOWN_PATH_STATE: PathState = { verdict: 'unknown', carried: 0, answers: 0 };
 const HEALTHY: PathState = { ...UNKNOWN_PATH_STATE, verdict: 'healthy' };
 
-/** Whether the verdict may be about to change. Such a path is probed in every round. */
+/** Whether the path is "suspect": its verdict may be about to change. Such a path is probed in every round. */
 export const isSuspect = ({ search, answers }: PathState): boolean => search !== undefined || answers > 0;
 
 export const markSuspect = (state: PathState, mtu: number): Required<PathState> => ({
@@ -68,6 +69,7 @@ export function recordAnswer({ verdict, carried, answers }: PathState): PathStat
  * answered in the round, or 0.
  */
 export function recordMiss(state: PathState, largest: number, mtu: number): PathState {
+  /** A broken path is unchanged if it still drops all packets, or still drops only the large ones. */
   const isUnchanged = state.verdict === 'broken' && (largest === 0) === (state.carried === 0);
   if (isUnchanged && !state.search) return { ...state, answers: 0 };
   const search = narrowSearch(markSuspect(state, mtu).search, largest);

@@ -40,8 +40,9 @@ export class WatchedPath {
     return this.path.via === 'underlay' && !this.#hasAnswered;
   }
   /**
-   * Whether unanswered probes show that the path is broken. They do even without any ICMP reply so far if `isFallback`
-   * is set: the path is then unencrypted because its WireGuard handshake has failed, which is a second sign of a fault.
+   * Whether unanswered probes show that the path is broken, and not just that ICMP is filtered. On a fallback path
+   * (`isFallback`), they always do. Such a path is unencrypted because its WireGuard handshake has failed, and that
+   * failure is a second sign that the path is broken.
    */
   get isConclusive(): boolean {
     return !this.#mayLackIcmp || this.path.isFallback;
@@ -65,6 +66,10 @@ export class WatchedPath {
       this.#openProbes.push({ cancel, rounds: 0 });
     }
   }
+  /**
+   * Ends the round. If no probe of the full MTU was answered, that is recorded as a miss. Stops waiting for probes that
+   * are too old.
+   */
   endRound(): void {
     if (this.#largestAnswered !== undefined)
       this.#state = recordMiss(this.#state, this.#largestAnswered, this.path.mtu);

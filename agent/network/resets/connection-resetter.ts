@@ -84,6 +84,7 @@ export class ConnectionResetter {
       this.#warning.update(getErrorMessage(error));
     }
   }
+  /** Sends one round of tickles for each combination of TCP flags in `TICKLE_FLAGS`, in batches of sockets. */
   async #resetAll(halfOpen: readonly HalfOpenSocket[]): Promise<void> {
     const { commands, sendSyn, clock } = this.#options;
     for (const flags of Object.values(TICKLE_FLAGS)) {

@@ -9,11 +9,17 @@ import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import { formatAddr } from '../../../proto/rpc/address.js';
 import type { WireguardPeer } from '../wireguard.js';
 
-/** WireGuard repeats a handshake after a little more than 5 s, so each candidate gets one handshake. */
+/**
+ * How long each candidate address is tried. WireGuard repeats a handshake after a little more than 5 s, so each
+ * candidate gets one handshake.
+ */
 export const ENDPOINT_ATTEMPT_DURATION: Millis = 6_000;
-/** WireGuard replies to data within 10 s. */
+/** A peer that has not replied to data for this long counts as disconnected. WireGuard replies to data within 10 s. */
 const REPLY_TIMEOUT: Millis = 15_000;
-/** Keepalives get no reply. This is more than the size of all keepalives between two handshakes. */
+/**
+ * A reply is expected only after more than this many bytes were sent, since keepalives get no reply. All keepalives
+ * between two handshakes add up to less than this.
+ */
 const KEEPALIVE_BYTES = 400;
 
 export interface EndpointSearch {
@@ -75,8 +81,9 @@ export function chooseEndpoint(
 }
 
 /**
- * Returns the index of the candidate that replaces the endpoint, if the managers report that the peer has moved. Behind
- * NAT, this node cannot wait for a packet from the new address, because its NAT router would drop that packet.
+ * If the managers report that the peer's address has changed, returns the index of the candidate to switch to, and
+ * otherwise undefined. Waiting for a packet from the new address is not enough: if this node is behind NAT, its router
+ * would drop that packet.
  */
 function findMovedCandidate(
   previous: readonly string[],

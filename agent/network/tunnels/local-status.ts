@@ -1,6 +1,7 @@
 /**
  * Derives the state of this node's end of the WireGuard tunnels from its devices: `idle` if encryption is off, `unable`
- * with a problem, or `ready` with the addresses at which peers can try to reach the node. Pure.
+ * if it cannot encrypt (`problem` says why), or `ready`. A ready node lists the addresses at which its peers can try to
+ * reach it. Pure.
  *
  * While the swarm encrypts all networks, a network may have two VXLAN devices (`hasBothTransports`): a plain one, and
  * one that sends through the tunnel.

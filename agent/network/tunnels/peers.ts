@@ -13,6 +13,7 @@ import { chooseEndpoint, type EndpointSearch } from './endpoint.js';
 const KEEPALIVE_SECONDS = '25';
 
 export interface PeerPlanInput {
+  /** The current state of the WireGuard device, as the kernel reports it. */
   device: TunnelState;
   /**
    * A peer may have several addresses, which are tried in turn until one responds. This is the state of that search, by

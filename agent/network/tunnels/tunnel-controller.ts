@@ -33,13 +33,14 @@ const POLL_INTERVALS = { expecting: 1_000, searching: ENDPOINT_ATTEMPT_DURATION,
 >;
 
 export interface TunnelControllerOptions {
+  /** This node's copy of the cluster's network state: its overlay networks, its peers, and the stage of each pair. */
   records: NetworkRecordIndex;
   wireguard: Pick<WireguardDevice, 'read' | 'setPeers' | 'problem' | 'publicKey'>;
   clock: Clock;
   log: Log;
-  /** Must lead to a call of `reconcile`. */
+  /** Called when there is work to do. The owner must then call `reconcile`. */
   onDue: () => void;
-  /** Must put the changed stages, by node id, into `records`. */
+  /** Called with the changed stages, by the peer's node id. The owner must store them in `records`. */
   onStages: (stages: ReadonlyMap<string, PairStage>) => void;
   /** Called when `status` has changed. */
   onStatus: () => void;
@@ -50,7 +51,7 @@ export class TunnelController {
   #localStatus = IDLE_TUNNEL_STATUS;
   /** The ids of the nodes with which this node's traffic is unencrypted. */
   #plainPeers: string[] = [];
-  /** The peers that respond at another address than the one they announce. */
+  /** The "detours": peers that respond at another address than the one they announce. */
   #detours: TunnelDetour[] = [];
   /** The progress of trying each peer's addresses until one responds, by the peer's public key. */
   #addressSearches: ReadonlyMap<string, EndpointSearch> = new Map();
@@ -73,7 +74,10 @@ export class TunnelController {
     };
   }
 
-  /** Why peers cannot reach this node's tasks, although the swarm does not require encryption; "" if they can. */
+  /**
+   * Why peers cannot reach this node's tasks, although the swarm does not require encryption; "" if they can. That
+   * happens if this node has no WireGuard key, while a peer that has had a tunnel to it accepts only encrypted traffic.
+   */
   get problem(): string {
     const { records, wireguard } = this.#options;
     const isCutOff =

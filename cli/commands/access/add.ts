@@ -1,6 +1,7 @@
 /**
  * `swarm access add`: issues a client certificate with a role (view, deploy or admin). The managers record its name,
- * role and expiry as a "grant", which can be revoked.
+ * role and expiry as a "grant", which can be revoked. A certificate's "rights" are its role, and the stacks and shared
+ * objects to which the role is limited.
  */
 import { resolve } from 'node:path';
 import { millisToNanos } from '../../../lib/clock.js';

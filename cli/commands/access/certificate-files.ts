@@ -38,8 +38,8 @@ function ensureNoForeignFiles(folder: string, rootCertificate: string): void {
 }
 
 /**
- * Returns the subject of a root certificate, which contains the swarm's id and is not changed by "swarm api revoke".
- * Returns undefined if the input is not a certificate.
+ * Returns the subject of a root certificate, which identifies the swarm: it contains the swarm's id, and stays the same
+ * when "swarm api revoke" revokes client certificates. Returns undefined if the input is not a certificate.
  */
 function getSwarmSubject(rootCertificate: Uint8Array | string): string | undefined {
   try {

@@ -1,7 +1,7 @@
 /**
- * `swarm access ls`: lists grants. A grant is the name, role and expiry of a certificate, a sign-in to the web UI or a
- * sign-in link. For the role `deploy`, `stacks` are the stacks that the user may change, and `shared` is what those may
- * use besides their own objects, such as "network:proxy".
+ * `swarm access ls`: lists who has access to the cluster. Each entry (a `Grant`) is the name, role and expiry of a
+ * client certificate, a sign-in to the web UI or a sign-in link. A user with the role `deploy` may change only the
+ * grant's `stacks`. Besides their own objects, these stacks may use only the `shared` ones, such as "network:proxy".
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatHumanDuration, compareNaturally } from '../../../lib/human.js';

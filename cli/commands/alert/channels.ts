@@ -2,7 +2,9 @@ import type { AlertChannel } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { compareNaturally } from '../../../lib/human.js';
 
-/** An alert channel, with the number of messages that wait for delivery. */
+/**
+ * An alert channel (a destination for alerts, such as a webhook), with the number of messages that wait for delivery.
+ */
 export type ListedChannel = AlertChannel & { waiting: number };
 
 export async function listChannels({ cluster }: App): Promise<ListedChannel[]> {

@@ -1,7 +1,8 @@
 /**
  * `swarm alert ls`: lists the alert channels (the receivers of alerts) and the state of their deliveries. A "deadman"
  * channel is a dead man's switch, which gets a ping every minute. WAITING counts the messages that are queued for a
- * channel, and LOST those that were dropped undelivered. Columns marked `extra` appear only with --format.
+ * channel, and LOST those that were dropped undelivered. A `stopped` channel gets no messages until a test of it
+ * succeeds. Columns marked `extra` appear only with --format.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatHumanDuration } from '../../../lib/human.js';

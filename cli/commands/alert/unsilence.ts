@@ -1,6 +1,6 @@
 /**
- * `swarm alert unsilence`: ends a silence, so that alerts about a service, stack or node, or about the whole cluster,
- * are sent again.
+ * `swarm alert unsilence`: ends a silence (a period in which alerts are muted, as in Alertmanager), so that alerts
+ * about a service, stack or node, or about the whole cluster, are sent again.
  */
 import { describeSilenceScope } from '../../../model/health/muting.js';
 import type { AddCommand } from '../shared.js';

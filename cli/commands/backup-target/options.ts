@@ -1,6 +1,7 @@
 /**
  * The flags that `volume target create` and `volume target update` share. A backup target is a place that stores
- * backups: S3, SFTP or a folder. Secrets come from files and never from arguments, which `ps` would show.
+ * backups: S3, SFTP or a folder. The tool restic writes the backups. Secrets come from files and never from arguments,
+ * which `ps` would show.
  */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';

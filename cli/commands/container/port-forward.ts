@@ -1,6 +1,6 @@
 /**
  * `swarm port-forward`: listens on TCP ports of this host, and forwards each connection to a task's container, like
- * `kubectl port-forward`.
+ * `kubectl port-forward`. `app.direct` wraps a command that needs no client for the cluster API.
  */
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';

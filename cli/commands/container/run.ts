@@ -187,8 +187,8 @@ const isAborted = ({ status, desired_state }: Task): boolean =>
   status.reason_code === 'start_failed';
 
 /**
- * Builds the error for a task that did not start or was stopped. A task's `run` field is set for one-off tasks, and its
- * `end_reason` says why the managers stopped the task.
+ * Builds the error for a task that did not start or was stopped. The task's `run` field is set for one-off tasks, and
+ * its `end_reason` says why the managers stopped the task.
  */
 const createRunError = (what: string, { run, status }: Task): Error =>
   swarmError('RUN_FAILED', { what, why: run?.end_reason || status.err || status.message });

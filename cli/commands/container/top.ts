@@ -1,6 +1,6 @@
 /**
  * Defines the `top` command, which lists the processes in a task's container, like `docker top`, on whichever node the
- * task runs.
+ * task runs. The handler uses `app.direct`, which skips loading the gRPC clients, since it needs only the Docker API.
  */
 import { NodeEngineClient } from '../../containers/engine.js';
 import { findContainer } from '../../containers/find-containers.js';

@@ -1,6 +1,7 @@
 /**
- * `swarm context inspect`: prints contexts, which are named connections to a swarm, as in kubectl. The argument `false`
- * leaves out the --pretty flag. `app.direct` makes an action that loads no API client.
+ * `swarm context inspect`: prints contexts, which are named connections to a swarm, as in kubectl. The `false` passed
+ * to `addInspectOptions` leaves out the --pretty flag. `app.direct` wraps an action that does not connect to a swarm,
+ * and so loads no API client.
  */
 import { ContextStore } from '../../endpoint/contexts.js';
 import { renderApiObjects } from '../../render/inspect.js';

@@ -8,6 +8,7 @@ import { toRawOutput, escapeToOneLine } from '../../render/escape.js';
 import { runForEach, getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 import { getContextSummary, type ContextSummary } from './summary.js';
 
+/** A column with `extra` is not in the default table, but --format can show it. */
 const COLUMNS: readonly ListColumn<ContextSummary>[] = [
   { key: 'ID', header: 'ID', value: ({ Name }) => Name, extra: true },
   { key: 'Name', header: 'NAME', value: ({ Name }) => Name, cell: (row) => (row.Current ? `${row.Name} *` : row.Name) },

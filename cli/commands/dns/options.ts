@@ -50,7 +50,7 @@ export const ZONE_FLAGS: readonly FlagDefinition<DnsZoneDraft>[] = [
 
 /**
  * The zone's lists of DNS names. `names`: the leader maintains their address records, even if no HTTP route of a
- * service uses them. `deploy_names`: users with the restricted role "deploy" may claim them.
+ * service uses them. `deploy_names`: users with the restricted role "deploy" may use them for their services.
  */
 type NameListField = 'names' | 'deploy_names';
 

@@ -1,6 +1,6 @@
 /**
- * `swarm dns take`: lets the swarm manage a DNS name that already has records, after showing which records it will
- * replace.
+ * `swarm dns take`: lets the swarm manage a DNS name that already has records at the user's DNS provider. The leader
+ * then replaces those records with its own (a "takeover"). The command first shows which records will be replaced.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { findDnsZone } from '../../../model/dns/names.js';

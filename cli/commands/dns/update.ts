@@ -1,7 +1,7 @@
 /**
- * `swarm dns update`: changes the settings of a DNS zone whose records the leader maintains at a DNS provider. `names`
- * are the DNS names that it manages there. `deploy_names` are the DNS names that users with the restricted role
- * "deploy" may claim for their stacks.
+ * `swarm dns update`: changes the settings of a DNS zone whose records the leader maintains at a DNS provider. In the
+ * zone's specification, `names` lists the DNS names that the leader manages there. `deploy_names` lists the DNS names
+ * that users with the restricted role "deploy" may use for their stacks.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { addFlags, applyFlags, isAnyFlagGiven } from '../../flags/define.js';

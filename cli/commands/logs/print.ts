@@ -148,7 +148,7 @@ async function printContainerLogs(job: PrintJob, isNew: (line: LogLine) => boole
     if (!job.signal.aborted) await printer.print(backlog?.flush() ?? []);
   } catch (error) {
     await printer.print(backlog?.flush() ?? []).catch(() => {
-      throw error; // the same problem may prevent the lookup of task names
+      throw error; // printing looks up task names, and may fail for the same reason
     });
     throw error;
   } finally {

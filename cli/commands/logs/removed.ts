@@ -37,7 +37,7 @@ export async function listServiceRemovals({ cluster }: App): Promise<ServiceRemo
       limit: LISTED_REMOVALS_MAX,
     }))
       for (const { subject, service, stack, time } of entries)
-        if (subject) removals.push({ id: subject.id, name: service, stack, time }); // an entry that marks missing history has none
+        if (subject) removals.push({ id: subject.id, name: service, stack, time }); // no subject: the entry only marks missing history
   } catch (error) {
     if (!TIMELINE_UNAVAILABLE_CODES.some((code) => hasCode(error, code))) throw error;
   }

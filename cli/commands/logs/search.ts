@@ -13,7 +13,10 @@ import { joinLines } from '../../render/escape.js';
 import type { ParsedLogQuery } from './flags.js';
 import type { LogPrinter } from './printer.js';
 
-/** A search that can be run repeatedly. Each line and each note is printed only once. */
+/**
+ * A search that can be run repeatedly. Each log line is printed only once, and so is each note on stderr, such as one
+ * about missing lines.
+ */
 export class StoredLogSearch {
   readonly #app: App;
   readonly #scope: LogScope;
@@ -69,6 +72,7 @@ export class StoredLogSearch {
   }
 }
 
+/** Identifies the task that wrote a line. */
 const getTaskKey = ({ node_id, task_id }: LogLine): string => `${node_id} ${task_id}`;
 
 const GAP_CAUSES: Readonly<Record<Exclude<LogGap['cause'], 'purged'>, string>> = {

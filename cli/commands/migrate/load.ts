@@ -80,7 +80,9 @@ const SUCCESS_MESSAGES: Readonly<Record<MigrationStep['kind'], string>> = {
 
 const toTableRow = ({ kind, name, details }: MigrationStep): string[] => [kind, name, details];
 
-/** Returns the steps in dependency order. */
+/**
+ * Returns the steps in dependency order. A planned service has a `host` if it must run on that host, where its data is.
+ */
 function buildSteps(app: App, plan: MigrationPlan, options: Options): MigrationStep[] {
   const { cluster } = app;
   return [

@@ -1,8 +1,9 @@
 /**
  * `swarm migrate save`: exports the services, networks, secrets, configs and node labels of a Docker Swarm to a file,
  * from which `swarm migrate load` recreates them in a swarm-ts cluster. Docker shows secrets only to tasks, so a
- * temporary "secret reader" service reads them. The command needs no running swarm-ts cluster (`app.direct`). In the
- * result, `swarm` is the exported data, and `swarm.init` is a command that creates a cluster with the same settings.
+ * temporary "secret reader" service reads them. The command needs no running swarm-ts cluster (`app.direct`). The
+ * variable `swarm` holds the exported data, and `swarm.init` is the command line that creates a cluster with the same
+ * settings.
  */
 import { resolve } from 'node:path';
 import { DEFAULT_ENGINE, findEngineInEnv } from '../../../engine/address.js';

@@ -1,4 +1,7 @@
-/** `swarm node clear-logs`: frees disk space by emptying the engine's log files of the tasks on one node. */
+/**
+ * `swarm node clear-logs`: frees disk space by emptying the engine's log files of the tasks on one node. The node's own
+ * log archive, which serves log searches, is not affected.
+ */
 import { CLEAR_LOGS_PATH, type ClearedLogs } from '../../../engine/log-files.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';

@@ -65,6 +65,7 @@ export function applyDrainFlags(
   return undefined;
 }
 
+/** Returns the tasks that have yet to leave the node with this id. */
 export const fetchRemainingTasks = async (app: App, id: string): Promise<Task[]> =>
   listRemainingTasks(id, await listTasks(app, { filters: { node: { values: [id] } } }));
 
@@ -108,7 +109,8 @@ export async function waitForDrain(
       ...remainingTasks.map(({ service_id }) => service_id),
     ]);
     /**
-     * Whether a task may be waiting for an image that its node cannot pull. Only then does the monitor need the nodes.
+     * Whether a pending task has an image that is never pulled, and so may be waiting for a node that has the image.
+     * Only then does the monitor need the list of nodes.
      */
     const needsImages = tasks.some(({ spec, status }) => spec.container_spec.never_pull && status.state === 'pending');
     const nodes = needsImages ? (await app.cluster.listNodes({})).nodes : [];

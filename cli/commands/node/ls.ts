@@ -29,7 +29,8 @@ export const addCommand: AddCommand = (command, app) => {
         const notice = node.description?.notice ?? '';
         /**
          * Why the node is in its state. 'refused': the managers reject the node, since it has reported something
-         * impossible. 'copied': another machine also runs as this node.
+         * impossible. 'copied': another machine also runs as this node. For these reasons, the status message is
+         * printed instead of `notice`, which is a warning that the node reports about itself.
          */
         const reason = getNodeReason(node.status);
         if (reason === 'refused' || reason === 'copied' || reason === 'in_another_swarm')

@@ -21,7 +21,10 @@ export async function warnAboutMoves(app: App, node: Node): Promise<void> {
   const context = createClusterContext(app);
   /** The volumes on this node that tie a service to it. */
   const volumes = listBoundVolumesOnNode(node, (await fetchMovableVolumes(context)).volumes);
-  /** An empty `node` lets the managers choose the destination, and a `max_pause` of 0 means the default limit. */
+  /**
+   * An empty `node` lets the managers choose the destination, and a `max_pause` of 0 means the default limit on how
+   * long the service may be stopped for the move.
+   */
   const requests = volumes.map((volume) => ({ ref: formatExactVolumeRef(volume), node: '', max_pause: 0 }));
   for (const warning of await fetchMoveWarnings(context, requests)) app.io.err(`Warning: ${warning}\n`);
 }

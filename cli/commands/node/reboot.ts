@@ -69,8 +69,8 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
   if (nodes.length === 0) throw swarmError('USAGE', { why: '--skip leaves no node to reboot' });
   const force = options.force ? { force: true } : {};
   /**
-   * 'preview' returns warnings about what a node's reboot would interrupt, 'begin' has the managers prepare the node
-   * for it, and 'cancel' undoes that.
+   * Calls the managers about one node's reboot. The action 'preview' returns warnings about what the reboot would
+   * interrupt, 'begin' has the managers prepare the node for it, and 'cancel' undoes that.
    */
   const callPlanReboot = (request: Partial<PlanRebootRequest>) =>
     app.cluster.planReboot(request, { isIdempotent: true });

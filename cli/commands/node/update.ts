@@ -63,9 +63,9 @@ export const addCommand: AddCommand = (command, app) => {
       const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
       if (options.moveVolumes) await warnAboutMoves(app, node);
       /**
-       * With --move-volumes, `drainWithMoves` runs `update` and starts the moves. The plan lists each move with the
-       * managers' `answer`, which is the volume's record, and the volumes that cannot move. Without the flag, there is
-       * no plan.
+       * With --move-volumes, `drainWithMoves` runs `update` and starts the moves. It returns a plan with the started
+       * `moves` and the `unmovable` volumes. A move's `answer` is the volume's record, as the managers have returned
+       * it. Without the flag, there is no plan.
        */
       const volumeMovePlan = options.moveVolumes
         ? await drainWithMoves(createClusterContext(app), node, update)

@@ -7,8 +7,8 @@ import type { AddCommand } from '../shared.js';
 import type { PayloadClient } from './kind.js';
 
 /**
- * Twice the managers' size limit, as in Docker. So the managers still reject data that is too long, but reading from an
- * endless device terminates.
+ * The maximum number of bytes to read: twice the managers' size limit, as in Docker. Data that is too long still
+ * exceeds that limit, so the managers reject it, and reading from an endless device terminates.
  */
 const READ_BYTES_MAX = 2 * 1000 * 1024;
 

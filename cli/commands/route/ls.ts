@@ -1,7 +1,7 @@
 /**
  * `swarm route ls`: lists the routes of the cluster's reverse proxy. A route sends the HTTP requests for a host name
- * and URL path to a service. Notes on stderr list the host names in maintenance mode, the closed routes (which answer
- * no client), and problems of the nodes' proxies.
+ * and URL path to a service. Notes on stderr list the host names in maintenance mode (which get a page with status
+ * 503), the closed routes (which answer no client), and problems of the nodes' proxies.
  */
 import { renderList } from '../../render/list.js';
 import { listClosedRouteNotes, listMaintenanceNotes, listProxyNotes, buildRouteColumns } from '../../render/route.js';

@@ -1,7 +1,8 @@
 /**
  * `swarm route maintenance on|off`: has the cluster's reverse proxy answer all requests for some host names with a
  * maintenance page. The command fails if the managers' version is too old for that, which their "feature level" tells.
- * Afterwards it prints notes about the affected services' routes and about the proxies.
+ * Afterwards it prints the problems of the proxies, and which of the affected services are "closed": they answer 503 on
+ * nodes whose version is too old for maintenance pages.
  */
 import { Argument, Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';

@@ -1,6 +1,6 @@
 /**
  * `swarm service create`: builds a service specification from the flags, submits it, and waits until the service has
- * converged.
+ * converged. `applyDefaultOrder` picks the update order (start-first or stop-first) if no flag sets it.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { deriveServiceName, withTag } from '../../../model/image/reference.js';
@@ -30,7 +30,10 @@ import { applyDefaultOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { submitService } from './submit.js';
 
-/** The command's flags. `OlderDataConsent` is the flag --accept-older-data. */
+/**
+ * The command's flags. `OlderDataConsent` is the flag --accept-older-data, with which the user accepts that the service
+ * starts on older data than it has last written, as after a restore.
+ */
 interface Options extends WaitFlags, ModeFlags, ImageFlags, OlderDataConsent {
   name?: string;
   envFile?: string[];
@@ -83,10 +86,7 @@ Examples:
       const context = createClusterContext(app);
       const isNamed = options.name !== undefined;
       if (!isNamed) spec.name = await pickDefaultName(context, image); // warnings need the name before the service exists
-      /**
-       * `olderDataConsent` says whether the user accepts that the service gets older data than it has last written
-       * (--accept-older-data).
-       */
+      /** Creates the service. `submitService` calls it, with the user's decision about --accept-older-data. */
       const send = (_: ServiceSpec, olderDataConsent: OlderDataConsent): Promise<Service> =>
         isNamed
           ? app.cluster.createService({ spec, ...encodeOlderDataConsent(olderDataConsent) })

@@ -1,6 +1,8 @@
 /**
  * `swarm logs` and `swarm service logs`: shows the logs of a service or task. Lines come from two sources: the existing
- * containers, and the log archive of each node, which also has the lines of removed services and tasks.
+ * containers, and the log archive of each node, which also has the lines of removed services and tasks. A "scope"
+ * selects lines in the archives, by service, slot or task. --purge deletes a service's archived lines, and --requests
+ * shows the reverse proxy's log of its HTTP requests.
  */
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { hasSuggestion, suggestName } from '../../../lib/suggestion.js';
@@ -68,6 +70,7 @@ interface ServiceLogTarget extends Omit<LogTarget, 'createMarker'> {
 }
 
 interface LookupOptions {
+  /** Whether the user's flags ask for a search of the nodes' log archives. */
   searchesStoredLogs: boolean;
   /** "swarm logs" or "swarm service logs", for hints. */
   commandName: string;

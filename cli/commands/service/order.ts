@@ -1,4 +1,8 @@
-/** Applies the swarm's default update order (start-first or stop-first) in `service create` and `service update`. */
+/**
+ * Applies the swarm's default update order in `service create` and `service update`. The order says whether an update
+ * or rollback starts the new task first or stops the old task first. The `draft` is the service's specification, as the
+ * command's flags have changed it.
+ */
 import type { Command } from 'commander';
 import {
   canOverlap,
@@ -39,9 +43,10 @@ export async function applyDefaultOrder(
       });
   }
 
-  // The rest handles an update of a service that qualified for start-first by default. If the user now chooses
-  // stop-first for updates, or two tasks of the service can no longer run at once (for example because it now has
-  // data), the orders that this command does not set switch to stop-first, with a warning.
+  // The rest applies only to an update of a service whose default was start-first. Start-first no longer fits if the
+  // user now chooses stop-first for updates, or if two tasks of the service can no longer run at once (for example
+  // because it now writes to a volume). In both cases, each start-first order that this command does not set becomes
+  // stop-first, with a warning.
   if (!previous || !shouldDefaultToStartFirst(previous, { cluster })) return;
   const mustStopFirst = isGiven('update_config')
     ? spec.update_config?.order === 'stop_first'

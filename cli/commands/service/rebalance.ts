@@ -75,7 +75,9 @@ function createColumns(nodeNames: ReadonlyMap<string, string>): ListColumn<TaskM
   ];
 }
 
-/** Waits until the tasks have moved. The exit code is 1 if a task could not be moved. */
+/**
+ * Waits until the tasks have moved. The exit code is 1 if a task could not be moved, and has `stayed` on its old node.
+ */
 async function waitForMoves(app: App, moves: readonly TaskMove[], flags: WaitFlags): Promise<ExitCode> {
   const services = moves.map(({ service_id }) => service_id);
   let progress: MovesByOutcome = { moved: [], stayed: [], waiting: [] };

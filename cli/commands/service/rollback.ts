@@ -1,10 +1,11 @@
 /**
  * `swarm service rollback`: returns a service to an earlier revision (a stored version of its specification).
  *
- * Before the rollback, it warns about downtime and about changes to the service's data directories. If the service
- * would get older data than it has last written, the user must agree to that (`OlderDataConsent`,
- * `runWithOlderDataPrompt`). Afterwards, the command warns about rules that the service's HTTP routes have lost, and
- * reports the HTTP requests that the rollback has disrupted.
+ * Before the rollback, the command warns about downtime and about changes to the service's data directories. The
+ * earlier revision may mount older data than the service has last written. The user must agree to that, with
+ * --accept-older-data (`OlderDataConsent`) or at a prompt. Afterwards, the command warns about rules, such as a
+ * password, that the service's HTTP routes have lost. It also reports the HTTP requests that the rollback has
+ * disrupted.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';

@@ -26,7 +26,8 @@ interface Submission {
   current?: Service;
   /**
    * Sends the specification, and returns the stored service. The managers refuse a change that would start the service
-   * on older data than it has last written, unless `consent` says that the user accepts that.
+   * on a volume with older data than the service has last written. `consent` says whether the user accepts the older
+   * data.
    */
   send: (spec: ServiceSpec, consent: OlderDataConsent) => Promise<Service>;
   /** The name to print instead of the service's id. */

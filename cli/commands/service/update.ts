@@ -115,9 +115,11 @@ Examples:
 };
 
 /**
- * Handles an ordinary update. While a stack deploy moves HTTP routes between services, the proxies may still serve the
- * service's `former_routes` instead of those in its specification, so the flags get to see these too. If the user has
+ * Handles an ordinary update. The flags edit a draft, which is a copy of the service's specification. If the user has
  * chosen no update order (stop-first or start-first), a default is filled in.
+ *
+ * While a stack deploy moves HTTP routes between services, the reverse proxies may still serve the service's previous
+ * routes (`former_routes`). The draft then carries those too, for the flags that edit routes.
  */
 async function updateService(app: App, command: Command, ref: string, options: Options): Promise<ExitCode> {
   checkHealthFlags((flag) => isFlagGiven(command, flag));

@@ -27,8 +27,10 @@ const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a 
  * Shows the revision's progress until it ends, and returns the exit code. `deployed` are the desired specifications of
  * the revision, or empty if they are unknown.
  *
- * A revision that is still in progress at the end has canaries that wait for a user to promote them. If a deploy with a
- * timeout (0 means none) fails and is not rolled back, its tasks may still start later, so the user is told that.
+ * The wait also ends while the revision is still in progress, if its canaries (trial tasks of the new version) wait for
+ * a user to promote them. If a deploy with a timeout (0 means none) fails and is not rolled back, its tasks may still
+ * start later, so the user is told that. `watched_services` are services whose new tasks the leader still monitors
+ * after the revision has succeeded.
  */
 export async function waitForRevision(
   app: App,
@@ -89,7 +91,7 @@ export async function waitForRevision(
       io.err(
         `Nothing is rolled back, and this release may still start. ${await suggestRollbackOrRemoval(app, stack)}\n`,
       );
-    // If the view has printed errors of services, these say more than the revision's message.
+    // If the progress view has printed errors of services, these say more than the revision's message.
     return printError(`${revisionLabel} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
   }
   if (!flags.quiet || revision.request_id === '') io.err(`${formatSuccess(revision)}\n`);

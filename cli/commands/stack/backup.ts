@@ -1,7 +1,8 @@
 /**
  * `swarm stack backup`: has the leader store a "backup set", which is a point-in-time backup of a whole stack, and
  * follows its progress. It first tells the user about the downtimes: the services that the backup will stop briefly. A
- * backup set whose data has shrunk a lot is "suspect": it is stored, but does not count as good without --accept.
+ * backup set whose data has shrunk a lot is "suspect": it is stored, but does not count as good without --accept. The
+ * key `x-backup` in the stack file configures the backups.
  */
 import { must } from '../../../lib/assert.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';

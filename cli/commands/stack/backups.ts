@@ -1,7 +1,7 @@
 /**
- * `swarm stack backups`: lists or deletes backup sets. A backup set is the backup of a whole stack as of one moment,
- * and a target is the place that stores it: S3, SFTP or a folder. A stack file names its target under `x-backup`. A
- * target needs a recovery key, which encrypts the stack's secrets, to store backup sets.
+ * `swarm stack backups`: lists or deletes backup sets. A backup set is a point-in-time backup of a whole stack. It is
+ * stored in a backup target (S3, SFTP or a folder), which the stack file names under the key `x-backup`. Only targets
+ * with a recovery key, a second password that encrypts the stack's secrets, can store backup sets.
  */
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
@@ -94,8 +94,9 @@ function checkOptions(stack: string, options: Options): void {
 }
 
 /**
- * Returns lines about the running operation, the last restore and the problems of a stack's backups, or of all stacks
- * if `stack` is "". A record's `id` is the name of its stack.
+ * Returns lines about the running backup or restore, the last restore and the backup problems of one stack, or of all
+ * stacks if `stack` is "". The managers keep one backup record for each stack, whose `id` is the stack's name.
+ * `operation.set` is the backup set that the running operation works on.
  */
 async function describeBackupStatus({ cluster, io }: App, stack: string): Promise<string[]> {
   const [{ stacks }, { services }] = await Promise.all([cluster.listStackBackups({}), cluster.listServices({})]);

@@ -1,8 +1,8 @@
 /**
  * Executes the plan of a stack deploy or rollback, and shows its progress. A plan lists the objects to create, update
  * and remove. For a rollback, `restores` is the number of the revision to return to. The managers usually store the
- * change as a new revision of the stack, which the leader carries out. If there is none, this command only waits for
- * the services.
+ * change as a new revision of the stack, which the leader carries out. If they store no revision, this command only
+ * waits for the services.
  */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
@@ -40,6 +40,10 @@ export function executePlan(app: App, planned: PlannedDeploy, flags: DeployFlags
   const changedServiceNames = new Set(
     operations.flatMap(({ kind, action, name }) => (kind === 'service' && action !== 'unchanged' ? name : [])),
   );
+  /**
+   * The services that will be updated. `runAndReportDisruptions` reports the HTTP requests that were queued or lost
+   * during their update.
+   */
   const updatedServices = operations.flatMap((operation) =>
     operation.kind === 'service' && operation.action === 'update' ? operation.current : [],
   );
@@ -59,8 +63,8 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
   const startedAt = io.clock.now();
   const report = createProgressPrinter(app, { isBrief: flags.focus !== undefined });
   /**
-   * If the managers refuse because a service would get older data than it has last written, a user at a terminal is
-   * asked for consent, and the deploy is repeated.
+   * The managers refuse a deploy that would run a service on an outdated copy of its data. A user at a terminal is then
+   * asked whether to accept that, and the deploy is repeated with the answer.
    */
   const deployResult = await runWithOlderDataPrompt(app, flags, (olderDataConsent) =>
     deploy(createClusterContext(app), planned, { ...flags, ...olderDataConsent }, report),

@@ -1,8 +1,8 @@
 /**
- * Shows the progress and the result of a stack's backup, restore or restore test, which the leader runs. A backup
- * produces a backup set (`set`): the backup of the whole stack, which has the id of its operation. A backup set is
- * `suspect` if its data has shrunk so much that it does not count as good, although it is stored. A restore test
- * ('test') restores a backup set under another stack name, and then removes that stack.
+ * Shows the progress and the result of an operation that the leader runs for a stack: a backup, a restore, or a restore
+ * test ('test'), which restores a backup under another stack name and then removes that stack. The backup of a whole
+ * stack is called a backup set (`set`), and its id is that of the operation that made it. It is `suspect` if its data
+ * has shrunk so much that it does not count as a good backup, although it is stored.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';

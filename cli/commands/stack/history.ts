@@ -1,6 +1,6 @@
 /**
  * `swarm stack history`: lists the revisions of a stack, one for each deploy, rollback or removal that has changed
- * something.
+ * something. The default stack is that of the Compose project in the current folder.
  */
 import { fetchRequiredRevisions } from '../../../client/history.js';
 import { createClusterContext } from '../../cluster-client.js';

@@ -155,7 +155,8 @@ export function fileExists(io: Io, path: string): boolean {
 
 /**
  * Loads the stack files for a plan or a deploy. `operand` is the name of the stack, if the user gave one. `settings`
- * are the values of --set-env, and `isRemote` says that the daemon runs on another host.
+ * are the values of --set-env, and `isRemote` says that the daemon runs on another host. In the result, `project` is
+ * the parsed and merged content of the stack files.
  */
 export async function loadToDeploy(
   io: Io,

@@ -64,6 +64,7 @@ Examples:
         const source: LogTarget = {
           scope: createLogScope({ stack, service_names: names }),
           live: services.length > 0 ? live : undefined,
+          /** Creates the function that puts the name of its service and task before each line. */
           createMarker: (format, origins) => createStackPrefixer(stack, origins, format, app.io.hasColours === true),
         };
         return printLogs(app, source, query, flags);
@@ -93,7 +94,10 @@ class StackServiceResolver {
     return [...new Set([...this.#currentNames, ...(await this.#listStackRemovals()).map(({ name }) => name)])].sort();
   }
 
-  /** For a stack without services: throws USAGE, unless the stack once existed and the query searches stored logs. */
+  /**
+   * For a stack without services: throws USAGE, unless the query searches stored logs and the stack once existed. A
+   * record of a removed service shows that it existed, and so do stored logs from it (`findLogOrigin`).
+   */
   async ensureStoredLogsExist(): Promise<void> {
     const [app, stack] = [this.#app, this.#stack];
     const [lastRemoval] = await this.#listStackRemovals();

@@ -12,7 +12,9 @@ const RESOLVE_IMAGE_MODES = ['always', 'changed', 'never'] as const;
 /** The options that decide what a plan contains. */
 export interface StackPlanFlags extends StackFileFlags, PlanFormatFlags {
   build?: boolean;
+  /** Copies host folders that the services bind-mount into volumes, and mounts the volumes instead. */
   convertFolders?: boolean;
+  /** The converted folders that hold code or settings, which later deploys can update, rather than data. */
   editable?: string[];
   prune?: boolean;
   resolveImage?: (typeof RESOLVE_IMAGE_MODES)[number];

@@ -17,7 +17,8 @@ import { loadWithTarget } from './target.js';
 /**
  * Reads the stack files, and returns the deploy that the command line requests. `operand` is the name of the stack.
  * With --build, also builds the images, and sends them to the nodes unless `dryRun` is set. That may take long, so it
- * happens before the plan is computed.
+ * happens before the plan is computed. In the result, `localValues` are the variables of this machine's shell and env
+ * files, which are later compared with those that the cluster stores.
  */
 export async function buildDeployRequest(
   app: App,
@@ -27,7 +28,10 @@ export async function buildDeployRequest(
   const { io } = app;
   const isRemote = !app.endpoint.isLocal;
   const context = createClusterContext(app);
-  /** The variables of --set-env, which the cluster stores together with this deploy. */
+  /**
+   * The variables of --set-env, which the cluster stores together with this deploy. Other functions call them
+   * `settings`.
+   */
   let variableChanges = parseSetEnv(options.setEnv ?? [], io.env);
   /**
    * Returns the variables that the cluster stores for the stack, as they will be once `variableChanges` are applied. It
@@ -52,8 +56,8 @@ export async function buildDeployRequest(
   const { convertFolders, editable } = options;
   const projectFileReader = createProjectReader(io, workingDir);
   /**
-   * The local files and folders that the Compose project's services mount. `convert` turns the Compose project into the
-   * desired specifications of the stack's objects.
+   * The local files and folders that the services mount, which the deploy uploads. `project` is the parsed stack files
+   * (a Compose project), and `convert` turns it into the desired specifications of the stack's objects.
    */
   const mountedFiles = await resolveProjectFiles(context, {
     stack,
@@ -83,8 +87,8 @@ export async function buildDeployRequest(
   if (builds.length === 0) return createRequest([]);
   const { buildStack, listCurrentImages } = await import('../../build/build-stack.js');
   // A build may take minutes, so fail early: the managers first validate a plan with the images that are known without
-  // building. `acceptOlderData` skips one question in this trial: whether a service may start on older volume data than
-  // it has last written. The user is asked that later, for the real plan.
+  // building. `acceptOlderData` keeps this trial from failing if a service would start on older volume data than it has
+  // last written. The user is asked about that later, for the real plan.
   const requestBeforeBuild = {
     ...createRequest(await listCurrentImages(app, stack, builds)),
     resolveImage: 'never',

@@ -1,7 +1,9 @@
 /**
- * `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one point in time),
- * which is read from a target (the place that stores backups). If the managers refuse because services would run on
- * older data, `runWithOlderDataPrompt` asks the user to allow that, and repeats the request.
+ * `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one point in time). The
+ * set is read from a backup target (S3, SFTP or a folder), by default the one that the key `x-backup` of the stack file
+ * names.
+ * The managers refuse a restore after which services would run on older data. `runWithOlderDataPrompt` then asks the
+ * user to allow that (`OlderDataConsent`), and repeats the request.
  */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';
@@ -96,7 +98,8 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
   const callOptions = { ...RESTIC_CALL_OPTIONS, checkCommand: 'swarm stack backups' };
   /**
    * The managers return a plan, and start the restore at once unless this is a dry run, or the user must first confirm
-   * that data is replaced. In these cases `operation_id` is "".
+   * that data is replaced. In these cases `operation_id` is "". The plan's `downtimes` are the services that the
+   * restore will stop.
    */
   const plan = await app.cluster.restoreStack(request, callOptions);
   const backupSet = must(plan.set, 'the set of a plan');

@@ -25,9 +25,9 @@ import { listVolumes } from '../volume/records.js';
 const RETRY_DELAY_MS = 500;
 
 /**
- * `specs` are the stack's current and past service specifications. On a node that is down, only the volumes that the
- * managers have recorded are found. `held_volumes` must stay, because another removed stack needs them for its
- * rollback.
+ * Returns which volumes to delete and which to keep. `specs` are the stack's current and past service specifications.
+ * On a node that is down, only the volumes that the managers have recorded are found. A dry run of `purgeStack` returns
+ * the `held_volumes`, which must stay because another removed stack needs them for its rollback.
  */
 export async function findStackVolumes(
   app: App,
@@ -58,6 +58,10 @@ export async function findStackVolumes(
   });
 }
 
+/**
+ * Deletes the copies, except those on nodes that have left the cluster. `checkCommand` is suggested to the user if a
+ * call's outcome is unknown.
+ */
 export async function removeVolumeCopies(app: App, copies: readonly VolumeLocation[]): Promise<ExitCode> {
   const { cluster, io } = app;
   const nodeNamesById = await fetchNodeNames(app, copies.length > 0);

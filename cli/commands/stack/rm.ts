@@ -109,9 +109,9 @@ async function removeStack(app: App, stack: string, removedServices: Service[]):
 }
 
 /**
- * Removes the stack for good. With `volumes`, also deletes its volumes on all nodes (a "copy" is one node's volume of a
- * name), except those that must be `kept`. Begins with a dry run, so that a refusal by the managers comes before
- * anything is removed.
+ * Removes the stack for good. With `volumes`, also deletes its volumes on all nodes (each node has its own "copy" of a
+ * local volume). External volumes and those of other stacks stay. Begins with a dry run, so that a refusal by the
+ * managers comes before anything is removed.
  */
 async function purgeStack(
   app: App,

@@ -55,7 +55,8 @@ Examples:
       const planned = await withStackExistenceCheck(app, stack, makeRollbackPlan(context, request));
       printDeployTarget(app, { stack }, options);
       if (options.dryRun) return printPlan(app, planned, options);
-      // Leave out warnings and downtimes here, since they are printed with the progress.
+      // Leave out the warnings and the expected downtimes of services here, since `executePlan` prints them with its
+      // progress.
       app.io.out(
         renderPlan(
           planned.plan,

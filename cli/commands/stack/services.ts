@@ -1,6 +1,6 @@
 /**
- * `swarm stack services`: lists the services of a stack. Without an argument, it takes the stack of the project in the
- * current folder.
+ * `swarm stack services`: lists the services of a stack. Without an argument, it takes the stack name from the stack
+ * file or Compose project in the current folder.
  */
 import { renderList } from '../../render/list.js';
 import { serviceColumns } from '../../render/service.js';

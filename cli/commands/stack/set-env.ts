@@ -35,7 +35,10 @@ export function parseSetEnv(assignments: readonly string[], env: Environment): V
   return [...new Map(settings.map((setting) => [setting.name, setting])).values()];
 }
 
-/** Decides which variables are plain rather than sealed, as `stack env set` does. Throws FEATURE_UNAVAILABLE. */
+/**
+ * Marks as plain the variables that the stack files use where a sealed value is not allowed, as `stack env set` does.
+ * Throws FEATURE_UNAVAILABLE.
+ */
 export async function resolveSetEnvVisibility(
   app: App,
   stack: string,
@@ -43,9 +46,11 @@ export async function resolveSetEnvVisibility(
   settings: VariableSetting[],
 ): Promise<VariableSetting[]> {
   if (settings.length === 0) return settings;
-  // An older manager would deploy the specifications, but silently drop the values.
+  // Check that the managers are new enough. An older manager would deploy the services, but silently drop the
+  // variables' values.
   ensureFeatureLevel(await app.cluster.getCluster({}), SET_ENV_FEATURE);
-  // Do not read the contents of secrets here: they may come from a pipe, which the deploy still has to read.
+  // `toDeploy: false` avoids reading the contents of secrets here: they may come from a pipe, which the deploy still
+  // has to read.
   const stackInput = { ...input, name: stack, toDeploy: false };
   return (await unsealWhereRequired(app, stackInput, { stack, set: settings, remove: [], imported_file: '' })).set;
 }
@@ -57,8 +62,9 @@ export async function resolveSetEnvVisibility(
 export function checkSettingsUsed(settings: readonly VariableSetting[], project: Project): void {
   const { source } = project;
   /**
-   * The env files that the services list (`recipes` says for each service where its environment comes from). A stored
-   * variable whose name assigns it to one of these files counts as used.
+   * The env files that the services list (`recipes` says for each service where its environment comes from). The name
+   * of a stored variable may include the name of an env file, to which the variable then belongs. It counts as used if
+   * a service lists that file.
    */
   const envFiles = new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files));
   const expandedNames = new Set(listDerivedVariables(project).flatMap(({ sources: expandedNames }) => expandedNames));

@@ -1,7 +1,8 @@
 /**
  * Prints the "Target:" line with which `stack plan`, `stack deploy` and `stack rollback` begin. It names the stack, the
- * cluster and the stack files, so that the user notices a wrong one. A revision is the stored record of an earlier
- * deploy. The line goes to stderr, since scripts read stdout.
+ * cluster and the stack files, so that the user notices a wrong one. A `Project` is the parsed content of the stack
+ * files, as in Compose, and a revision is the stored record of an earlier deploy. `app.result` collects the command's
+ * JSON output. The line goes to stderr, since scripts read stdout.
  */
 import { join, relative, resolve } from 'node:path';
 import { fetchStackHistory } from '../../../client/history.js';
@@ -104,7 +105,7 @@ const SHELL_SOURCE = 'shell';
 /**
  * Lists the stack files and the sources of variables (env files, the shell, and the variables stored in the cluster)
  * that a deploy has read. The deploy prints and records this list. `absent` has the variables and optional env files
- * that the stack files name, but that were missing.
+ * that the stack files name, but that were missing (`gaps`).
  */
 function listDeploySources(io: Io, { services, source }: Project, { files, envFile }: StackFilePaths): DeploySources {
   const exists = (path: string): boolean => fileExists(io, path);

@@ -1,6 +1,7 @@
 /**
  * `swarm backup`: writes the managers' state to a file, from which `swarm restore` can rebuild the swarm. The file is
- * `sealed` if it is encrypted with the swarm's unlock key.
+ * `sealed` if it is encrypted with the swarm's unlock key. It has no data of volumes: a stack file's key `x-backup`
+ * configures backups of that data.
  */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';

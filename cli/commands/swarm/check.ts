@@ -105,8 +105,9 @@ function checkMembership({ error, manager }: LocalStatus): HostCheckFinding[] {
 }
 
 /**
- * Reports failed or overdue backups, and "doubts": warnings that a volume's data is uncertain, for example missing.
- * Returns no findings for a swarm that has neither backups nor doubts.
+ * Reports backups that have failed, are overdue or are "suspect" (empty, or much smaller than before). Also reports
+ * "doubts": warnings that a volume's data is uncertain, for example missing. Returns no findings for a swarm that has
+ * neither backups nor doubts.
  */
 async function checkBackups(app: App): Promise<HostCheckFinding[]> {
   const subject = 'backups';
@@ -132,7 +133,8 @@ async function checkBackups(app: App): Promise<HostCheckFinding[]> {
 
 /**
  * Returns all other nodes if this host's manager has a quorum, and the other managers otherwise. Each comes with the
- * addresses to probe: `manager` (raft), `data` (VXLAN) and `encrypted` (WireGuard).
+ * addresses to probe: `manager` (raft), `data` (VXLAN) and `encrypted` (WireGuard). `lacksOpenNetworks` means that the
+ * cluster has encrypted networks, and the node runs no task in an unencrypted one.
  */
 async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
   if (!status.manager?.quorum) {
@@ -151,7 +153,8 @@ async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
     const host = node.description?.data_path_addr || node.status.addr;
     /** Whether the node has set up WireGuard, through which the nodes encrypt their overlay traffic. */
     const usesWireguard = getEncryptionState(node) === 'ready';
-    // A node behind NAT initiates its WireGuard tunnels itself, so it needs no open port.
+    // Whether to probe the node's WireGuard port. A node behind NAT initiates its WireGuard tunnels itself, so it needs
+    // no open port. A node that has not set up WireGuard is probed only if it runs tasks in an encrypted network.
     const hasOpenPort = usesWireguard ? !isBehindNat(node) : nodesByEncryption?.encrypted.has(node.id);
     return {
       name: getNodeName(node),

@@ -28,7 +28,10 @@ interface DockerEvent {
 
 /** The types of cluster events, which `swarm events` streams. `docker events` shows the events of an engine. */
 const EVENT_TYPES = ['service', 'node', 'network', 'secret', 'config', 'task'];
-/** Valid filter values. Any other value would match nothing, and the command would wait forever. */
+/**
+ * Valid filter values. Any other value would match nothing, and the command would wait forever. AUDITED_CALLS has the
+ * actions of users in containers, such as exec.
+ */
 const FILTER_VALUES: Readonly<Record<string, readonly string[]>> = {
   type: EVENT_TYPES,
   event: ['create', 'update', 'remove', ...Object.values(AUDITED_CALLS)],
@@ -68,7 +71,8 @@ async function streamEvents(app: App, { filter = [], format = '', ...times }: Op
     ),
   );
   const { since, until } = parsePeriod(app.io, times);
-  // On a host without a manager, the stream would stay open and empty. GetCluster fails there with the reason.
+  // On a host without a manager, the stream would stay open and empty. So call GetCluster there, only to fail with an
+  // error that explains the reason.
   const { manager } = await callUnary(app.local, 'GetStatus', {});
   if (!manager) await app.cluster.getCluster({});
   const response = await new NodeEngineClient(app).streamFromDaemon('/events', {

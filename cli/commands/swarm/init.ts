@@ -44,8 +44,9 @@ interface Options extends DaemonFlags, AddressFlags, AddressPoolFlags {
 
 const PROBE_TIMEOUT_MS: Millis = 5_000;
 /**
- * The error codes that show that another program, and not this node's swarmd, listens on the Docker API socket. Such a
- * program cannot find this node. `undefined` stands for a Docker engine, which sends no code.
+ * This node is looked up through the Docker API socket. These error codes show that another program listens there
+ * instead of this node's swarmd, since it does not know the node. `undefined` stands for a Docker engine, which sends
+ * no code.
  */
 const FOREIGN_SERVER_CODES: readonly (string | undefined)[] = [undefined, 'NOT_FOUND', 'NO_MANAGER', 'NOT_A_MANAGER'];
 
@@ -103,6 +104,7 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
+/** Tells the user how to reach this swarm by a context: a named connection, as in `docker context`. */
 const formatContextAdvice = ({ target, host }: App): string =>
   target.context === undefined
     ? `To keep this swarm under a name: swarm context create NAME ${shellQuote(host)}`

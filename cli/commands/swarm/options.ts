@@ -1,6 +1,6 @@
 /**
- * The flags that `init`, `join`, `restore`, `update` and `node add` share: addresses, options for starting swarmd, and
- * the swarm's settings.
+ * The flags that `init`, `join`, `restore`, `update` and `node add` share: addresses, options for starting swarmd (the
+ * node daemon), and the swarm's settings.
  */
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
@@ -33,10 +33,12 @@ import { ENCRYPTION_MODES } from '../../../model/network/encryption.js';
 export interface DaemonFlags extends WebUiFlags {
   stateDir: string;
   engine?: string;
+  /** Extra rights that tasks may have on this host. */
   allow?: OptIn[];
   api?: string;
   apiName?: string;
   metrics?: string;
+  /** Whether to run swarmd as a systemd service. */
   service: boolean;
   yes?: boolean;
 }
@@ -283,8 +285,8 @@ function setLogRetention(spec: ClusterSpec, change: Partial<LogRetention>): void
 }
 
 /**
- * Warns that --max-snapshots has no effect. A manager's only snapshot is complete, so older snapshots would be useless.
- * The flag is still accepted for scripts that set it.
+ * Warns that --max-snapshots has no effect. A manager keeps one raft snapshot, which has the complete state, so older
+ * snapshots would be useless. The flag is still accepted for scripts that set it.
  */
 export function warnAboutMaxSnapshots({ io }: App, { raft }: ClusterSpec): void {
   if (!raft?.keep_old_snapshots) return;

@@ -1,6 +1,6 @@
 /**
  * `swarm restore`: rebuilds a swarm from a file of `swarm backup`, with this host as its only manager. A "sealed" file
- * is encrypted with the unlock key of its swarm.
+ * is encrypted with the unlock key of its swarm. The file's metadata (`facts`) can be read without that key.
  */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';

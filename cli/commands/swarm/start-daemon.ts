@@ -1,6 +1,6 @@
 /**
- * `swarm start-daemon`: starts swarmd on this host, unless it is running already. `app.direct` makes an action that
- * loads no API client.
+ * `swarm start-daemon`: starts swarmd on this host, unless it is running already. `app.direct` wraps the command's
+ * handler without loading a client for the cluster's API.
  */
 import type { AddCommand } from '../shared.js';
 import { addDaemonOptions, startDaemonIfNeeded, type DaemonFlags } from './options.js';

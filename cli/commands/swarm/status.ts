@@ -46,7 +46,9 @@ export async function fetchHealth(app: App): Promise<Health> {
   const localProblem = findLocalProblem(localStatus);
   const troubles = localProblem ? [localProblem] : [];
   /**
-   * Returns a report with only this node's problems. The other fields stay empty, since only a manager can supply them.
+   * Returns a report with only this node's problems. The other fields stay empty, since only a manager can supply them:
+   * operations in progress (`under_way`), HTTP statistics (`traffic`), canary deployments (`trials`) and muted alerts
+   * (`silences`).
    */
   const createLocalHealth = (note: string): Health => ({
     time: formatRfc3339(app.io.clock.now()),

@@ -188,7 +188,10 @@ async function findLastEntry(app: App, name: string, types: string[]): Promise<T
   return last;
 }
 
-/** There are few entries of these types, and together they name all services, stacks and nodes that a user may mean. */
+/**
+ * The types of entries that are read to learn which services, stacks and nodes exist or have existed. There are few
+ * such entries.
+ */
 const NAME_SOURCE_TYPES: EntryType[] = ['service.created', 'service.removed', 'node.joined', 'node.removed'];
 
 async function ensureNameExists(app: App, ref: string, hasMajority: boolean): Promise<void> {

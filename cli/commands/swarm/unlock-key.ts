@@ -1,3 +1,7 @@
+/**
+ * `swarm unlock-key`: shows or rotates the key with which a manager is unlocked after a restart, if the swarm has
+ * autolock.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import type { AddCommand } from '../shared.js';
 

@@ -91,8 +91,8 @@ export const addCommand: AddCommand = (command, app) => {
       const wasExecOff = cluster.spec.exec_off;
       applyFlags(command, flags, cluster.spec);
       applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
-      // An older manager would silently drop a setting that it does not know. So reject settings above the cluster's
-      // feature level, which says what all managers support.
+      // An older manager would silently drop a setting that it does not know. So reject the settings that need a higher
+      // feature level than the cluster has. That level is a number that says which options all managers support.
       for (const feature of knownFeatures.findUsedAbove(cluster.feature_level, 'ClusterSpec', cluster.spec))
         ensureFeatureLevel(cluster, feature);
       warnAboutMaxSnapshots(app, cluster.spec);

@@ -75,8 +75,8 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
     const skipped = await resolveNodeIds(app, options.skip);
     const nodes = initialSwarmView.nodes.filter(({ id }) => !skipped.includes(id));
     /**
-     * Whether all nodes already run the target version. Otherwise each host is checked for whether it must be sent a
-     * Node.js runtime.
+     * Whether all nodes already run the target version. If not, the inspection below also checks whether each host
+     * needs a Node.js runtime.
      */
     const isUpToDate = nodes.every(({ description }) => description?.swarm_version === targetRelease.build);
     const { hosts, inspections, fetchView } = await inspectHosts(app, pool, nodes, async (host) => ({

@@ -17,7 +17,10 @@ import { createDockerClient } from '../../containers/engine.js';
 import { onEnter } from './enter.js';
 import { LOOPBACK_ADDRESS, listenOnVerifiedPort, PortOwnershipMonitor } from './own-port.js';
 
-/** Serves on the first of `ports` that is free, until the command is stopped. */
+/**
+ * Serves on the first of `ports` that is free, until the command is stopped. Prints a one-time link that signs the user
+ * in with `role`.
+ */
 export async function serveLocally(
   app: App,
   { ports, role }: { ports: readonly number[]; role: Invitee['role'] },
@@ -39,6 +42,7 @@ export async function serveLocally(
     host: endpoint.isLocal ? hostname() : endpoint.addr,
     version,
   });
+  /** `entrance` says how browsers reach the server: here, over the loopback address. */
   const listener = new WebUiListener({ entrance: LOOPBACK, getServer: () => webUi, log });
   try {
     const port = await listenOnVerifiedPort(listener.server, ports, clock);
@@ -71,8 +75,8 @@ export async function serveLocally(
 }
 
 /**
- * Throws if the daemon runs no manager, or PAGE_DAEMON_TOO_OLD. Uses `getHealth` because, unlike most calls, it needs
- * no quorum: the manager then answers from its own copy of the state (`is_own_copy`).
+ * Throws if the daemon runs no manager, or is too old for the web UI (PAGE_DAEMON_TOO_OLD). Uses `getHealth` because,
+ * unlike most calls, it needs no quorum: the manager then answers from its own copy of the state (`is_own_copy`).
  */
 async function checkManager({ cluster, io }: App): Promise<void> {
   const { is_own_copy } = await cluster.getHealth({}).catch((error: unknown) => {

@@ -1,4 +1,7 @@
-/** `swarm ui ls`: lists the grants of the web UI, which are its sign-ins and unused sign-in links. */
+/**
+ * `swarm ui ls`: lists who has access to the web UI. Each row is a "grant": the stored name, role and expiry of a
+ * sign-in, or of an unused sign-in link.
+ */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatHumanDuration, compareNaturally } from '../../../lib/human.js';
 import type { Grant } from '../../../proto/gen/swarm/v1/Grant.js';

@@ -1,8 +1,11 @@
 /**
- * `swarm volume backup`: has the leader back up a volume now, and follows its progress. First it announces the
- * downtimes that the backup will cause. A backup that is empty or has shrunk a lot is "suspect": it is stored, but does
- * not count as good without --accept. The command fails if the operation that the manager returns has not recorded
- * --accept.
+ * `swarm volume backup`: has the leader back up a volume now, and follows the progress. First it announces which
+ * services the backup will interrupt. The stack file's `x-backup` key sets where the backup is stored (the target) and
+ * how it is taken (the method).
+ *
+ * A backup that is empty or has shrunk a lot is "suspect": it is stored, but counts as good only with --accept. If that
+ * flag is given, but the operation that the manager returns lacks it, the manager has ignored the flag, and the command
+ * fails.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';

@@ -48,8 +48,8 @@ export const addCommand: AddCommand = (command, app) => {
  */
 export async function readBackupStates(app: App): Promise<{ states: BackupStateRow[]; doubts: VolumeDoubt[] }> {
   const [{ volumes }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
-  // Node names are needed only in the advice for a suspect backup: one that does not count as good, because its data
-  // has shrunk a lot.
+  // Node names are needed only in the advice for a `suspect` backup. That is a backup whose data has shrunk so much
+  // that it does not count as good.
   const needsNames = volumes.some(({ backup_status }) => backup_status.suspect);
   const nodes = needsNames ? (await app.cluster.listNodes({})).nodes : [];
   const names = new Map(nodes.map((node) => [node.id, getNodeName(node)]));
@@ -69,6 +69,10 @@ async function showBackupStates(app: App, format: string): Promise<void> {
   app.io.err(joinLines([...doubts.map(formatDoubt), ...problems].map((line) => `Warning: ${line}`)));
 }
 
+/**
+ * Lists the backups in the restic repositories, and the time ranges to which a database can be restored from its
+ * archived WAL.
+ */
 async function showStoredBackups(app: App, options: Required<Options> & { ref: string }): Promise<ExitCode> {
   const { ref, target, cluster: cluster_id, format } = options;
   const { repositories } = await app.cluster.listBackups({ ref, target, cluster_id }, RESTIC_CALL_OPTIONS);

@@ -1,4 +1,7 @@
-/** `swarm volume cancel`: cancels the move, backup or restore that is running for each volume. */
+/**
+ * `swarm volume cancel`: cancels the operation that is running for each volume: a move to another node, a backup or a
+ * restore.
+ */
 import { runForEach, type AddCommand } from '../shared.js';
 
 export const addVolumeCancel: AddCommand = (command, app) => {

@@ -23,8 +23,8 @@ export async function listSourceWarnings(app: App, { node, name }: VolumeOnNode)
 }
 
 /**
- * Throws if a running move, backup or restore of the destination volume forbids copying into it. The state of stacks'
- * backups makes no difference to that decision, so an empty map is passed for it.
+ * Throws if a move, backup or restore of the destination volume is in progress and forbids copying into it.
+ * `stackBackups`, the state of backups of whole stacks, does not affect that decision, so it is left empty.
  */
 export async function checkDestination(app: App, { node, name }: VolumeOnNode): Promise<void> {
   for (const volume of await listVolumes(app))

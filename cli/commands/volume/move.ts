@@ -1,4 +1,8 @@
-/** `swarm volume move`: has the leader move a local volume and its tasks to another node, and follows the progress. */
+/**
+ * `swarm volume move`: has the leader move a local volume and its tasks to another node, and follows the progress. In
+ * the help text, a "clustered store" is a replicated database that needs a quorum of its members, such as etcd, and
+ * `x-standby` is the stack file's key that gives a PostgreSQL service a standby server on another node.
+ */
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { fetchMoveWarnings } from '../../../model/warnings/volume-move.js';

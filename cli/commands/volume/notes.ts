@@ -28,8 +28,8 @@ export async function printVolumeNotes(
   const volumes = await listVolumes(app);
   if (volumes.length === 0) return;
   /**
-   * `volume.services` must run on the volume's node. `volume.spread_services` had to while they had one task, but now
-   * run several tasks at a time.
+   * The volumes of the listed services. `volume.services` are the services that must run on the volume's node.
+   * `volume.spread_services` were tied to that node while they had one task, but now run several tasks at a time.
    */
   const usedVolumes = volumes.filter((volume) =>
     [...volume.services, ...volume.spread_services].some((name) => names.has(name)),

@@ -10,8 +10,8 @@ import type { App } from '../../app.js';
 export const VOLUME_OPERAND_HELP = 'its name, or NODE:VOLUME if several nodes have separate data under the name';
 
 /**
- * Returns the "doubts" about these volumes: warnings that their data is uncertain, for example because it is missing,
- * or because copies on two nodes have diverged. Pass `allVolumes` if the cluster's records are already fetched.
+ * Returns warnings that the data of these volumes is uncertain (`VolumeDoubt`), for example because it is missing, or
+ * because copies on two nodes have diverged. Pass `allVolumes` if the cluster's records are already fetched.
  */
 export async function fetchVolumeDoubts(
   app: App,

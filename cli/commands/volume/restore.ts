@@ -1,7 +1,9 @@
 /**
- * `swarm volume restore`: has the leader restore a volume from a backup in a target (the place that stores backups),
- * and follows the progress. PostgreSQL volumes can be restored to a point in time. Some options need a minimum feature
- * level, the number that says which options all managers know.
+ * `swarm volume restore`: has the leader restore a volume from a backup, and follows the progress. The stack file's
+ * `x-backup` key sets where backups are stored (the target) and how they are taken (the method). PostgreSQL volumes can
+ * be restored to a point in time. A backup is "suspect" if it is empty or has shrunk a lot.
+ *
+ * Some options need a minimum feature level, the number that says which options all managers support.
  */
 import { Option } from 'commander';
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';

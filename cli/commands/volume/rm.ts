@@ -62,6 +62,10 @@ function parseCopyRef(ref: string): CopyToRemove {
   return { node: ref.slice(0, colon), name: ref.slice(colon + 1), label: ref };
 }
 
+/**
+ * Returns the stale copies of these volumes, or of all volumes. Prints a note for each split copy, which it finds among
+ * the warnings about the volumes' data ("doubts").
+ */
 async function listStaleCopies(app: App, refs: readonly string[]): Promise<CopyToRemove[]> {
   const volumes =
     refs.length > 0 ? await Promise.all(refs.map((ref) => app.cluster.getVolume({ ref }))) : await listVolumes(app);

@@ -52,7 +52,8 @@ Examples:
 
 /**
  * Returns a note about `spread_services`: services that were pinned to the volume's node while they had one task, but
- * now run several tasks, which may be on other nodes.
+ * now run several tasks, which may be on other nodes. `x-shared: true` in a stack file tells the swarm that all tasks
+ * must share one copy of the volume.
  */
 const formatSpreadServicesNote = (services: readonly string[]): string =>
   `Replicas of ${formatShortList(services)} on other nodes go on with their own copies, until the volume has "x-shared: true".`;

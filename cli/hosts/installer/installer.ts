@@ -102,8 +102,8 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
 
   /** Adds a package, given in base64, next to the existing builds. Returns its build. */
   async unpack(archive: string): Promise<string> {
-    // If the running daemon comes from a release that was unpacked by hand, that release is first copied to the
-    // installed builds. After a restart, nothing would show where its folder is.
+    // The running daemon may come from a release that a user has unpacked by hand. That release is first copied to the
+    // installed builds, because only the running daemon shows where its folder is, and a restart would lose that.
     const unpackedFolder = findUnpackedFolder(this.#setup?.program ?? '');
     if (unpackedFolder !== undefined)
       await this.#versions.add(readPackageFolder(unpackedFolder), findBundledNodejs(unpackedFolder));

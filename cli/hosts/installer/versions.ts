@@ -72,7 +72,10 @@ export class InstalledVersions {
     this.#run = run;
   }
 
-  /** Returns the folder of each build. `extraFolder` has a version that is installed elsewhere. */
+  /**
+   * Returns the folder of each build. `extraFolder` is one more folder to include, for a version that is installed
+   * outside the prefix.
+   */
   async listFolders(extraFolder?: string): Promise<Map<string, string>> {
     const folders = new Map(this.#listBuilds().map((build) => [build, join(this.root, build)]));
     for (const folder of [isLink(this.#installedPath) ? undefined : this.#installedPath, extraFolder]) {
@@ -83,7 +86,11 @@ export class InstalledVersions {
     return folders;
   }
 
-  /** Adds a version atomically, with `runtime` as its Node.js. Returns the version's build. Throws PACKAGE_INVALID. */
+  /**
+   * Adds a version atomically. `nodejsPath` is the Node.js program to bundle with it, if any. The version then also
+   * gets the launcher scripts that start its programs with that Node.js. Returns the version's build. Throws
+   * PACKAGE_INVALID.
+   */
   async add(files: PackageFiles, runtime?: string): Promise<string> {
     const stagingFolder = join(this.root, '.draft');
     const prepareStagingPath = (path: string): string => {

@@ -17,12 +17,13 @@ export interface JoinAddressFlags {
   data_path_addr: string;
 }
 
+/** The default UDP port for VXLAN. */
 const DATA_PATH_PORT = 4789;
 
 /**
- * Returns the ports that nodes must open to each other: the managers' TCP ports, and two UDP ports, for VXLAN
- * (`dataPathPort`, or the default if that is 0) and, right after it, for WireGuard. Workers get the managers' ports
- * too, because they may be promoted.
+ * Returns the ports that nodes must open to each other: the managers' TCP ports (2377 by default), and two UDP ports,
+ * for VXLAN (`dataPathPort`, or the default if that is 0) and, right after it, for WireGuard. Workers get the managers'
+ * ports too, because they may be promoted.
  */
 export function listNodePorts(
   nodes: readonly Node[],

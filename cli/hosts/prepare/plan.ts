@@ -1,7 +1,8 @@
 /**
  * Plans the steps that prepare a host to be a node, from the facts collected on it: install packages, start Docker
  * Engine, open firewall ports, and install a Node.js (the "runtime"). `family` describes the host's Linux distribution,
- * and its `manager` is the package manager, if swarm-ts can drive it. No I/O.
+ * and `family.manager` is its package manager, if swarm-ts can drive it. `unfinishedPackages` are those whose
+ * installation was interrupted. No I/O.
  */
 import { formatShortList } from '../../../lib/short-list.js';
 import { isOlderVersion } from '../release.js';

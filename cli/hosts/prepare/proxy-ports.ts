@@ -1,7 +1,7 @@
 /**
- * Offers to open the reverse proxy's ports (80 and 443) in the firewalls of hosts that become nodes. The user is asked
- * separately from the other changes to a host: a user who agrees to install the engine may still want the ports closed,
- * and no node needs them to join.
+ * Offers to open the reverse proxy's ports (80 and 443), on which it serves the services' HTTP routes, in the firewalls
+ * of hosts that become nodes. The user is asked separately from the other changes to a host: a user who agrees to
+ * install the engine may still want the ports closed, and no node needs them to join.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';

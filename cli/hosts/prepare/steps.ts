@@ -69,9 +69,9 @@ export async function runStep(context: PreparationContext, step: PreparationStep
 }
 
 /**
- * Installs the engine, tools and kernel modules. The package manager's `refresh`, `offered` and `install` are shell
- * scripts; `offered` prints the available version of each package. Optional packages that are not available are left
- * out.
+ * Installs the engine, tools and kernel modules. `engine.main` is the engine's package, and `engine.extras` are
+ * installed with it if they are available. The package manager's `refresh`, `offered` and `install` are shell scripts;
+ * `offered` prints the available version of each package. Optional packages that are not available are left out.
  */
 async function install(
   context: PreparationContext,

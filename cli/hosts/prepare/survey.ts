@@ -44,7 +44,10 @@ async function buildHostPlan(
   return { host, distribution: facts.distribution, ...planPreparation(facts, { hasOwnEngine, runtime, peers }) };
 }
 
-/** Returns the plan for a host whose firewall has no other node to allow. Throws the errors of `ManagedHost`. */
+/**
+ * Returns the plan for the first node of a new swarm. Its firewall has no other node to allow. Throws the errors of
+ * `ManagedHost`.
+ */
 export async function planFirstNode(host: ManagedHost, hasOwnEngine: boolean): Promise<HostPlan<ManagedHost>> {
   return buildHostPlan(host, await collectFacts(host), hasOwnEngine, { addresses: [], ports: [] });
 }
@@ -73,8 +76,8 @@ export async function planJoin(
     return { host, facts, addresses: listJoiningHostAddresses(facts, manager, addressFlags) };
   });
   const behindNat = joining.filter(({ addresses }) => needsNat(addresses, manager));
-  // Only nodes whose WireGuard encryption is set up (`ready`) are considered. Other nodes do not report all of their
-  // addresses, so the address of a second interface would be mistaken for NAT.
+  // Only nodes whose WireGuard encryption is set up (`ready`) are checked for NAT. The other nodes do not report all of
+  // their addresses, so a node that is reached through a second interface would seem to be behind NAT.
   const hasNodeBehindNat = nodes.some((node) => node.description?.encryption?.state === 'ready' && isBehindNat(node));
   const joiningPlans = await mapConcurrently(joining, limits.hosts_at_once_max, ({ host, facts }) => {
     const others = joining.filter((other) => other.host !== host).flatMap(({ addresses }) => addresses);

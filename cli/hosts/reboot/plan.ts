@@ -33,6 +33,7 @@ export interface RebootPlan extends RollingPlan<RollingStep> {
 }
 
 export interface RebootPlanInput {
+  /** The swarm's nodes and feature level, as the managers see them. */
   view: SwarmView;
   /** What was found on each host, keyed by node id. Nodes without an entry are not rebooted. */
   inspections: ReadonlyMap<string, HostInspection<BootSetup>>;
@@ -71,7 +72,7 @@ function planNodeStep(
   node: Node,
   { view, inspections, localNodeId }: RebootPlanInput,
 ): RollingStep | string | undefined {
-  /** Has a `failure` if the host could not be inspected. */
+  /** Has a `failure` if the host could not be inspected, and otherwise a `survey` with the host's `BootSetup`. */
   const inspection = inspections.get(node.id);
   if (!inspection) return undefined;
   const isBegun = node.reboot !== null;

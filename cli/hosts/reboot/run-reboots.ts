@@ -109,7 +109,8 @@ class NodeReboot implements RollingStepRunner {
       const { reboot, status } = this.#findNode(view) ?? {};
       if (!reboot) return 'the managers have given up its reboot';
       if (status?.state !== 'ready') return 'it has stopped answering the managers';
-      // Another manager may have failed meanwhile.
+      // Check again that the managers keep their quorum without this node, since another manager may have failed
+      // meanwhile.
       return this.#reportWaiting(reboot.waits_for || findQuorumObstacle(view, this.#step.node));
     };
     return (
@@ -134,7 +135,8 @@ class NodeReboot implements RollingStepRunner {
   /** Returns why the reboot command failed, or undefined. */
   #sendReboot(): Promise<string | undefined> {
     this.#report('rebooting');
-    // The host may close the connection before it responds. Whether it has rebooted is checked later.
+    // SSH_BROKEN is no failure, since the host may close the connection before it responds. Whether it has rebooted is
+    // checked later.
     return this.#host.reboot().then(
       () => undefined,
       (error: unknown) => (hasCode(error, 'SSH_BROKEN') ? undefined : getExpectedErrorMessage(error)),
@@ -174,6 +176,10 @@ class NodeReboot implements RollingStepRunner {
     return this.#pollUntilClear(check, timeout);
   }
 
+  /**
+   * Tells the user what happens to a node that has not come back. `x-on-loss` is a stack file's setting for what
+   * happens to a volume whose node is lost.
+   */
   #describeConsequences(): string {
     const { signal, timeout, unlockKey } = this.#context;
     const wait = signal.aborted

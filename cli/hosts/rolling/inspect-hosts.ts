@@ -19,7 +19,10 @@ import { getExpectedErrorMessage } from './run-rolling.js';
 /** How long to wait for a leader, since an interrupted upgrade or reboot may just have restarted a manager. */
 const ELECTION_TIMEOUT_MS: Millis = 15_000;
 
-/** Fetches the swarm's state. Prompts for the unlock key only if the connected manager is locked. */
+/**
+ * Fetches the swarm's state. Prompts for the unlock key only if the connected manager is locked (autolock). After an
+ * unlock, or if the manager has no quorum, first waits for a leader.
+ */
 export async function fetchInitialView(app: App, { dryRun }: { dryRun?: boolean }): Promise<SwarmView> {
   const { state, manager } = await callUnary(app.local, 'GetStatus', {});
   const needsUnlock = state === 'locked' && !dryRun;

@@ -31,9 +31,9 @@ export interface RollingStepRunner {
 }
 
 /**
- * Runs the steps, one per node, and stops at the first error. The remaining steps are sorted again each time, since the
- * leader may have changed. Never begins a step that would cost the managers their quorum. That check is skipped for a
- * step that an earlier, interrupted command has already begun (`isBegun`).
+ * Runs the steps, one per node, and stops at the first error. The remaining steps are sorted again each time, since
+ * their order depends on which node leads, and that may have changed. Never begins a step that would cost the managers
+ * their quorum. That check is skipped for a step that an earlier, interrupted command has already begun (`isBegun`).
  */
 export async function runRollingSteps<T extends RollingStep>(
   context: RollingContext,

@@ -5,9 +5,9 @@ import type { NodejsPlatform } from './archives.js';
 import { FIND_RUNTIME_SCRIPT } from './layout.js';
 
 /**
- * Prints one fact on each line, and needs only sh. Reports three installations of Node.js: the host's (`own`), the one
- * bundled with swarm-ts (`ours`, which `FIND_RUNTIME_SCRIPT` locates), and the last uploaded one (`sent`), whose path
- * is `$1`.
+ * A script for the host that needs only sh, and prints lines of NAME=VALUE. Reports three installations of Node.js: the
+ * host's (`own`), the one bundled with swarm-ts (`ours`, which `FIND_RUNTIME_SCRIPT` locates), and the last uploaded
+ * one (`sent`), whose path is `$1`.
  */
 export const RUNTIME_FACTS_SCRIPT = `echo "machine=$(uname -sm)"
 echo "libc=$(getconf GNU_LIBC_VERSION 2>/dev/null || ldd --version 2>&1 | head -n 1)"

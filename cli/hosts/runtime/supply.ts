@@ -98,8 +98,9 @@ export class NodejsProvider {
   }
 
   /**
-   * Returns the Node.js that replaces the bundled one on a host, or undefined if there is no update. Only a source that
-   * the user names in $SWARM_NODEJS can cause a downgrade, or fail an upgrade with the errors of `provide`.
+   * Returns the Node.js that replaces the one that was installed with swarm-ts on a host, or undefined if there is no
+   * update. Only a source that the user names in $SWARM_NODEJS can cause a downgrade, or fail an upgrade with the
+   * errors of `provide`.
    */
   async findUpdate(platform: NodejsPlatform, installed: string): Promise<NodejsBinary | undefined> {
     const userChoice = await this.#findUserChoice(platform);
@@ -129,7 +130,8 @@ export class NodejsProvider {
 
   async #findDefault(platform: NodejsPlatform): Promise<Candidate> {
     const local = this.#findLocal(platform);
-    // A command that runs on its own bundled Node.js needs no download for hosts of the same platform.
+    // A command that runs on the Node.js that was installed with swarm-ts needs no download for hosts of the same
+    // platform.
     if (local && isOurRuntime(local.path)) return local;
     const published = await this.#findPublished(this.#sources.origin, platform);
     return local?.version === published.version ? local : published;

@@ -21,8 +21,9 @@ import { listManagers, type SwarmView } from '../view.js';
 import { findProblemSeenByManagers, findProblemReportedByNode } from '../node-health.js';
 
 /**
- * What the installer has found on a host: its builds, its free disk space (`room`), and the release before an
- * unfinished upgrade (`upgradingFrom`). `runtime` describes the Node.js that the host would get.
+ * What the installer has found on a host (also called its `survey`): the installed builds, the free disk space
+ * (`room`), and the release before an unfinished upgrade (`upgradingFrom`). `runtime` describes the Node.js that the
+ * host would get, and is undefined if it needs none.
  */
 type HostInstallationFacts = InstallationSurvey & { runtime?: string | undefined };
 export type UpgradeInspection = HostInspection<HostInstallationFacts>;
@@ -71,7 +72,10 @@ export function findDowngradeProblem(target: Release, { nodes, level }: SwarmVie
   return why ? `${target.build} is an older version: ${why}. A downgrade requires restoring a backup.` : undefined;
 }
 
-/** Returns the node's step, an obstacle as text, or undefined if there is nothing to do. */
+/**
+ * Returns the step that upgrades the node, a text that says what prevents the upgrade, or undefined if there is nothing
+ * to do. A step `isBegun` if an earlier, interrupted upgrade has started it.
+ */
 function planNodeStep(
   node: Node,
   inspection: UpgradeInspection,
@@ -101,13 +105,13 @@ function planNodeStep(
       otherInspection !== undefined && 'survey' in otherInspection && otherInspection.survey.builds.includes(from.build)
     );
   };
-  // A worker must never supply the programs of another host.
+  // Only the node itself or a manager qualifies: a worker is not trusted to supply the programs of another host.
   const rollbackSourceId = [node, ...listManagers(view)].map(({ id }) => id).find(hasOldBuild);
   return { node, from, isBegun: unfinishedUpgradeFrom !== undefined, rollbackSourceId, runtime: installation.runtime };
 }
 
 function findDiskSpaceProblem({ room, runtime }: HostInstallationFacts, packageBytes: number): string | undefined {
-  // The programs and the state may share one disk, so each must have room for everything.
+  // swarmd's programs and its state directory may share one disk, so each must have room for everything.
   const needed =
     limits.disk_free_least_bytes + 2 * packageBytes + (runtime === undefined ? 0 : limits.nodejs_bytes_max);
   const fullDisk = Object.values(room).find((disk) => disk.bytes < needed);

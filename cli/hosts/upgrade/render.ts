@@ -5,8 +5,8 @@ import type { UpgradePlan } from './plan.js';
 
 /**
  * Renders the plan that `swarm upgrade` shows before it asks for confirmation. A `build` is an exact version of
- * swarm-ts, and a step is "begun" if an interrupted run has started it. `getAddress` returns the address of a node's
- * host. `backupFile` is written before the upgrade begins.
+ * swarm-ts, and each step upgrades one node. A step is "begun" if an earlier, interrupted upgrade has started it.
+ * `getAddress` returns the address of a node's host. `backupFile` is written before the upgrade begins.
  */
 export function renderUpgradePlan(
   { target, steps, warnings }: UpgradePlan,

@@ -4,7 +4,8 @@
  * by `goBack`), makes it the host's `swarm` command (`adopt`), and ends the upgrade (`finish`).
  *
  * Each build has a feature level, a number that says which options it supports. The swarm's level is the lowest level
- * of its managers. It never falls, so it can make the rollback of a manager impossible.
+ * of its managers. It never falls, so it can make the rollback of a manager impossible. A `SwarmView` has the swarm's
+ * level and its nodes, as a manager reports them.
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -180,7 +181,8 @@ To take the whole swarm back, restore the backup from before the upgrade: see "D
  * Returns the feature level that the swarm has, or is about to get: the lowest level that its managers have reported.
  */
 function predictFeatureLevel(view: SwarmView, target: Release, upgradedNodeId?: string): number {
-  // The build is checked too, since a manager of 0.1.0 passes on a node's version, but not its level.
+  // A manager that reports the new build counts as having the new level. Its reported level may be missing, since a
+  // manager of version 0.1.0 passes on a node's version, but not its level.
   const levels = listManagers(view).map(({ id, description }) =>
     id === upgradedNodeId || description?.swarm_version === target.build
       ? target.level
@@ -194,8 +196,8 @@ const canRollBack = ({ node, from }: UpgradeStep, target: Release, view: SwarmVi
   !node.manager_status || predictFeatureLevel(view, target) <= from.level;
 
 /**
- * For when no manager responds. `view` is from before the restart, so assume that the node has reported its new level
- * since.
+ * Like `canRollBack`, for when no manager responds. `view` is from before the restart, so this assumes that the node
+ * has reported its new level since.
  */
 const canRollBackWithoutView = ({ node, from }: UpgradeStep, target: Release, view: SwarmView): boolean =>
   !node.manager_status || predictFeatureLevel(view, target, node.id) <= from.level;

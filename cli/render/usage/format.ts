@@ -1,4 +1,7 @@
-/** Formats the amounts and times of the resource usage history, and defines the chart style of each measure. */
+/**
+ * Formats the amounts and times of the resource usage history, and defines the chart style of each measure (metric),
+ * such as CPU or memory.
+ */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { formatCount, formatBytes } from '../../../lib/format.js';
 import { formatUtcOffset, type TimeZone } from '../../../lib/time-zone.js';
@@ -14,6 +17,10 @@ export interface MeasureStyle {
   rows: number;
 }
 
+/**
+ * Shows one decimal below 10. Thresholds such as 9.95, here and below, are the values from which rounding reaches the
+ * next power of ten.
+ */
 const formatNumber = (value: number): string => value.toFixed(value > 0 && value < 9.95 ? 1 : 0);
 
 /** Uses at most three digits, so that the text fits beside a chart. */
@@ -55,7 +62,10 @@ export const MEASURE_STYLES: Readonly<Record<StoredMeasure, MeasureStyle>> = {
 export const getPointTime = ({ start, step_seconds }: GetUsageResponse, point: number): Millis =>
   parseTime(start) + point * step_seconds * 1000;
 
-/** Returns a time such as "2026-01-31 22:00" in a time zone. `zone` returns its offset from UTC at an instant. */
+/**
+ * Returns a time such as "2026-01-31 22:00" in a time zone. `timeZone` is a function that returns the zone's offset
+ * from UTC at an instant.
+ */
 export const formatLocalMinute = (at: Millis, zone: TimeZone): string =>
   formatRfc3339(at + zone(at))
     .slice(0, 16)

@@ -21,8 +21,8 @@ export const countSummaryPoints = (width: number): number =>
   Math.max(8, Math.floor((width - NAME_WIDTH) / SUMMARY_MEASURES.length) - GAP.length - 2 * FIGURE_WIDTH);
 
 /**
- * Returns one table for each kind of series. A series with more points than `chartWidth` is downsampled to the highest
- * mean of each bucket.
+ * Returns one table for each kind of series, such as nodes or services. A series with more points than `chartWidth` is
+ * downsampled to the highest mean of each bucket.
  */
 export function renderSummaryTables(allSeries: readonly UsageSeries[], chartWidth: number): string[][] {
   const nameWidth = computeMax(allSeries.flatMap(({ kind, name }) => [kind.length, escapeToOneLine(name).length]));

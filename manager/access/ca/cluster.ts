@@ -25,8 +25,8 @@ const DEFAULT_TASK_HISTORY_LIMIT = 5;
 /**
  * Returns a new cluster that is not stored yet. Values that `spec` leaves out, or sets to zero where zero makes no
  * sense, get their defaults. Three fields that Docker lacks: `on_loss` says whether a task waits for the lost node that
- * has its volume, or starts on another node without the data. `defaults` names the release whose default settings
- * apply. `feature_level` is a number that says which options all managers support.
+ * has its volume ('wait'), or starts on another node without the data ('empty'). `defaults` names the version of
+ * swarm-ts whose default settings apply. `feature_level` is a number that says which options all managers support.
  */
 export async function createCluster(options: {
   spec: ClusterSpecInput;

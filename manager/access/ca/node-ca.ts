@@ -47,7 +47,8 @@ interface Dependencies {
 
 /**
  * `IssueNodeCertificate` is a join if the request has a join token. With an empty token, it renews the certificate that
- * the caller has presented. `clocks` receives the wall-clock times that nodes report.
+ * the caller has presented. `CompareClocks` returns this manager's wall-clock time, and records the time that the node
+ * reports in `clocks`.
  */
 export function createNodeCaHandlers(dependencies: Dependencies, clocks?: NodeClockTracker): NodeCaHandlers {
   const { store, clock, barrier } = dependencies;
@@ -192,6 +193,9 @@ async function reissueNotYetValidCertificate(
   return (await signForNode(dependencies, request, nodeId, role, notAfter)).answer;
 }
 
+/**
+ * Returns the caller's node id. Otherwise throws the reason why the caller's certificate was refused, or TOKEN_INVALID.
+ */
 function requireCallerNodeId(caller: Caller): string {
   if (caller.kind === 'node') return caller.nodeId;
   throw (caller.kind === 'anonymous' ? caller.refused : undefined) ?? swarmError('TOKEN_INVALID', {});

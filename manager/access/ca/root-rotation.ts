@@ -9,6 +9,7 @@ import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
 import { completeRotation } from './rotation.js';
 
+/** The only key in this loop's work queue, since a cluster has one root CA. */
 const WORK_QUEUE_KEY = 'root';
 
 export class RootRotationLoop extends KeyedLoop {

@@ -50,6 +50,7 @@ export async function signNodeCertificate(
   const validity = notAfter === undefined ? getCertificateValidity(cluster, now) : { now, lifetime: notAfter - now };
   if (urls.length === 0) return issueNodeCertificate(signer, csr, subject, validity, random);
   const key = await verifyCsr(csr);
+  /** A node's role is encoded as the OU of its certificate. */
   const organizationalUnit = ROLE_UNITS[subject.role];
   const request = {
     certificate_request: Buffer.from(csr).toString('utf8'),

@@ -24,8 +24,8 @@ interface Options {
 /**
  * Issues a certificate for the Docker API: for a server if `hosts` is given, else for a client.
  *
- * - If all managers support user roles (the cluster's feature level is at least ROLES_LEVEL), a client certificate gets
- *   a grant: a stored record that gives it the role `admin`.
+ * - If all managers support user roles (the cluster's `feature_level`, a version number, is at least ROLES_LEVEL), a
+ *   client certificate gets a grant: a stored record that gives it the role `admin`.
  * - `revoke` first replaces the API's root CA, which invalidates all earlier certificates.
  * - A request with an empty `csr` returns only the root certificate.
  *
@@ -54,6 +54,7 @@ export async function issueApiCertificate(
   return { certificate: Buffer.from(certificate), root: ca.certificate };
 }
 
+/** `name` is the name of the user or machine that will hold the certificate. */
 async function validateRequest({ name, csr, days, hosts }: IssueApiCertificateRequest): Promise<void> {
   validateHolderName(name);
   if (days < 1 || days > DAYS_MAX)

@@ -1,8 +1,8 @@
 /**
  * A user with the role `deploy` (the "holder" of a credential) may only change certain stacks, and may use the further
  * resources that an administrator has listed in `holder.shared`, such as "volume:data" or "host:example.com". This file
- * copies these rights into each service and task that the user writes, as its `confinement`. Nodes check a task against
- * it (agent/task/confine.ts).
+ * copies these rights into each service and task that the user writes, as its `confinement`: the limits on what it may
+ * use. Nodes check a task against it (agent/task/confine.ts).
  */
 import { coversStack } from '../../../lib/stack-patterns.js';
 import { listInheritedVolumes } from '../../../model/access/volume-owners.js';
@@ -20,12 +20,11 @@ const VOLUME_PREFIX = 'volume:';
 
 /**
  * Returns a copy of the holder's rights, so that tasks still start after the holder's certificate has expired or is
- * revoked. Returns null for other roles, and if the managers do not support confinements yet. `stored` is the service
- * before the holder's change. Parts that older managers do not support (by the cluster's feature level) are left out.
+ * revoked. Returns null for other roles. `stored` is the service before the holder's change. `inherited_volumes` are
+ * the volumes that this service keeps, whichever stack has created them.
  *
- * `inherited_volumes` are the volumes that the service keeps, whichever stack has created them. An HTTP route (host and
- * path) can be reserved because a rollback of another stack would need it again. `routes` are those reserved routes
- * that the holder may use anyway.
+ * The cluster's feature level is a version number that says what all managers support. Below CONFINEMENT_LEVEL, the
+ * result is null. Below OWNERS_LEVEL, it lists only the shared volumes.
  */
 export function createConfinement(
   view: StoreView,
@@ -44,6 +43,10 @@ export function createConfinement(
     routes: [],
   };
   if (getClusterLevel(view) < OWNERS_LEVEL) return basicConfinement;
+  /**
+   * An HTTP route (host and path) is reserved if a rollback of another stack would need it again. These are the
+   * reserved routes that the holder may use anyway.
+   */
   const permittedRoutes = listForeignReservations(view.stackRevisions, (stack) => coversStack(holder.stacks, stack))
     .filter(({ route }) => holder.shared.includes(`host:${route.host}`) || isServedByHolder(view, holder, route))
     .map(({ route }) => getRouteKey(route));

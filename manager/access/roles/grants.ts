@@ -58,7 +58,8 @@ export class GrantApi {
   /**
    * Creates a one-time link for signing in to the web UI. The grant's `until` is the expiry of the link, and its
    * `lifetime` is how long the resulting sign-in lasts. Its `epoch` identifies the last restore of the cluster from a
-   * backup. The next restore invalidates the grant, since the restored state may lack the grant's revocation.
+   * backup. Another restore changes the epoch, and so invalidates the grant. Otherwise, restoring an old backup could
+   * bring back a grant that was revoked.
    */
   async addLink(request: AddGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
     const { store, clock, random } = this.#options;
@@ -104,7 +105,10 @@ export class GrantApi {
     return { grant, certificate: Buffer.from(certificate), root };
   }
 
-  /** Removes the grant with the id `ref`, or all grants of the user with that name. */
+  /**
+   * Removes the grant with the id `ref`, or all grants of the user with that name. 'holder' and 'sign-in' are the nouns
+   * that an error uses for what was not found.
+   */
   async revoke(request: GrantSelection & { ref: string }): Promise<Grant[]> {
     const revoked = resolveGrants(this.list(request), request.ref, request.with_certificates ? 'holder' : 'sign-in');
     // One transaction for each grant, since a name may have more grants than fit into one.
@@ -117,6 +121,10 @@ export class GrantApi {
     return revoked;
   }
 
+  /**
+   * Stores a new grant. Its `stacks` are those that its holder may deploy. A pattern among them requires that all
+   * managers support patterns (the cluster's "feature level").
+   */
   async #add(fields: Partial<Grant>): Promise<Grant> {
     const { store, random } = this.#options;
     const object = makeGrant({ ...fields, id: generateId(random) });

@@ -18,7 +18,7 @@ import { StackAuthorizer } from './stack-authorizer.js';
 
 interface GuardedCall {
   name: ClusterMethod;
-  /** The authenticated user: name, role, and the stacks that the user may change. */
+  /** The user who holds the caller's certificate or sign-in: name, role, and the stacks that the user may change. */
   holder: GrantHolder;
   request: object;
   /** Receives the messages of a streaming call. Undefined for a unary call. */

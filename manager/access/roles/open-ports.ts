@@ -29,8 +29,9 @@ export function mayDeployRolePublishPort(view: StoreView, port: number): boolean
 }
 
 /**
- * A manager of an older version does not report the ports that it listens on (`listeners`, which `listReservedPorts`
- * covers), only the addresses at which clients reach its Docker API and its web UI (`page`).
+ * Returns the ports of a manager of an older version. Such a manager does not report the ports that it listens on
+ * (`listeners`), so `listReservedPorts` misses them. It reports only the addresses at which clients reach its Docker
+ * API and its web UI (`page`).
  */
 function listLegacyManagerPorts({ manager_status: manager, description }: Node): number[] {
   if (!manager || !description || description.listeners.length > 0) return [];

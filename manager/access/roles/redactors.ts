@@ -47,6 +47,10 @@ const redactStackRevision = (
   hide: ReturnType<typeof createHistoryRedactor>,
 ): StackRevision => (authorizer.has(item.stack) ? item : { ...item, services: item.services.map(hide) });
 
+/**
+ * The redactor for each API method's response. "Run" in a method's name means a one-off task of `swarm run`, and a
+ * "fileset" is a local file or folder that a deploy uploads.
+ */
 export const RESPONSE_REDACTORS: {
   readonly [Name in MethodsWithMinRole<'view' | 'deploy'>]: ResponseRedactor<MethodResponse<Name>>;
 } = {

@@ -1,8 +1,10 @@
 /**
- * Restricts a user with the role `deploy` (the "holder" of a credential) to the stacks that the user may change. The
- * check is on what an API call writes to the cluster store, within its transaction, so it does not depend on the form
- * of the request, and nothing can change between the check and the write. A revision is a stored version of a stack or
- * service, to which a rollback can return.
+ * Restricts a user with the role `deploy` to the stacks that this user may change. The user is called the "holder",
+ * since the rights come with a credential that the user holds.
+ *
+ * The check is on what an API call writes to the cluster store, within its transaction. So it does not depend on the
+ * form of the request, and nothing can change between the check and the write. A revision is a stored version of a
+ * stack or service, to which a rollback can return.
  */
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
@@ -86,8 +88,9 @@ const changesOnlyMaintenance = (before: Cluster | undefined, after: Cluster): bo
   isSameMessage(before, { ...after, maintenance: before?.maintenance });
 
 /**
- * Throws unless the stack is the holder's and has no privileged service. `checkStackUnprivileged` expects an object of
- * the stack, so it is given a dummy with the stack's label.
+ * Throws unless the stack is the holder's and has no privileged service, that is, none to which an administrator has
+ * given more rights than the holder has. `checkStackUnprivileged` expects an object of the stack, so it is given a
+ * dummy with the stack's label.
  */
 function checkStackWritable(authorizer: StackAuthorizer, stack: string): void {
   authorizer.checkStack(stack);
@@ -131,7 +134,11 @@ const toStoredSpec = (view: StoreView, input: Parameters<typeof toValidatedSpec>
 /**
  * The checks that run before a call. Even a call that writes nothing may leak information, such as whether a secret has
  * the data that the caller has guessed. An error may leak too: the error for a rejected HTTP route says what is wrong
- * with its certificate. A "fileset" is a file or folder of the user's project that a deploy uploads.
+ * with its certificate.
+ *
+ * In the names of the calls, a "run" is a one-off task of `swarm run`, and a "backup set" is the backup of a whole
+ * stack. A "fileset" is a file or folder that a deploy uploads from the user's "project", the folder with the stack
+ * file.
  */
 export const REQUEST_CHECKS: {
   readonly [Name in MethodsWithMinRole<'deploy'> | 'listBackups' | 'listBackupSets']: RequestCheck<Name>;
@@ -194,7 +201,7 @@ export const REQUEST_CHECKS: {
   createNetwork: checkedOnWrite,
   removeNetwork: checkedOnWrite,
   setMaintenance: checkedOnWrite,
-  findImageVolumes: () => undefined, // names no node, and a task of the image would reveal the same
+  findImageVolumes: () => undefined, // needs no check: it names no node, and a task of the image would reveal the same
   findListeners: () => undefined, // only names the programs that a published port would displace
   listBackups: ({ ref }, authorizer) => {
     if (ref === MANAGERS_VOLUME_ID || ref === '')

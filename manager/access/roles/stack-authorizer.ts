@@ -3,7 +3,7 @@
  * stacks that the user may change, and further resources that an administrator has shared. This file decides which
  * objects belong to those stacks, and whether a service stays confined to them. A "finding" is something in a
  * specification that needs a check: a privileged option (a string), or the use of a resource. A route is an HTTP host
- * and path.
+ * name and path.
  */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { coversStack, isStackPattern } from '../../../lib/stack-patterns.js';
@@ -54,9 +54,9 @@ const describeRollbackTarget = ({ name }: ServiceSpec): string =>
   `the version of ${name} that a failed update would return to`;
 
 /**
- * Whether the finding makes a whole stack privileged, and so read-only for the holder. Among ports, only system ports
- * do. The swarm's own ports do not, since nodes protect them anyway, and a holder must be able to unpublish a port that
- * the swarm has begun to use.
+ * Whether the finding makes a whole stack privileged, and so read-only for the holder. Among published ports, only
+ * system ports do. The ports that the swarm itself uses do not, since nodes protect them anyway, and a holder must be
+ * able to unpublish a port that the swarm has begun to use.
  */
 const isPrivileged = (finding: ConfinementFinding): boolean =>
   typeof finding === 'string' || finding.kind !== 'port' || isSystemPort(Number(finding.name));
@@ -118,7 +118,7 @@ export class StackAuthorizer {
     throw swarmError('ACCESS_REFUSED', { what, needed: 'admin', name, role });
   }
 
-  /** Every route of the host must belong to one of the holder's stacks. */
+  /** Every route of this host name must belong to one of the holder's stacks. */
   checkHostOwnership(host: string): void {
     const services = [...this.#view.services.byRouteHost(host)].filter((service) =>
       getServedRoutes(service).some((route) => route.host === host),
@@ -224,7 +224,7 @@ export class StackAuthorizer {
     if (reserved && !isOwn(route)) throw createRouteReservedError(reserved, route.host);
   }
 
-  /** Returns a host of another stack that overlaps with `host`, which may be a wildcard. */
+  /** Returns a host name of another stack that overlaps with `host`, which may be a wildcard. */
   #findOtherStacksHost(host: string): string | undefined {
     const { services } = this.#view;
     const candidates = isWildcard(host)
@@ -370,7 +370,7 @@ export class StackAuthorizer {
 
   /**
    * `isPrefix`: the name is only the start of volume names. `isChanged`: the service may modify the resource, so
-   * sharing is not enough. A `target` is a backup storage.
+   * sharing is not enough. A `target` is a place that stores backups.
    */
   #mayUse(use: ResourceUse): boolean {
     const { kind, name } = use;

@@ -1,7 +1,7 @@
 /**
  * Authenticates a credential (a client certificate, a sign-in link or a sign-in) by finding its grant: the stored
- * record of its hash, role and expiry. A manager accepts a credential by its local copy of the cluster store, so that
- * users keep access when they need it most: without a quorum.
+ * record of its hash, role and expiry. A manager looks the grant up in its local copy of the cluster store, without
+ * asking the leader. So users keep access when they need it most: while the cluster has no quorum.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -1,7 +1,7 @@
 /**
- * Sign-ins to the web UI that are valid on every manager, since each is a grant: a record in the store with a token's
- * hash, a user's name and role, and an expiry. Redeeming a one-time link turns the link's grant into a sign-in with a
- * new token.
+ * Keeps sign-ins to the web UI in the replicated cluster store, so that they are valid on every manager. Each is stored
+ * as a "grant": a record with a token's hash, a user's name and role, and an expiry. A user signs in by opening a
+ * one-time link, which has a grant too. Redeeming the link turns that grant into a sign-in with a new token.
  */
 import { nanosToMillis, formatRfc3339, type Cancel } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';

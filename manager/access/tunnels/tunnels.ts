@@ -97,7 +97,10 @@ export class TunnelBroker {
       if (streamNodeId === nodeId) stream.destroy(this.#createDownError(nodeId));
   }
 
-  /** Opens a connection to the node. Throws NODE_AWAY, the errors of `barrier`, and the signal's reason. */
+  /**
+   * Opens a connection to the node. Throws NODE_AWAY if the node is down or unreachable, the errors of `barrier`, and
+   * the signal's reason.
+   */
   dial(nodeId: string, signal: AbortSignal): Promise<Duplex> {
     const { clock, random, advertiseAddr } = this.#options;
     return new Promise((resolve, reject) => {

@@ -14,8 +14,8 @@ import { swarmError } from '../../../lib/errors.js';
 import type { ConnectingNode } from '../sessions/sessions.js';
 
 /**
- * This many returns of an earlier incarnation within RETURNS_WINDOW prove a clone. Two machines reach that number
- * quickly, since an agent that loses its session reconnects within 5 s.
+ * A "return" is a reconnect with an earlier incarnation id. This many returns within RETURNS_WINDOW prove a clone. Two
+ * machines reach that number quickly, since an agent that loses its session reconnects within 5 s.
  */
 const RETURNS_MIN = 3;
 const RETURNS_WINDOW: Millis = 120_000;

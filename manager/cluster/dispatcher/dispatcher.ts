@@ -2,10 +2,12 @@
  * The dispatcher runs on the leader, and stores what all agents report. An agent may have its session with any manager.
  * Each manager relays its sessions to the dispatcher over one stream, its "link".
  *
- * The dispatcher writes the status and description of nodes, and the status of tasks from `assigned` on, never back to
- * an earlier state. (The orchestrator sets one flag of that status, on the tasks of a node that is down.) It watches
- * the links, and each commit for removed nodes and managers. It never decides what runs where, changes specs or desired
- * states, or creates or removes objects. It admits no session before a majority has confirmed that this manager leads.
+ * - Writes: the status and description of nodes, and the status of tasks from the state `assigned` on. It never sets a
+ *   task back to an earlier state. (The orchestrator also sets one flag of a task's status, if the task's node is
+ *   down.)
+ * - Watches: the links, and the commits that remove nodes or managers.
+ * - Never: decides what runs where, changes specs or desired states, or creates or removes objects. It admits no
+ *   session before a majority has confirmed that this manager leads.
  */
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';

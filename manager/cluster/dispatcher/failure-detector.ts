@@ -2,8 +2,8 @@
  * The leader's failure detector. It tracks each silent node (one whose heartbeats have stopped) until the next
  * heartbeat, and probes the node's host over TCP. A silent node first becomes suspect: it keeps its tasks, but gets no
  * new ones. It has failed when its host does not answer, or when its daemon stays silent although the managers are not
- * overloaded (silence.ts). A failed node is evicted (marked down) once it has been silent for its `down_after` setting,
- * and the rate limit allows it (eviction-limiter.ts).
+ * overloaded (silence.ts). A failed node is evicted (marked down) once it has been silent for the time in its
+ * `down_after` setting, and the rate limit allows it (eviction-limiter.ts).
  */
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import type { Node } from '../../../proto/types.js';
@@ -30,7 +30,10 @@ const PROBE_LEAD_TIME: Millis = 2_000;
  */
 const OUTAGE_MAX: Millis = 15_000;
 
-/** `busy`: the node's host answers. */
+/**
+ * Why a node is suspect. `busy`: its daemon is silent, but its host answers probes. `unreachable`: its host is not
+ * known to be up, or the node has failed and waits out `down_after`.
+ */
 export type SuspicionReason = 'busy' | 'unreachable';
 
 export interface FailureDetectorOptions extends HostProbeOptions {
@@ -72,6 +75,7 @@ export interface SilenceReport {
  * overloaded.
  */
 interface SilentNode extends Omit<NodeSilence, 'host'> {
+  /** What probes and managers have found out about whether the node's host is up. */
   evidence: HostEvidence;
   isConnected: boolean;
   /** The time up to which the durations have been counted. */
@@ -155,6 +159,10 @@ export class FailureDetector {
   #tick(): void {
     const { view, period, delay } = this.#options;
     const now = this.#now;
+    /**
+     * `grace`: how long heartbeats may normally be missing. `detection`: how long an agent may take to notice that it
+     * has lost its manager.
+     */
     const timeouts = computeTimeouts(view, period(), delay());
     const slowdown = computeSlowdown(delay());
     const probeInterval = period() * slowdown;

@@ -1,7 +1,7 @@
 /**
  * What the leader knows about the host of a node whose heartbeats have stopped: from the node's last connection, and
- * from probes. A probe is a TCP connection attempt. Its result is `closed` if the host refuses it, and `silent` if
- * nothing answers.
+ * from probes. A probe is a TCP connection attempt. Its result is `closed` if the host refuses it, `silent` if nothing
+ * answers, and `unknown` if this host could not send it.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { isBehindNat } from '../../../model/network/encryption.js';
@@ -82,8 +82,8 @@ export class HostEvidence {
       this.state = isManager && result === 'closed' ? 'no_daemon' : 'up';
     } else if (++this.#probesMissed >= MISSES_MIN) {
       if (isManager || this.#hasAnswered) this.state = 'gone';
-      // Without any answer, the host may still count as up, because it was up when the node's last connection ended.
-      // That evidence expires after PEER_SILENCE_MAX.
+      // The host has never answered a probe. It may still count as up, because it was up when the node's last
+      // connection ended. That evidence expires once the probes have gone unanswered for PEER_SILENCE_MAX.
       else if (this.state === 'unknown' || this.#lastSentAt - this.#firstSentAt > PEER_SILENCE_MAX)
         this.state = 'no_answer';
     }

@@ -64,15 +64,16 @@ export interface NetworkCheckerOptions {
   random: Random;
   sendTo: (nodeId: string, message: ManagerMessageInput) => boolean;
   /**
-   * Returns the desired network state, derived from the store. It is divided into groups of records. Each node needs
-   * some groups, and each group has a log of its changes.
+   * Returns the desired network state, derived from the cluster store. Its records are divided into groups, and each
+   * node needs only some of the groups. Each group has a change log, whose `changedAt` is the raft index of the group's
+   * last change.
    */
   projection: () => NetworkProjection;
 }
 
 interface CheckResponse {
   report: NetworkReport;
-  /** The node had applied all network changes up to this store index when it ran the check. 0: unknown. */
+  /** The node had applied all network changes up to this raft index when it ran the check. 0: unknown. */
   index: number;
 }
 
@@ -160,8 +161,8 @@ export class NetworkChecker {
   }
 
   /**
-   * A node blames a firewall for a peer that does not answer (a `silent` fact). Drops these facts if the node or the
-   * peer has reported the real cause, a routing problem.
+   * When a peer does not answer a node's probes, the node guesses that a firewall is the cause, and reports that as a
+   * `silent` fact. Drops these guesses if the node or the peer has reported the real cause, a routing problem.
    */
   #dropFirewallGuesses(node: Node, { getKey, sentences }: ReportedFacts): ReportedFacts {
     const guesses = listBrokenPaths(node, this.#options.view.nodes)
@@ -194,7 +195,10 @@ export class NetworkChecker {
     }: { ports?: readonly string[]; peer_ids?: string[]; timeout?: Millis } = {},
   ): Promise<CheckResponse> {
     const { clock, random, sendTo, view } = this.#options;
-    /** The cluster's feature level says whether its version supports facts as codes. */
+    /**
+     * Ask for facts as structured codes only if the cluster's feature level (a number that rises with versions that add
+     * features) supports them.
+     */
     const wants_coded_facts = getClusterLevel(view) >= CODED_FACTS_LEVEL;
     const check_id = generateId(random);
     let cancel = (): void => {};

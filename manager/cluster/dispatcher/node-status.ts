@@ -89,6 +89,7 @@ export class NodeStatusTracker {
   /**
    * Called when this manager begins to lead, and has heard from no node yet. Reports each node that is not down as
    * silent. For a manager, such as the previous leader, the time since its last raft message already counts as silence.
+   * The hosts of nodes that are down are probed further if they still answered (`host_reachable`).
    */
   start(): void {
     const { store, getRaftSilence } = this.#options;
@@ -132,8 +133,8 @@ export class NodeStatusTracker {
     this.#reportDisconnect(nodeId, { cause: 'reconnecting' });
   }
   /**
-   * For a node that has a session, and whose host answers. `isSilent`: its heartbeats have been missing for the grace
-   * period.
+   * Reports whether the heartbeats of a node are missing although it has a session and its host answers. `isSilent` is
+   * true when they have been missing for the grace period, and false when they arrive again.
    */
   setSilent(nodeId: string, isSilent: boolean): void {
     const report = { cause: 'unexplained', host: 'up', duration: this.#gracePeriod, isConnected: true } as const;

@@ -106,7 +106,8 @@ export function explainOtherSwarm(
     if (!/^\w{1,64}$/.test(clusterId)) return undefined; // untrusted: the remote host chose it
     return `in another swarm: its host is a manager of swarm ${clusterId} now. If it is not to return, run "swarm node rm ${node.id}"`;
   }
-  // If the node is a manager of this swarm, perhaps only its agent is late.
+  // The manager that answered belongs to this swarm. That explains the outage only if it is the node itself, and the
+  // cluster store does not list the node as a manager. If the store does, perhaps only the node's agent is late.
   if (nodeId !== node.id || node.manager_status) return undefined;
   return `in another swarm: it is still a manager of this swarm as it was before a restore or "--force-new-cluster". Stop swarmd there, run "rm -r /var/lib/swarm/raft", and start it again`;
 }

@@ -25,7 +25,7 @@ const RETRY_DELAY: Millis = 250;
 export interface NetworkPathTesterOptions {
   store: Store;
   clock: Clock;
-  /** Asks a node to probe these peers. Throws UNREACHABLE. */
+  /** Asks a node to probe these peers, and returns the state of its network path to each. Throws UNREACHABLE. */
   probe: (nodeId: string, peerIds: string[]) => Promise<NetworkPath[]>;
 }
 
@@ -73,7 +73,10 @@ export class NetworkPathTester {
     });
   }
 
-  /** Probes until every peer has a path that has carried a packet (`carried > 0`), or until the timeout. */
+  /**
+   * Probes until every peer has a network path that has carried a packet (`carried` is the size of the largest one), or
+   * until the timeout.
+   */
   async #probeUntilPassing(nodeId: string, peerIds: string[]): Promise<NetworkPath[]> {
     const { clock, probe } = this.#options;
     const deadline = clock.monotonic() + TEST_TIMEOUT;

@@ -69,9 +69,10 @@ export class SessionBalancer {
   }
 
   /**
-   * Three kinds of nodes are not moved. Managers are not. Neither is a "reader node", a worker that may read the
-   * cluster's API, since its API calls end with its session. And an old agent that cannot open connections to any
-   * manager on request (`tunnels`) must stay with the leader.
+   * Whether the node's session may be moved. These nodes stay where they are:
+   * - managers;
+   * - "reader nodes" (workers that may read the cluster's API), since their API calls would end with the session;
+   * - old agents that cannot open connections to any manager on request (`tunnels`), and so must stay with the leader.
    */
   #mayMove(nodeId: string): boolean {
     const node = this.#view.nodes.get(nodeId);

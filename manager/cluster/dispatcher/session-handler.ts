@@ -119,8 +119,8 @@ export class SessionHandler {
 
   /**
    * Throws the error to send to the agent if the session is refused. `continues`: the session is not new, but began
-   * before its manager's current link. `start` (an id for each start of the daemon) and `is_copy` serve to detect two
-   * machines that run as the same node.
+   * before its manager's current link. `start` (an id for each start of the daemon) and `is_copy` (the node's state was
+   * copied from another machine) serve to detect two machines that run as the same node.
    */
   #checkAdmission(
     { nodeId: id, relay }: RegisteredSession,
@@ -134,9 +134,9 @@ export class SessionHandler {
     if (!description?.tunnels && relay.managerId !== self.nodeId) throw createNotLeaderError(self.addr);
     const existing = registry.get(id);
     if (continues && existing) {
-      // This older session and the registered one belong to the same node, so the agent has abandoned one of them. This
-      // one is refused. If the registered one also began before its manager's current link, either could be the
-      // abandoned one. Then both are ended, and the agent must reconnect.
+      // The arriving session is not new, and the node already has a registered session, so the agent has abandoned one
+      // of the two. The arriving session is refused. If the registered session also began before its manager's current
+      // link, either could be the abandoned one. Then both are ended, and the agent must reconnect.
       const error = swarmError('SESSION_REPLACED', { id });
       if (existing.continues) this.end(id, error);
       throw error;

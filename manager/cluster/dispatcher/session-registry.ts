@@ -62,7 +62,10 @@ export class SessionRegistry {
 export function sendToSession({ relay, sessionId }: RegisteredSession, message: Partial<FromLeader>): void {
   relay.link.send(buildFromLeaderMessage({ session_id: sessionId, ...message }));
 }
-/** Makes the manager end the session with this error. */
+/**
+ * Makes the relaying manager end the session with this error. If the error names the leader, that is passed on as
+ * `manager`.
+ */
 export function sendSessionEnd(session: RegisteredSession, { code, message, leader = '' }: SwarmError): void {
   sendToSession(session, { end: { code, text: message, manager: leader } });
 }

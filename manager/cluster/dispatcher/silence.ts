@@ -62,7 +62,10 @@ const HUNG_DAEMON_TIMEOUT = { periods: 15, min: 15_000 };
  */
 const LARGE_CLUSTER_HUNG_TIMEOUT = { periods: 6, perNode: 75, max: 150_000 };
 
-/** `delay`: how late the managers' timers are. */
+/**
+ * `delay` is how late the managers' timers currently fire. It lengthens the timeouts, so that busy managers do not
+ * blame the nodes.
+ */
 export function computeTimeouts(view: StoreView, heartbeatPeriod: Millis, delay: Millis): SilenceTimeouts {
   const grace = computeGracePeriod(heartbeatPeriod, delay);
   const detection = Math.max(MANAGER_LOSS_PERIODS * heartbeatPeriod, DETECTION_MIN) + 2 * delay;

@@ -112,9 +112,9 @@ export class StatusWriter {
     // The managers' reason for stopping a task stays until its node reports one.
     const isStopping = isAtLeast(task.desired_state, 'shutdown');
     const { err, reason_code } = isStopping && update.status.err === '' ? task.status : update.status;
-    // `unheard` marks a task whose node or engine was down. It stays set in two cases: if the task has exited
-    // meanwhile, since it was then lost with the node, and while the node keeps traffic away from the task
-    // (`withdrawn`). Any other report clears it.
+    // `unheard` is a flag that marks a task whose node or engine was down. If the task has exited meanwhile, the flag
+    // stays set (or the report sets it), since the task was then lost with the node. Otherwise it stays set only while
+    // the node keeps traffic away from the task (`withdrawn`).
     const hasExited = isSelfTerminated(update.status.state);
     const unheard = hasExited
       ? task.status.unheard || update.status.unheard
@@ -131,8 +131,8 @@ export class StatusWriter {
  * for the restart policy. There are two such cases:
  * - The task was asked to stop before it exited. Its node may report another terminal state, since the request may
  *   still have been in flight.
- * - An update has created the task before its slot's turn (`prepared_ahead`). The slot gets a new task when the update
- *   reaches it.
+ * - A rolling update has created the task in advance, and has not reached its slot yet (`prepared_ahead`). When the
+ *   update reaches the slot, it creates another task.
  *
  * A job's task that has completed its work still counts as complete.
  */

@@ -1,7 +1,7 @@
 /**
- * The dispatcher's work during one term of the leader. Each manager (a "relay") forwards its agents' sessions to the
- * leader over one stream (its "link"). This file accepts the links, watches their heartbeats, and dispatches their
- * messages. A manager or node is "silent" while its heartbeats are missing.
+ * The dispatcher (the leader's side of the agents' sessions) during one raft term. Each manager (a "relay") forwards
+ * its agents' sessions to the leader over one stream (its "link"). This file accepts the links, watches their
+ * heartbeats, and dispatches their messages. A manager or node is "silent" while its heartbeats are missing.
  */
 import { must } from '../../../lib/assert.js';
 import type { Cancel } from '../../../lib/clock.js';
@@ -42,8 +42,8 @@ export class DispatcherTerm {
   readonly #nodes: NodeStatusTracker;
   readonly #handler: SessionHandler;
   /**
-   * Before a task is stopped, confirms that all nodes have stopped sending it new connections (have withdrawn its
-   * endpoint).
+   * Before a task is stopped, confirms that all nodes have stopped sending it new connections (have "withdrawn" its
+   * endpoint). It asks the relays in rounds, and must restart its round when the relays or their sessions change.
    */
   readonly #withdrawalRounds: WithdrawalCoordinator;
   readonly #balancer: SessionBalancer;
@@ -175,6 +175,10 @@ export class DispatcherTerm {
       this.#nodes.setSilent(nodeId, session.isSilent);
     }
   }
+  /**
+   * Expects heartbeats from the relay. The timeout grows with `delay()`, which is how late the managers' timers run
+   * under load.
+   */
   #watchRelay({ managerId }: SessionRelay): void {
     this.#relayMonitor.watch(managerId, RELAY_GRACE + 2 * this.#options.delay());
   }
@@ -182,8 +186,8 @@ export class DispatcherTerm {
     link.send(buildFromLeaderMessage({ beat: { index: this.#options.store.view.index } }));
   }
   /**
-   * The link stays open. The manager's own agent counts as silent, like the manager. The other agents will look for
-   * another manager.
+   * Handles a manager whose heartbeats are missing. Its link stays open. The manager's own agent counts as silent, like
+   * the manager. The other agents will look for another manager.
    */
   #handleSilentRelay({ managerId, sessions }: SessionRelay): void {
     for (const { nodeId } of sessions) {
@@ -195,7 +199,10 @@ export class DispatcherTerm {
   #handleRecoveredRelay({ sessions }: SessionRelay): void {
     for (const { nodeId, isSilent = false } of sessions) this.#nodes.setSilent(nodeId, isSilent);
   }
-  /** Ends the connections of a node that has failed, so that no stop of a task waits for the node's confirmation. */
+  /**
+   * Ends the connections of a node that has failed. Otherwise, tasks that are to be stopped would wait for this node to
+   * confirm that it sends them no more connections.
+   */
   #disconnectFailedNode(nodeId: string): void {
     this.#handler.end(nodeId, swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
     const relay = this.#registry.relays.get(nodeId);
@@ -224,8 +231,8 @@ export class DispatcherTerm {
         this.#handler.end(id, swarmError('NODE_REMOVED', { id }));
         this.#nodes.forget(id);
       }
-      // A former manager's store gets no more commits, so its agents, including its own, would not learn of its
-      // removal.
+      // End the link of a node that is no longer a manager. Its copy of the cluster store gets no more commits, so its
+      // agents, including its own, would not learn that it was removed.
       const relay = this.#registry.relays.get(id);
       if (relay && !this.#isManager(id)) this.#handleLostRelay(relay, createNotManagerError(id));
     }

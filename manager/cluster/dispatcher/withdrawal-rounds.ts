@@ -4,8 +4,9 @@
  * network changes up to a raft index (sessions/networks/withdrawals.ts). Each such question starts a "round".
  *
  * A round first waits for the nodes in these networks that are reconnecting, since they still use their old network
- * state. Other nodes without a session are not waited for. Then it asks each manager, through its `SessionRelay`, about
- * the nodes that are connected to it. When all have confirmed, the requester gets its answer.
+ * state. Other nodes without a session are not waited for. Then it asks each manager, through its `SessionRelay` (that
+ * manager's connection to the leader), about the nodes that are connected to it. When all have confirmed, the requester
+ * gets its answer.
  */
 import type { Cancel, Clock } from '../../../lib/clock.js';
 import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
@@ -43,8 +44,8 @@ export class WithdrawalCoordinator {
   }
 
   /**
-   * Begins a round. The requester may know that a task status is committed before its own store has it. So the round
-   * asks about the leader's index, if that is higher.
+   * Begins a round. The requesting manager may know that a task status is committed before its own copy of the cluster
+   * store has that status, so its index may be too low. The round therefore uses the leader's index, if that is higher.
    */
   handleQuestion(requester: SessionRelay, question: InForceQuestion): void {
     const { view, clock, findReconnecting } = this.#options;

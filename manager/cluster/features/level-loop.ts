@@ -20,8 +20,9 @@ const CLUSTER_KEY = 'cluster';
 export class FeatureLevelLoop extends KeyedLoop {
   readonly name = 'feature-level';
   /**
-   * The descriptions that nodes had before their level was dropped, by node id. A manager of level 0 does not know the
-   * field, and drops it from each node that it writes. The node would only report it again in its next session.
+   * The descriptions that nodes had before their level was dropped, by node id. A manager of level 0 (a version from
+   * before feature levels) does not know the field, and drops it from each node that it writes. The node would only
+   * report it again in its next session.
    */
   readonly #descriptionsBeforeDrop = new Map<string, NodeDescription>();
 

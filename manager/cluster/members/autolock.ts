@@ -1,14 +1,15 @@
 /**
- * Keeps the encryption of this manager's files in line with the autolock setting in the cluster object. Runs on every
- * manager, not only on the leader. To "seal" is to encrypt: the unlock key seals the key file, and a data key in that
- * file seals the raft log.
+ * Keeps the encryption of this manager's files in line with the cluster's autolock setting. Runs on every manager, not
+ * only on the leader. To "seal" is to encrypt: the unlock key seals the key file, and a data key in that file seals the
+ * raft log.
  *
- * Owns: when the files are resealed.
- * Watches: the unlock key in the cluster object, including a change while this manager was down.
- * Writes: the key file, through `ManagerKeys`; then each record of the raft log that an old data key seals, after which
- * that key is dropped. The data key is rotated when the unlock key changes, and when it has reached its usage limit.
- * Never: writes to the store; gives out the unlock key; applies a cluster state that is older than the last one it
- * applied, as during the replay of the log.
+ * It watches the unlock key in the cluster object, and also notices a change that was made while this manager was down.
+ * First it rewrites the key file, through `ManagerKeys`. Then it reseals each record of the raft log that an old data
+ * key seals, and that key is dropped. The data key is rotated when the unlock key changes, and when it has reached its
+ * usage limit.
+ *
+ * It never writes to the cluster store, and never gives out the unlock key. It ignores a cluster state that is older
+ * than the last one it applied, as happens while the log is replayed.
  */
 import type { Cancel } from '../../../lib/clock.js';
 import type { Log } from '../../../lib/log.js';

@@ -21,7 +21,7 @@ export interface ManagerDisk {
   history(name: 'timeline' | 'usage' | 'contact', onLost: () => void): HistoryDb;
   /** The folder for image layers. It is created when the first layer arrives. */
   layersFolder: string;
-  /** The folder for the configurations of the images whose layers are cached. */
+  /** The folder for the "catalog": the configurations of the images whose layers are cached. */
   catalogFolder: string;
   /**
    * The folder for filesets: the files that deploys upload with a stack. It outlives the raft log, since a restored

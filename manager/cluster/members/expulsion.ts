@@ -77,8 +77,8 @@ export function isRemovedInLocalLog(group: Pick<GroupMember, 'status'>): boolean
 
 /**
  * Asks the leader why this manager is out of the group. Undefined if it is a member, or if there is no answer. The
- * question is a join request with `empty: false` (this manager has a raft log), whose response names the id of the
- * leader's raft group.
+ * question is a join request with `empty: false` (this manager has a raft log), whose response has the id of the
+ * leader's raft group in `group`. That id is compared with the id of this manager's own raft group, `group.group`.
  */
 export async function fetchExpulsionReason({
   joinClient,

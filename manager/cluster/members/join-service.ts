@@ -1,13 +1,10 @@
 /**
- * The leader's side of joining the raft group.
+ * The leader's handler for a manager's request to join the raft group. It adds the node as a learner (a member without
+ * a vote), and writes the node's `manager_status`. It stores an address only after it has reached the node there. It
+ * never makes a member a voter: members-loop.ts does that, when the new member has caught up.
  *
- * Owns: the step from a node with a manager's certificate to a learner of the group. Watches: nothing; it is called.
- * Writes: `manager_status` of the joining node, and the raft membership.
- * Never: makes a member a voter (members-loop.ts does, when the new member has caught up); trusts an address that it
- * has not tried.
- *
- * A member may return with an empty log only as a new member, after its removal was committed. Otherwise it could vote
- * twice in one term, and lack entries that it had acknowledged (raft paper, 5.2 and 5.4). Late messages from its
+ * A member that has lost its log may return only as a new member, after its removal was committed. Otherwise it could
+ * vote twice in one term, and lack entries that it had acknowledged (raft paper, 5.2 and 5.4). Late messages from its
  * previous incarnation must not count as new ones either: docs/internals/raft.md, "Members that come back empty".
  */
 import { assert } from '../../../lib/assert.js';
@@ -52,10 +49,10 @@ export function createMembershipHandlers(dependencies: Dependencies): Membership
 }
 
 /**
- * Adds a caller without a raft log (`empty`) as a learner. For a caller with a log, updates its address if it is a
- * member, and else tells it that it was removed. Throws NODE_REMOVED, ROLE_REFUSED, MANAGER_EXPELLED for a log that is
- * no longer valid, MANAGER_UNREACHABLE, MANAGER_TOO_OLD, LIMIT_REACHED, RAFT_MEMBERS_BUSY, and raft's errors when the
- * leadership changes meanwhile.
+ * Adds a caller without a raft log as a learner. For a caller with a log, updates its address if it is a member, and
+ * else tells it that it was removed. `featureLevel` is a number that says which features the caller's version supports.
+ * Throws NODE_REMOVED, ROLE_REFUSED, MANAGER_EXPELLED for a log that is no longer valid, MANAGER_UNREACHABLE,
+ * MANAGER_TOO_OLD, LIMIT_REACHED, RAFT_MEMBERS_BUSY, and raft's errors when the leadership changes meanwhile.
  */
 async function join(
   dependencies: Dependencies,

@@ -1,8 +1,8 @@
 import type { Cipher } from '../../../lib/cipher.js';
 
 /**
- * The keys that encrypt ("seal") a manager's files. In a cluster with autolock, someone who has the host's disk but not
- * the unlock key can read none of the files.
+ * The keys that encrypt a manager's files. In a cluster with autolock, someone who has the host's disk but not the
+ * unlock key can read none of the files.
  */
 export interface ManagerKeys {
   /** Encrypts the raft log, with the "log key". */

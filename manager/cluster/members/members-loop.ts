@@ -1,5 +1,6 @@
 /**
- * The leader's loop that keeps the raft group in line with the nodes' roles.
+ * The leader's loop that keeps the raft group (the managers that replicate the cluster store) in line with the nodes'
+ * roles, manager or worker. A member is "silent" while it does not answer the leader.
  *
  * Owns: the members of the raft group, except when one joins (join-service.ts); `manager_status` of nodes. Watches:
  * roles and removals of nodes, the group, how long its members have been silent.

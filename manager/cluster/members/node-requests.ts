@@ -51,6 +51,10 @@ export class NodeApi {
       drainTime === undefined ? requested.drain_deadline : formatRfc3339(this.#clock.now() + nanosToMillis(drainTime));
     const withDeadline = { ...requested, drain_deadline: drainDeadline };
     validateNodeSpec(withDeadline);
+    /**
+     * `former_manager` marks a worker that was a manager until the cluster was rebuilt without it. A promotion clears
+     * the mark.
+     */
     const desired = requested.role === 'manager' ? { ...withDeadline, former_manager: false } : withDeadline;
     const { id } = this.get(request.ref);
     await this.#store.update((view) => {

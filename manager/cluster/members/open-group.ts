@@ -48,7 +48,7 @@ export async function openRaftGroup(options: Options): Promise<OpenedRaftGroup> 
   const { store, dialer, joinClient, clock, random, onFatal } = options;
   const id = dialer.identity.current.nodeId;
   const log = options.log.child({ component: 'raft' });
-  /** Addresses of the other managers, until this store has them. */
+  /** Addresses of the other managers, until this manager's copy of the cluster store has them. */
   const initialPeerAddrs = new Map<string, string>();
   let group: string | undefined;
   const joinGroup = async (): Promise<string> => {

@@ -11,6 +11,7 @@ import { computeMajority } from './quorum.js';
 import { isRemovedInLocalLog, fetchExpulsionReason } from './expulsion.js';
 
 interface BarrierDependencies {
+  /** This manager's handle on the raft group. */
   group: GroupMember & Pick<GroupLeader, 'group'>;
   view: StoreView;
   dialer: ManagerDialer;
@@ -20,9 +21,10 @@ interface BarrierDependencies {
 
 /**
  * Waits until this manager's store has everything that is committed. If there is no leader, throws an error that
- * explains why: NOT_A_MANAGER if this manager is no longer a member, even if it does not know that yet; QUORUM_LOST,
- * with the number of managers that answer, if they are too few. If enough of them answer, there will soon be a leader,
- * and the error stays RAFT_NO_QUORUM.
+ * explains why:
+ * - NOT_A_MANAGER: this manager was removed from the raft group. Its own log or the other managers say so.
+ * - QUORUM_LOST: too few managers answer. The error has their number.
+ * - RAFT_NO_QUORUM: enough managers answer, so there will soon be a leader.
  */
 export async function readBarrierWithDiagnosis(dependencies: BarrierDependencies): Promise<void> {
   const { group, view } = dependencies;

@@ -1,7 +1,7 @@
 /**
- * Remembers, in memory, the nodes whose removal from the cluster this manager has seen. That a node is missing from the
- * store does not prove its removal: it may be new, and this manager may lag. But a node that was in the store before is
- * gone for good, since ids are never reused.
+ * Remembers, in memory, the nodes whose removal from the cluster this manager has seen. A node that is missing from the
+ * cluster store was not necessarily removed: it may be new, and this manager's copy of the store may lag. But a node
+ * that was in the store before is gone for good, since ids are never reused.
  *
  * Removals also count if they arrive in a raft snapshot from the leader (`reset`). A removal that was compacted out of
  * the log before this manager started is not known here. Only the leader can infer such a removal, because its store is

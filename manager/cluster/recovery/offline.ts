@@ -103,9 +103,11 @@ async function replay({ snapshot, entries }: StoredRaftState, store: MemoryStore
 }
 
 /**
- * Applies and returns the transaction that makes `survivor` the only manager. It also records the recovery in the
- * cluster object (`planNewEpoch`), and flags all nodes and volumes, so that the nodes are asked again which volumes
- * they have. The caller must append it to the raft log directly after the entries that the store had applied before.
+ * Applies and returns the transaction that makes `survivor` the only manager. The transaction also records the recovery
+ * in the cluster object (`planNewEpoch`). And it flags all nodes (as "unsurveyed") and all volumes, so that the leader
+ * asks the nodes again which volumes they have.
+ *
+ * The caller must append the transaction to the raft log directly after the entries that the store had applied before.
  */
 function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager, clock: Clock): Uint8Array {
   const { view } = store;
@@ -124,8 +126,9 @@ function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager
 }
 
 /**
- * Applies the changes directly to an in-memory store, without raft, and returns their transaction. Its origin (who made
- * the change) is empty, and is left out if the cluster's version does not support origins.
+ * Applies the changes directly to an in-memory store, without raft, and returns their transaction. A transaction can
+ * record who made it (its "origin"). This one gets an empty origin, or none if the cluster's version does not support
+ * origins.
  */
 function applyOffline(store: MemoryStore, changes: readonly StoreChange[], clock: Clock): Uint8Array {
   const command = encodeTransaction(

@@ -17,10 +17,10 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 const RECOVERY_ACTIVITY = 'recovery of the managers';
 
 /**
- * Returns the changes that keep tasks off the volumes until the survey is done. Operations that the store shows as
- * running on a volume are ended first: one of them may in fact have finished, and repeating it would overwrite newer
- * data. Tasks that have a node but do not run yet are shut down if they use a volume, or are one-off commands
- * (`task.run` is set).
+ * Returns the changes that keep tasks off the volumes until the survey is done. Operations (such as moves and restores)
+ * that the store shows as running on a volume are ended first: one of them may in fact have finished, and repeating it
+ * would overwrite newer data. Tasks that have a node but do not run yet are shut down if they use a volume, or are
+ * one-off commands of `swarm run` (`task.run` is set).
  */
 export function planVolumeRecheck(view: StoreView, now: Millis): StoreChange[] {
   const isBusy = (volume: Volume): boolean => getVolumeActivity(volume, view) !== undefined;
@@ -54,15 +54,20 @@ function planBackupCancellation(record: StackBackup): StoreChange[] {
   ];
 }
 
-/** Returns the cluster with all nodes listed as unsurveyed: each may have volumes that the store has no record of. */
+/**
+ * Returns the cluster with all nodes listed as unsurveyed: each may have volumes that the store has no record of. A
+ * cluster whose managers are too old to keep records of volumes is returned unchanged.
+ */
 export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster =>
   tracksVolumes(cluster) ? { ...cluster, unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id) } : cluster;
 
 /**
- * Marks the standby (replica) of a PostgreSQL volume as `in_doubt`: since the stored state was written, it may have
- * been removed or promoted. `epoch` is a number that rises with each new primary, and takes effect only once it is
- * written to disk. So it is reset to the number in the volume's `mark`, an id that is stored on disk beside the
- * volume's files.
+ * Sets the standby (replica) of a PostgreSQL volume to the phase `in_doubt`, because it may have been removed or
+ * promoted since the stored state was written.
+ *
+ * `epoch` is a number that rises with each new primary. A new epoch takes effect only once it is written into the
+ * volume's `mark`, an id that is stored on disk beside the volume's files. So the standby's epoch is reset to the one
+ * in the mark.
  */
 const markStandbyInDoubt = ({ standby, mark }: Volume): Volume['standby'] =>
   standby && { ...standby, phase: 'in_doubt', epoch: parseMarkEpoch(mark) };

@@ -1,8 +1,8 @@
 /**
  * Validates every field that agents send, since other nodes act on these values. The types guarantee that each field of
  * each message has a rule. Long human-readable texts are truncated instead of rejected, since any program may write a
- * long error. The leader also compares the values with the store (dispatcher/session-handler.ts). The fields are
- * documented in proto/*.proto. `anything` accepts every value of the field's type. Pure.
+ * long error. The leader also compares the values with the cluster store (dispatcher/session-handler.ts). The fields
+ * are documented in proto/*.proto. `anything` accepts every value of the field's type. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -104,7 +104,10 @@ const listenAddr = rule('an address with a port', (text: string) => {
   }
 });
 
-/** The result of probing the overlay network path to another node. */
+/**
+ * The result of probing the overlay network path to another node. `carried` is the size of the largest probe packet
+ * that got through.
+ */
 const networkPathRule = fields<NetworkPath>({
   node_id: id,
   port,
@@ -130,6 +133,10 @@ const writeRecordRule = fields<WriteRecord>({
   in_use: anything,
 });
 
+/**
+ * What a node reports about itself. `allowed` lists the host privileges that its administrator allows tasks, and `page`
+ * is the address of its web UI. `shortcomings`, `faults` and `notice` describe problems of the node for users.
+ */
 const descriptionRule = fields<NodeDescription>({
   write_records: combineChecks(withinDescriptionSize, list(writeRecordRule, limits.write_records_max)),
   hostname: shortName,
@@ -198,6 +205,10 @@ const descriptionRule = fields<NodeDescription>({
   ),
 });
 
+/**
+ * A task's status. `withdrawn` means that the task must get no new connections, and `unheard` that it was lost with its
+ * node or engine. Most other flags and numbers are details of its start and its health checks.
+ */
 const taskStatusRule = fields<TaskStatus>({
   timestamp: orEmpty(time),
   state: oneOf(AGENT_STATES),
@@ -260,7 +271,7 @@ const attachedContainersRule = combineChecks(
 
 /**
  * How much of the network state the agent already has from an earlier session. A manager trusts it only as far as it
- * agrees with the store: see networks/node-networks.ts.
+ * agrees with the cluster store: see networks/node-networks.ts.
  */
 const networkPositionRule = fields<NetworkPosition>({
   source: shortName,

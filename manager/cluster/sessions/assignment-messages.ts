@@ -4,7 +4,8 @@
  * changes (increments).
  *
  * The messages also carry a checkpoint of the network state (`network_position`), from which the agent can resume after
- * a reconnect. It consists of a store index, and a scope: the networks and groups of records that the agent has.
+ * a reconnect. This "position" consists of an index of the cluster store, and a "scope", which lists the parts of the
+ * network state that the agent has: networks, and groups of their records.
  */
 import { limits } from '../../../lib/limits.js';
 import type { AssignmentsInput } from '../../../proto/gen/swarm/v1/Assignments.js';

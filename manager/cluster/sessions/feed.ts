@@ -25,8 +25,8 @@ import type { SessionOutbox } from './session.js';
 import { computeConnectTimeout, computeHeartbeatPeriod, computeReconnectWindow } from './timing.js';
 
 /**
- * How far the rounds that send network records may slow down. Without backoff, they would take most of a manager's time
- * during a large deploy.
+ * Messages are sent in rounds over the sessions. The rounds that send network records may slow down by up to this
+ * factor. Without that backoff, they would take most of a manager's time during a large deploy.
  */
 const NETWORK_BACKOFF_FACTOR_MAX = 8;
 
@@ -201,8 +201,8 @@ const wentDown = (previous: Node, { status }: Node): boolean =>
 
 /**
  * Returns the rules by which nodes keep task logs. `unkept_service_ids` lists the services whose logs are not kept. A
- * removed service stays in that list while it has tasks, so that their last lines are not kept either. `previous`: the
- * last result.
+ * removed service stays in that list while it has tasks, so that their last lines are not kept either. `previous` is
+ * the last result. `purges` are users' requests to delete the kept logs of services.
  */
 function computeLogRules(view: StoreView, previous: LogRules | undefined): LogRules {
   const cluster = view.cluster();
@@ -263,7 +263,7 @@ const affectsManagerList = (before: Node, after: Node): boolean =>
   isReaderNode(before) !== isReaderNode(after);
 
 /**
- * Returns the status message that the node's administrator should see although the node works. That is only the warning
- * that another machine runs with a copy of this node's identity (`copied`). The node shows it too.
+ * Returns a warning for the node's administrator, which the node shows although it works, or "". The only such warning
+ * is that another machine runs with a copy of this node's identity (`copied`).
  */
 const getNodeNotice = ({ status }: Node): string => (getNodeReason(status) === 'copied' ? status.message : '');

@@ -1,7 +1,8 @@
 /**
- * Detects missing heartbeats on open connections. A peer is normally `heard`. Shortly before its grace period ends
- * without a heartbeat, it is `pinged`, to learn whether its host still acknowledges TCP data. When the period ends, it
- * is `silent` if the host does, and lost if not.
+ * Detects missing heartbeats on open connections. Each peer must send a heartbeat within its grace period, and is in
+ * the state `heard` while it does. Shortly before the period ends without a heartbeat, the monitor sends the peer some
+ * data (state `pinged`), to learn whether its host still acknowledges TCP data. When the period ends, the peer becomes
+ * `silent` if its host has acknowledged the data. Otherwise the peer is reported as lost.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { PEER_SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
@@ -44,8 +45,9 @@ const CHECKS_PER_GRACE = 5;
 
 /**
  * Watches the sessions of agents, or the streams between managers and the leader. A silent peer keeps its connection
- * while its host answers. Recording a heartbeat does not reset a timer, so it is cheap. If this process stalls, that
- * time does not count against the peers, since timers fire before waiting messages are read.
+ * while its host answers. Recording a heartbeat does not reset a timer, so it is cheap. Time in which this process was
+ * stalled does not count against the peers: after a stall, timers fire before the heartbeats that have arrived
+ * meanwhile are read.
  */
 export class HeartbeatMonitor {
   readonly #options: HeartbeatMonitorOptions;

@@ -30,7 +30,7 @@ const resourceUseRule = optional(
   }),
 );
 const shortName = rule('a short name', (text: string) => text.length <= limits.status_text_bytes_max);
-/** One of the things that take the most space on a disk. */
+/** One of the things that take the most space on a disk (a disk's `fillers`). */
 const diskConsumerRule = fields<DiskFiller>({
   kind: shortName,
   name: shortName,

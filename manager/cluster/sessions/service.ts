@@ -44,9 +44,9 @@ export function createSessionRpcHandler(
     void sessions.waitUntilReady(signal).then(() => {
       if (signal.aborted) return;
       const incarnation = incarnationFromMetadata(call.metadata);
-      // The incarnation identifies this start of the node's daemon, by its `name`. Its `isCopy` means that a leader has
-      // refused this machine as a clone of the node. The known address then belongs to the original, so the
-      // connection's address is used.
+      // The "incarnation" describes the current process of the node's daemon: its `name` changes with each start.
+      // `isCopy` means that a leader has refused this machine as a clone of the node. The known address then belongs to
+      // the original machine, so use the connection's address.
       const addr = incarnation?.isCopy ? undefined : findKnownAddr(caller.nodeId);
       const node = {
         id: caller.nodeId,

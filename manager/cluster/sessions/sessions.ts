@@ -63,8 +63,8 @@ export interface SessionServerOptions {
   delay: () => Millis;
   probeHost: (addr: string) => Promise<HostProbeResult>;
   /**
-   * Identifies the raft group and the manager's version. An agent can keep the network state of an earlier session only
-   * if it has the same source.
+   * Identifies the raft group and the manager's version. An agent can keep the network state from an earlier session
+   * only if that session's manager had the same `source`.
    */
   source: string;
 }
@@ -240,6 +240,11 @@ export class SessionServer {
     return !session.isClosed;
   }
 
+  /**
+   * Handles one message of an agent. With a `withdrawal_request`, a node that is about to stop asks that no node sends
+   * it new connections. A `network_report` is relayed with the store index that the node's network state reflects, or
+   * with 0 if the node has not got all changes.
+   */
   #receive(entry: SessionEntry, received: AgentMessage): void {
     const { session, arrival } = entry;
     if (session.isClosed) return;

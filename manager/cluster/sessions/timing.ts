@@ -18,12 +18,13 @@ const SCALED_PERIOD_MAX: Millis = 20_000;
  */
 const STEPS_PER_DOUBLING = 4;
 /**
- * The period in older versions of swarm-ts (feature levels below HEARTBEAT_BUDGET_LEVEL): a second for each 200 nodes.
+ * The period in older versions of swarm-ts: a second for each 200 nodes. It applies while the cluster's feature level
+ * (a version number that all managers support) is below HEARTBEAT_BUDGET_LEVEL.
  */
 const LEGACY_SCALING = { nodes: 200, max: 10_000 };
 /**
- * A node that is silent for this many periods gets no new tasks, or is marked down if its host does not answer. Agents
- * send two heartbeats per period, so five are missing.
+ * A node that is silent for this many periods (its grace period) gets no new tasks, or is marked down if its host does
+ * not answer. Agents send two heartbeats per period, so five are missing by then.
  */
 const GRACE_PERIODS = 2.5;
 
@@ -60,8 +61,8 @@ export function computeHeartbeatPeriod(view: StoreView, nodes = view.nodes.size)
 
 /** Returns the period that the size of the cluster demands. */
 export function computeMinPeriod(view: StoreView, nodes = view.nodes.size): Millis {
-  // Keep the old rule while an older manager may become the leader: it would take agents with a longer period than its
-  // own for silent.
+  // Keep the old rule while an older manager may become the leader. That leader would expect the shorter period, and
+  // would consider agents with the longer one silent.
   return getClusterLevel(view) >= HEARTBEAT_BUDGET_LEVEL ? scalePeriod(nodes) : scaleLegacyPeriod(nodes);
 }
 
@@ -92,14 +93,13 @@ export const computeReconnectWindow = (view: StoreView): Millis =>
  */
 export const computeSlowdown = (delay: Millis): number => Math.min(SLOWDOWN.max, 1 + delay / SLOWDOWN.delay);
 
-/**
- * How long a node may be silent. `delay`: how late the managers are, which counts since nodes have to wait for them.
- */
+/** How long a node may be silent. The managers' own `delay` is added, since nodes have to wait for the managers. */
 export const computeGracePeriod = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
 
 /**
- * A manager that has no leader for this long, or whose store does not advance, sends its agents to the others. In a
- * large cluster, the cause is usually a busy leader, and their new connections would slow it down further.
+ * A manager that has had no leader for this long, or whose cluster store has not advanced, sends its agents to the
+ * other managers. The timeout grows with the heartbeat period: in a large cluster, the cause is usually a busy leader,
+ * which the agents' new connections would slow down further.
  */
 export const computeLeaderlessTimeout = (period: Millis): Millis =>
   Math.max(LEADERLESS_TIMEOUT_MIN, MANAGER_LOSS_PERIODS * period);

@@ -1,8 +1,9 @@
 /**
  * Maintains this manager's link (its stream to the leader), and decides whether the manager may serve agents. The
- * manager may do so while a leader answers its heartbeats, and its store keeps up with the leader's. When that ends, it
- * keeps serving for some seconds, so that the agents' sessions survive an election. It keeps serving for much longer if
- * the managers are just overloaded, since no other manager would serve the agents better.
+ * manager may do so while a leader answers its heartbeats, and its copy of the cluster store keeps up with the
+ * leader's. When that ends, it keeps serving for some seconds, so that the agents' sessions survive an election. It
+ * keeps serving for much longer if the managers are just overloaded, since no other manager would serve the agents
+ * better.
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { alignToTick } from '../../../lib/timer-alignment.js';
@@ -17,6 +18,7 @@ import type { AppliedIndexNotifier } from './index-waiters.js';
 import { buildToLeaderMessage, type RelayLinkDialer, type RelayLink } from './link.js';
 import { computeSlowdown, RELAY_HEARTBEAT_INTERVAL, computeLeaderlessTimeout } from './timing.js';
 
+/** Without a leader, the other managers are probed once in this many heartbeats (see `#checkQuorum`). */
 const HEARTBEATS_PER_PROBE = 4;
 /**
  * The first retry is quick: a new leader accepts links only once it has applied its log, which follows the election
@@ -44,8 +46,8 @@ export interface UplinkOptions {
   /** Returns the heartbeat period that agents are given. */
   getHeartbeatPeriod: () => Millis;
   /**
-   * Returns the longest time that a new agent waits for a link. An election takes less, and a manager that is cut off
-   * from the others must not hold an agent for longer than a dead manager would.
+   * Returns the longest time that a new agent waits for a link. That is longer than an election. It is limited because
+   * a manager that is cut off from the others must not keep an agent waiting for longer than a dead manager would.
    */
   getAgentWaitTimeout: () => Millis;
   /** Returns whether the hosts of a majority of the managers, this one included, have their cluster ports open. */
@@ -211,6 +213,7 @@ export class Uplink {
     this.#options.onLinked();
     this.#releaseWaitingAgents();
   }
+  /** Sends heartbeats to the leader. If they stay unanswered for too long, dials again and stops serving agents. */
   #scheduleHeartbeat(): void {
     const { clock, delay, onLost } = this.#options;
     this.#cancelHeartbeat = clock.after(alignToTick(clock, RELAY_HEARTBEAT_INTERVAL), () => {

@@ -3,7 +3,7 @@
  * downtime. This is the leader's side of the remote call `backup-store` with the option `onCue`:
  * 1. The node starts restic, sends one byte (a "cue"), and waits at a barrier.
  * 2. The leader releases the barrier by ending the upload stream, which carries only heartbeats.
- * 3. The node reads the volume, and sends another byte.
+ * 3. The node reads the volume, and sends a second cue when it has finished.
  */
 import { EventEmitter, once } from 'node:events';
 import { PassThrough } from 'node:stream';

@@ -1,6 +1,10 @@
 /**
- * Decides whether a volume can be backed up now, and how. Several nodes may have a copy of a local volume. Backups read
- * the "true copy": the authoritative one, which tasks use, on the node `volume.node_id`. Pure.
+ * Decides whether a volume can be backed up now, and how. The volume's backup policy (`x-backup` in a stack file) names
+ * a backup target, where the tool restic stores the data, and a "method": for example, store the files while the tasks
+ * are stopped (`stop`), or store the output of a dump command.
+ *
+ * Several nodes may have a copy of a local volume. Backups read the "true copy": the authoritative one, which tasks
+ * use, on the node `volume.node_id`. Pure.
  */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -28,13 +32,13 @@ export interface BackupPlan {
   policy: BackupPolicy;
   repository: ResticRepository;
   /**
-   * What the first pass stores. With the method `stop`, a second pass follows while the tasks are stopped, so no
-   * command can run during it.
+   * What the first pass over the data stores, and the user's hook commands that run before and after it. With the
+   * method `stop`, a second pass follows while the tasks are stopped, so no command can run during that one.
    */
   pass: { source: BackupSource; before?: ContainerExecRequest; after?: ContainerExecRequest };
 }
 
-/** Returns for how long a backup may keep the volume's tasks stopped. */
+/** Returns for how long a backup may keep the volume's tasks stopped. 0 in the policy selects the default. */
 export const getMaxPause = ({ max_pause }: Pick<BackupPolicy, 'max_pause'>): Millis =>
   nanosToMillis(max_pause) || limits.backup_pause_default_ms;
 
@@ -60,9 +64,9 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
 
 /**
  * Returns the volume with the policy that applies in a backup set (the backup of a whole stack). If the service is
- * stopped, no dump or hook can run in it, but that must not fail the whole set. Its files do not change then, so the
- * policy switches to the method `stop`, which stores the files. A database with a WAL archive keeps its policy, since
- * the archive cannot use a backup of files.
+ * stopped, no dump or hook can run in it, but that must not fail the backup of the whole stack. The files of a stopped
+ * service do not change, so the policy switches to the method `stop`, which stores the files. A database with a WAL
+ * archive keeps its policy, since the archive cannot use a backup of files.
  */
 export function withBackupSetPolicy(view: StoreView, volume: Volume): Volume {
   const { backup } = volume.policy;
@@ -83,8 +87,8 @@ export function canBackUp(view: StoreView, volume: Volume): boolean {
 }
 
 /**
- * Throws BACKUP_IMPOSSIBLE if the volume's tasks could not start again after the backup has stopped them. The short
- * stop would then become an outage.
+ * Throws BACKUP_IMPOSSIBLE if the volume's tasks could not start again after the backup has stopped them. The tasks
+ * would then stay down after the backup, instead of stopping only briefly.
  */
 export function checkStoppable(view: StoreView, volume: Volume): void {
   const reason = explainRestartObstacle(view, volume);
@@ -94,7 +98,7 @@ export function checkStoppable(view: StoreView, volume: Volume): void {
 /**
  * Returns why the true copy may not have the right data. Such data must not be backed up: the next restore would choose
  * that backup, and good backups would expire in its favour. `survey` is 'done' once all nodes have said whether they
- * have the volume. `missing` is 'present' as long as the volume's node really has the data.
+ * have the volume. The field `missing` has the value 'present' as long as the volume's node really has the data.
  */
 function explainDoubtfulData(view: StoreView, volume: Volume): string | undefined {
   const { has_driver, has_data, survey, missing, node_id, copies, backup_status: status } = volume;
@@ -121,6 +125,10 @@ function buildFirstPass(view: StoreView, volume: Volume, policy: BackupPolicy): 
     containerId: getTaskContainerId(getCommandTask(view, volume, policy)),
     command,
   });
+  /**
+   * Returns the status of the database's WAL archive. Throws unless that status describes the current task and the
+   * volume's current data (`generation`).
+   */
   const getArchive = (): ArchiveStatus => {
     const { archive: status } = volume.backup_status;
     if (status?.task_id === getCommandTask(view, volume, policy).id && status.generation === volume.generation)

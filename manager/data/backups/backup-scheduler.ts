@@ -1,9 +1,11 @@
 /**
- * A reconciliation loop that requests the backups of volumes, and their restore tests, when their schedules are due. It
- * also cancels a test that blocks a backup. It does not run backups; volumes/operations.ts does.
+ * A reconciliation loop that requests the backups of volumes, and their restore tests (trial restores that prove a
+ * backup usable), when their schedules are due. It also cancels a test that blocks a backup. It does not run backups;
+ * volumes/operations.ts does.
  *
  * It watches the volumes that have a schedule, and their nodes, and sets timers only for such volumes. It is the only
- * writer of a volume's `last_turn` and `test_turn`, the last scheduled times that were handled.
+ * writer of the volume fields that record which scheduled backup and test were last handled (`last_turn` and
+ * `test_turn`).
  */
 import { generateId } from '../../../lib/id.js';
 import type { Volume } from '../../../proto/types.js';

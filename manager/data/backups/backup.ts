@@ -1,8 +1,11 @@
 /**
- * The leader's procedure that backs up one volume with restic. With the backup method `stop`, a first pass copies the
- * files while the tasks are running. A "hold" then stops the tasks for a limited time, and a second pass stores what
- * has changed. A restic snapshot only counts as a backup once the leader has confirmed it. `operationRun` is the
- * running operation on the volume, through which the procedure reports progress and updates the volume's record.
+ * The leader's procedure that backs up one volume with restic. A first pass copies the files while the tasks are
+ * running. If the volume's backup policy says so (`method: stop`), a "hold" then stops the tasks for a limited time,
+ * and a second pass stores what has changed. A restic snapshot only counts as a backup once the leader has confirmed
+ * it.
+ *
+ * `operationRun` is the running operation on the volume, through which the procedure reports progress and updates the
+ * volume's record. `withResticPool` lets all requests of the backup reuse one restic container on the node.
  */
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
@@ -33,9 +36,9 @@ async function backUp(operationRun: VolumeOperationRun, callNode: CallNode): Pro
     async (signal) => {
       await backup.runFirstPass(signal);
       if (getBackupMethod(policy).stopsTasks) {
-        // Only scheduled backups wait for the other members of a quorum group (the members of a clustered store such as
-        // etcd, which must stop one at a time). A user who requests a backup is shown its downtime, and may need to
-        // back up the last member of a broken clustered store.
+        // The members of a clustered store such as etcd must stop one at a time, so `QuorumGate` waits until the other
+        // members are available. Only scheduled backups wait. A user who requests a backup is shown its downtime, and
+        // may need to back up the last member of a broken clustered store.
         const quorumGate = operationRun.operation.automatic ? new QuorumGate(operationRun) : undefined;
         await quorumGate?.wait();
         checkStoppable(view, volume);

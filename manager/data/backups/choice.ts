@@ -1,8 +1,8 @@
 /**
  * Chooses the backup target (the storage, such as an S3 bucket), the restic repository and the backup that the restore
- * of a volume uses. A backup is "suspect" if it is empty, or much smaller than the last good one. In the user's
- * `BackupChoice`, a field that is "" means the default: this volume, this cluster, its usual target, the last backup.
- * Pure.
+ * of a volume uses. A backup is "suspect" if it is empty, or much smaller than the last good one. `BackupChoice` holds
+ * the user's selection. In it, a field that is "" means the default: this volume, this cluster, its usual target, the
+ * last backup. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -29,13 +29,13 @@ export function resolveTarget(view: StoreView, volume: Volume | undefined, ref: 
   throw swarmError('MISSING_FIELD', { field: 'the target of the backups', expected });
 }
 
-/** Returns the name of the only target with a schedule for the managers' backups, or "". */
+/** Returns the name of the only target with a schedule for backups of the managers' state, or "". */
 export function findManagersTargetName({ backupTargets }: StoreView): string {
   const [only, ...others] = [...backupTargets.values()].filter(({ spec }) => spec.managers_schedule !== '');
   return only && others.length === 0 ? only.spec.name : '';
 }
 
-/** Returns the volume that the backup was made from, if the store has one. */
+/** Returns the volume that the backup was made from, if the cluster still has that volume. */
 export const findBackupOrigin = (
   view: StoreView,
   volume: Volume,

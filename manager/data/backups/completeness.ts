@@ -17,8 +17,9 @@ export interface ReplayCompleteness {
 }
 
 /**
- * `foundWal` is what the archive has for the base `backup`: its WAL reaches the time `until` and the WAL position
- * `position`. `replayed` is the node's report of the replay.
+ * `backup` is the base backup on which the WAL was replayed. `foundWal` describes the archived WAL for it, which ends
+ * at the time `until` and at the WAL position `position`. `foundWal.replay.at` is the time to which the user wants to
+ * restore, or "" for the latest state. `replayed` is the node's report of the replay.
  */
 export function checkReplayCompleteness(
   backup: StoredBackup,

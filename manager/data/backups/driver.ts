@@ -1,8 +1,10 @@
 /**
- * The interfaces that a backup method (a way to back up a volume, such as copying its files or dumping a database)
- * implements for the leader; methods.ts lists the implementations. A method with a `WalArchiver` also archives a
- * database's write-ahead log (WAL), which a "receiver" service streams to another node. A "chain" is one unbroken
- * history of WAL, and a "fingerprint" is a checksum that shows whether a database has that same history.
+ * The interfaces that a backup method implements for the leader; methods.ts lists the implementations. A method is a
+ * way to back up a volume, such as copying its files or dumping a database. The volume's backup policy selects it.
+ *
+ * A method with a `WalArchiver` also archives a database's write-ahead log (WAL), which a "receiver" service streams to
+ * another node. A "chain" is one unbroken history of WAL. A "fingerprint" is a checksum that shows whether a database
+ * has that same history.
  */
 import type { BackupSource, ContainerExecRequest } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
@@ -11,7 +13,10 @@ import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/t
 export interface BackupSourceContext {
   volume: Volume;
   policy: BackupPolicy;
-  /** Wraps a command so that it runs in the task of the policy's service. Throws BACKUP_IMPOSSIBLE. */
+  /**
+   * Wraps a command so that it runs in a task of the service that the backup policy names, by default the service that
+   * has the policy. Throws BACKUP_IMPOSSIBLE.
+   */
   inTask: (command: string[]) => ContainerExecRequest;
   /** Returns the status of the WAL archive for the database in that task. Throws BACKUP_IMPOSSIBLE. */
   archive: () => ArchiveStatus;
@@ -46,7 +51,7 @@ export interface ArchivedDatabase {
   volume: Volume;
   /** The name of the current receiver's session in the database, which distinguishes it from earlier receivers. */
   receiver: string;
-  /** The fingerprint of the WAL that the chain is known to have, or "". */
+  /** The fingerprint of the WAL that the chain is known to have, or "" if none is known. */
   fingerprint: string;
   run(command: string[], input: string): Promise<NodeCallResult<'archive-command'>>;
 }

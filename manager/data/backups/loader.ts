@@ -1,7 +1,7 @@
 /**
- * Builds the "loader" of a restore: the container that turns a dump or a base backup into the files of a volume. The
- * volume's backup policy (`x-backup` in the stack file) names the service whose image does that, and the `load`
- * command. Pure.
+ * Builds the "loader" of a restore: the container that turns a database dump or a PostgreSQL base backup into the files
+ * of a volume. The volume's backup policy (`x-backup` in the stack file) names the service whose image does that, and
+ * the `load` command. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { IDLE_COMMAND, type RestoreLoader } from '../../../model/volume/calls/backup.js';
@@ -26,6 +26,9 @@ export type LoaderBuilder = (context: ReconcileContext, volume: Volume, request:
 const createImpossibleError = ({ name }: Volume, reason: string): Error =>
   swarmError('RESTORE_IMPOSSIBLE', { name, why: reason });
 
+/**
+ * Builds the loader for a dump. A volume without a backup policy uses that of the volume that the backup was made from.
+ */
 export const buildDumpLoader: LoaderBuilder = (context, volume, request) => {
   const { view } = context;
   const createError = (reason: string): Error => createImpossibleError(volume, `its backup is a dump, ${reason}`);
@@ -49,8 +52,8 @@ export const buildDumpLoader: LoaderBuilder = (context, volume, request) => {
 
 /**
  * Replaces the service's program with an idle command, for a policy with `load_offline`, whose `load` command runs
- * without the server. The task is changed rather than the request, so that nodes of older versions can load such a dump
- * too.
+ * without the server. The task is changed, instead of passing that option to the node, so that nodes of older versions
+ * can load such a dump too.
  */
 function toIdleTask(task: Task): Task {
   const container_spec = { ...task.spec.container_spec, command: IDLE_COMMAND, args: [], stop_signal: 'SIGTERM' };
@@ -62,7 +65,8 @@ function toIdleTask(task: Task): Task {
 
 /**
  * Builds the loader for a PostgreSQL base backup. Prefers the volume's own service, since that service will use the
- * data. A newly created volume has no service, so the service of the backed-up volume is used instead.
+ * data. A newly created volume has no service, so the service of the backed-up volume is used instead. If the backup
+ * policy names no service, one that is bound to the volume (must run on its node) is used.
  */
 export const buildBaseBackupLoader: LoaderBuilder = (context, volume, request) => {
   const { view } = context;
@@ -75,7 +79,10 @@ export const buildBaseBackupLoader: LoaderBuilder = (context, volume, request) =
   throw createImpossibleError(volume, 'only the image of its service can replay its WAL. Deploy the stack first');
 };
 
-/** Returns undefined if the task would not mount the volume. */
+/**
+ * Returns undefined if the task would not mount the volume. A container's `variables` are environment values that are
+ * stored as secrets. With `expects_image`, a node that cannot pull the image waits for a copy from the managers.
+ */
 function buildLoaderFromService(
   context: ReconcileContext,
   service: Service,

@@ -1,6 +1,7 @@
 /**
- * The loss restorer: restores volumes with `x-on-loss: restore` when their node stays down. If a database's lagging
- * standby has newer data than the backup, it requests a forced failover instead.
+ * The loss restorer: when a volume's node stays down, restores the volume from its backup on another node, if the stack
+ * file asks for that (`x-on-loss: restore`). A database may have a standby (a replica on another node). If that standby
+ * lags, but has newer data than the backup, this loop requests a forced failover to it instead.
  *
  * - Owns: `restore_failure` of a volume.
  * - Watches: volumes; nodes that go down, come back or are removed.
@@ -82,7 +83,10 @@ export class LossRestorer extends KeyedLoop {
     const volume = this.#cancelIfUnneeded(stored);
     if (action === undefined || action === 'failover') return withBackupStatus(volume, { restore_failure: '' });
     const now = clock.now();
-    /** There is no waiting if another volume of the same tasks has already been restored elsewhere. */
+    /**
+     * There is no waiting if a "companion", another volume of the same tasks, has already been restored on another
+     * node.
+     */
     const remainingGrace = mustFollowRestoredCompanion(view, volume) ? 0 : this.#computeRemainingGrace(volume.node_id);
     if (!volumeAllows(view, volume, action)) return volume;
     const wait = Math.max(remainingGrace, computeNextAttemptTime(volume, action, now) - now);

@@ -26,10 +26,11 @@ import { listVolumeClaims, listCompanionVolumes, isNodeGone, chooseRestoreTarget
 const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
 
 /**
- * Returns how the lost authoritative copy is replaced, or undefined if the volume does not ask for restores or is not
- * lost. A failover is "forced" if the standby may lack commits. An outdated copy on another node is never chosen
+ * Returns how the volume's lost data is replaced, or undefined if the volume does not ask for restores or is not lost.
+ * A failover is "forced" if the standby may lack commits. An outdated copy on another node is never chosen
  * automatically, since it may have data that was abandoned. A volume with a driver is never lost, since every node may
- * reach its data.
+ * reach its data. A forced failover needs a feature level (the version number of the cluster's features) of at least
+ * FORCED_FAILOVER_LEVEL.
  */
 export function chooseLossAction(
   view: StoreView,
@@ -114,7 +115,10 @@ export function computeNextAttemptTime(
   return last ? computeWaitEnd(parseTime(last.ended_at), backoff, now) : now;
 }
 
-/** Returns the volume with the operation that recovers from its loss, or with the reason why none can begin. */
+/**
+ * Returns the volume with the operation that recovers from its loss, or with the reason why none can begin. If the data
+ * was itself restored from a backup, and has no later one, that backup (`backup_status.restored`) is used again.
+ */
 export function withLossOperation({ view, now, newId }: ReconcileContext, volume: Volume): Volume {
   // If no task waits for the volume (has a "claim" on it), keep waiting for the node to return.
   if (listVolumeClaims(view, volume).length === 0) return volume;
@@ -165,6 +169,11 @@ function explainRejoinedCopy(view: StoreView, volume: Volume): string | undefine
     : undefined;
 }
 
+/**
+ * Returns why the volume has no backup to restore, or undefined if it has one. `x-backup` is the backup policy in the
+ * stack file, and `status.restored` a backup from which the volume was restored before. `subject` names the volume in
+ * the sentence.
+ */
 function explainMissingBackup(
   view: StoreView,
   { policy, backup_status: status }: Volume,

@@ -124,6 +124,10 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
     log.info({ loop: this.name, target: spec.name, warnings }, 'the managers were backed up');
   }
 
+  /**
+   * Stores the state as a restic snapshot, and returns the snapshot's id. With `create`, the repository is created
+   * first. `generation` has a meaning only for volumes, so it is 0.
+   */
   async #uploadState(
     callNode: CallNode,
     repository: ResticRepository,
@@ -140,8 +144,9 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
     return this.options.store.update((view) => {
       const target = view.backupTargets.get(id);
       if (!target) return [];
-      // For a target from an older version, who knows its password is inferred from the volumes that use it. Record it
-      // now, since those volumes may change, unless the cluster's feature level (version) is too low for the field.
+      // Also records whether workers have got the target's password. Older versions did not store that, so it is
+      // inferred from the volumes that use the target, and those may change later. It stays 'unrecorded' while the
+      // cluster's feature level (version) is too low for the field.
       const password_known_to =
         getClusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : getPasswordExposure(view, target);
       const object = { ...target, managers_status: change(target.managers_status), password_known_to };

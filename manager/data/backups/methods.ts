@@ -11,14 +11,19 @@ import type { WalArchiver, BackupMethodDriver } from './driver.js';
 import { POSTGRES_DRIVER } from './postgres/driver.js';
 
 /**
- * Stores the volume's files. `atRest` is false because the tasks still run, and `mark` is an id stored beside the data,
- * by which the node verifies that it has the authoritative copy of the volume.
+ * Stores the volume's files. `step` is the text that a backup shows as its progress. `atRest` would say that no task
+ * uses the volume. It is false even for the method `stop`, whose first pass reads the files while the tasks still run.
+ * `mark` is an id stored beside the data, by which the node verifies that it has the authoritative copy of the volume.
  */
 const FILES_DRIVER: BackupMethodDriver = {
   step: 'storing the files',
   getSource: ({ volume: { name, mark } }) => ({ kind: 'files', volume: name, atRest: false, mark }),
 };
 
+/**
+ * Stores the output of the policy's `dump` command. `inTask` makes the command run in the container of the service's
+ * task.
+ */
 const DUMP_DRIVER: BackupMethodDriver = {
   step: 'storing the dump',
   getSource: ({ policy, inTask }) => ({ kind: 'dump', ...inTask(policy.dump) }),

@@ -51,7 +51,7 @@ export function chooseNodeToReadTarget(view: StoreView, preferred = ''): Node {
 
 /**
  * Returns the tasks that are desired to run and need the true copy, and the other tasks of their pods (tasks that share
- * a network namespace, and so a node). Each comes with all the volumes that it needs.
+ * a network namespace, and so a node). Each task comes with all the volumes that it needs.
  */
 export function listVolumeClaims(view: StoreView, { id, name }: Volume): { task: Task; volumes: Volume[] }[] {
   return [...view.tasks.byVolume(name)].filter(isDesiredToRun).flatMap((task) => {
@@ -95,8 +95,8 @@ export function explainUnusableNode(node: Node): string | undefined {
 }
 
 /**
- * Returns why the node is too old for the volume's backup method, or undefined if it is not. Such a node would not see
- * the backups made with that method, and would use older ones.
+ * Returns why the node is too old for the volume's backup method (how its backups are taken, such as `postgres`), or
+ * undefined if it is not. Such a node would not see the backups made with that method, and would use older ones.
  */
 export function explainUnsupportedMethod({ policy: { backup } }: Volume, node: Node): string | undefined {
   const [unknownFeature] = knownFeatures.findUsedAbove(getNodeLevel(node), 'BackupPolicy', { method: backup?.method });
@@ -140,7 +140,9 @@ export function explainUnfitRestoreNode(view: StoreView, volume: Volume, node: N
 
 /**
  * Chooses the node for a restore: that of the true copy if it is up, or else that of the volume's companions (see
- * `listCompanionVolumes`), or else the best one for their tasks. Throws RESTORE_IMPOSSIBLE.
+ * `listCompanionVolumes`), or else the best one for their tasks. The ranking prefers, in this order: a manager if only
+ * managers may get the backup password, room for the most tasks, the fewest existing copies, and the fewest other
+ * tasks. Throws RESTORE_IMPOSSIBLE.
  */
 export function chooseRestoreTargetNode(view: StoreView, volume: Volume): Node {
   const companions = listCompanionVolumes(view, volume);
@@ -167,8 +169,8 @@ export function chooseRestoreTargetNode(view: StoreView, volume: Volume): Node {
 }
 
 /**
- * Whether the volume's backup target has a password that only managers may get, because it also protects their own
- * backups.
+ * Whether the volume's backup target has a password that only managers may get, because that password also protects the
+ * backups of the managers' own state.
  */
 function needsManagersOnlyPassword(view: StoreView, { policy, backup_status: status }: Volume): boolean {
   const target = view.backupTargets.byName(status.restored?.target ?? policy.backup?.target ?? '');

@@ -1,6 +1,6 @@
 /**
- * A backup or restore sends several requests to nodes, each of which runs restic in a container. Requests that carry
- * the same pool name reuse the container, instead of starting a new one each time.
+ * A backup or restore sends several requests to nodes, and each request runs the backup program restic in a container.
+ * Requests that carry the same pool name reuse the container, instead of starting a new one each time.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

@@ -34,8 +34,8 @@ export const getRepositoryAddress = (repository: ResticRepository): string =>
   formatRepositoryAddress(repository.target.address, repository);
 
 /**
- * Whether no backup has used this repository yet. Only the first backup may create a repository. If it is missing
- * later, the cause may be an unmounted folder.
+ * Whether no backup has used this repository yet. Only the first backup may create a repository. A repository that is
+ * missing later is an error, since the cause may be an unmounted folder.
  */
 export const isNewRepository = (status: BackupStatus, repository: ResticRepository): boolean =>
   status.repository !== getRepositoryAddress(repository);
@@ -48,6 +48,10 @@ export const withRepository = (status: BackupStatus, repository: ResticRepositor
 
 type BackupSummary = Pick<StoredBackup, 'snapshot' | 'bytes'>;
 
+/**
+ * Records a successful backup. This clears `restored` (the backup that the data was last restored from), and `suspect`
+ * (the last backup, if it was empty or much smaller than before).
+ */
 export const withGoodBackup = (status: BackupStatus, backup: BackupSummary, began: Millis): BackupStatus => ({
   ...status,
   last_good_at: formatRfc3339(began),
@@ -72,6 +76,7 @@ export const withSuspectBackup = (
   failure: '',
 });
 
+/** What is needed to access a repository: the node that runs restic, and the means to call that node. */
 export interface RepositoryCaller {
   callNode: CallNode;
   clock: Clock;

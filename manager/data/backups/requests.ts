@@ -63,6 +63,7 @@ const VOLUME_ID = /^(?<name>[a-zA-Z0-9][\w.-]{1,254})(@.+)?$/;
  * repository for each volume, on a backup target (S3, SFTP or a folder). A `BackupChoice` says which backup to restore,
  * with "" for each default. A backup is suspect if it is empty or much smaller than the last good one, unless the user
  * has passed `accept`. A database's base backups come with an archive of its write-ahead log (WAL), uploaded in parts.
+ * `withResticPool` lets the calls of one request share a restic container.
  */
 export class BackupApi {
   readonly #options: BackupApiOptions;
@@ -302,7 +303,11 @@ function findVolume(view: StoreView, ref: string): Volume | undefined {
   }
 }
 
-/** Returns the stored record, or a new one: a new cluster may restore a volume before any service mounts it. */
+/**
+ * Returns the stored record, or a new one: a new cluster may restore a volume before any service mounts it. The result
+ * also lists the "idle" services, which mount the volume but have no replicas, since a restore needs their image and
+ * constraints.
+ */
 const resolveOrCreateVolume = (view: StoreView, ref: string): Volume =>
   withIdleServices(
     view,
@@ -334,9 +339,9 @@ function listFormerCopyRepositories(
 }
 
 /**
- * Fills in whose backups to use, if the user has not said so. A user may have switched the volume to a copy that used
- * to be a stored volume of its own. That copy's last backup is under the former volume's id, so that id is the default
- * until this volume has a later backup.
+ * Fills in whose backups to use, if the user has not said so. A user may have switched this volume to other data, which
+ * used to be a separate volume with a record of its own (`former`). The last backup of that data is stored under the
+ * former volume's id. So that id is the default until this volume has a later backup.
  */
 function withDefaultSourceVolume(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const former = findFormerRecord(view, volume);
@@ -348,9 +353,9 @@ function withDefaultSourceVolume(view: StoreView, volume: Volume, requested: Bac
 
 /**
  * If the volume's data is lost and the user has chosen no backup, returns the backup that was last restored, as an
- * automatic restore does. The reason: until a new backup follows a restore, the latest backup has the data that the
- * user has abandoned. While the data is still there (`missing` is 'present', and its node is not down), the default
- * remains the latest backup.
+ * automatic restore does. The latest backup would be wrong here: until a new backup follows a restore, the latest one
+ * has the data that the user abandoned by restoring. While the data is still there (`missing` is 'present', and its
+ * node is not down), the default remains the latest backup.
  */
 function withLastRestoredBackup(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const { restored, suspect } = volume.backup_status;
@@ -361,8 +366,8 @@ function withLastRestoredBackup(view: StoreView, volume: Volume, requested: Back
 }
 
 /**
- * Returns the user's choice of backup, with a revision converted to a time. Throws INVALID_FIELD, USAGE and
- * RESTORE_IMPOSSIBLE.
+ * Returns the user's choice of backup, with `before_revision` (the state before a numbered deploy of the stack)
+ * converted to a time. Throws INVALID_FIELD, USAGE and RESTORE_IMPOSSIBLE.
  */
 function parseBackupChoice(
   view: StoreView,
@@ -389,8 +394,9 @@ function parseBackupChoice(
 }
 
 /**
- * Returns the node for the restore. `alone` allows restoring one member of a clustered database without the others.
- * Throws VOLUME_BUSY, RESTORE_LONE_MEMBER and RESTORE_IMPOSSIBLE.
+ * Returns the node for the restore. A `test` restore only checks that the backup can be restored. `alone` allows
+ * restoring one member of a clustered database without the others. Throws VOLUME_BUSY, RESTORE_LONE_MEMBER and
+ * RESTORE_IMPOSSIBLE.
  */
 function chooseRestoreNode(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreVolumeRequest): Node {
   ensureVolumeAllows(view, volume, test ? 'test' : 'restore');

@@ -1,7 +1,7 @@
 /**
- * The procedure of a restore test: it restores a backup into a temporary staging volume, and then discards that volume.
- * In the test's choice of a backup, a field that is "" means the default: the latest backup in the volume's own
- * repository. test-schedule.ts decides when a test is due.
+ * The steps of a restore test: it restores a backup into a temporary staging volume, and then discards that volume. A
+ * `run` is one attempt at the test. `operation.backup` selects the backup to test, and its fields that are "" mean the
+ * default: the latest backup in the volume's own repository. test-schedule.ts decides when a test is due.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { RESTORE_TESTS_LEVEL } from '../../../model/features/table.js';
@@ -31,8 +31,9 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
   const node = formatNodeName(view, operation.node_id);
   const summary = `${describeStagedBackup(staged, now)} can be restored: it was tried on ${node}, and the volume is unchanged`;
   /**
-   * The test is recorded as passed only if the backup is not suspect (unusually small), and all of it was restored.
-   * Otherwise, `shortfall` says what is missing.
+   * Records the test as passed. This is applied only if the backup is not `suspect` (empty or unusually small), and all
+   * of it was restored. After a partial restore, `shortfall` says what is missing. For a PostgreSQL backup, `replayed`
+   * is the result of replaying its WAL.
    */
   const withTestPassed = (stored: Volume): Volume =>
     withBackupStatus(stored, {

@@ -97,7 +97,8 @@ export type StagedData = Pick<StagedBackup, 'staging' | 'moment'> & { choice: Ba
 
 /**
  * Returns the change that records the restored data as the true copy, and ends the volume's archived WAL history
- * (chain). `clones` is the state for the volumes of a database's standbys.
+ * (chain). `staged.choice` says which backup was restored, and `staged.moment` is the time of its data. `clones` is the
+ * state for the volumes of a database's standbys.
  */
 export const withRestoredData =
   ({ operation, clock }: SingleVolumeRun, staged: StagedData, { setAside, mark }: AdoptionResult): VolumeChange =>
@@ -122,8 +123,8 @@ export const withRestoredData =
   };
 
 /**
- * Archives the WAL of the data that is about to be replaced, so that its last commits can be restored too. Failures are
- * ignored.
+ * For a database with continuous archiving: uploads the write-ahead log (WAL) of the data that is about to be replaced,
+ * so that its last commits can be restored too. Failures are ignored.
  */
 export async function archiveLastCommits(
   { volume, view, clock, signal }: SingleVolumeRun,
@@ -136,7 +137,8 @@ export async function archiveLastCommits(
 
 /**
  * If the true copy is lost, marks the copies that are newer than the backup (taken at `time`) as split. They counted as
- * stale only because the true copy had their writes, which the backup may lack.
+ * stale only because the true copy had their writes, which the backup may lack. A copy's age is `settled_at` (the end
+ * of its known writes), or else `since`.
  */
 function withNewerCopiesSplit(view: StoreView, volume: Volume, time: string): Volume {
   if (volume.missing === 'present' && !isNodeGone(view, volume.node_id)) return volume;
@@ -198,7 +200,10 @@ export function withRestoreFailure(volume: Volume, message: string): Volume {
   return withBackupStatus(next, automatic ? { restore_failure: message } : {});
 }
 
-/** Returns the labels with which a task would create the volume, and the label of the stack that it belongs to. */
+/**
+ * Returns the labels with which a task would create the volume, and the label of the stack that it belongs to
+ * (`creator`). The "bound" services are those that the volume ties to its node.
+ */
 function computeVolumeLabels(view: StoreView, volume: Volume): Record<string, string> {
   const { name, creator } = volume;
   const futureTasks = listBoundServices(view, volume).map(({ spec }) => buildFirstSlotTask(spec));
@@ -210,7 +215,10 @@ function computeVolumeLabels(view: StoreView, volume: Volume): Record<string, st
   return { ...mounts.at(-1)?.volume_options?.labels, ...(creator !== '' && { [STACK_LABEL]: creator }) };
 }
 
-/** Returns the locations (NODE:VOLUME) of the data that the restore has replaced. */
+/**
+ * Returns the locations (NODE:VOLUME) of the data that the restore has replaced. If `missing` is 'gone', the old node
+ * no longer has any.
+ */
 export function listOldDataLocations(
   view: StoreView,
   { name, node_id: oldNodeId, has_data, missing }: Volume,

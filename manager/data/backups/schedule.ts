@@ -23,8 +23,9 @@ import { withBackupStatus } from './repository.js';
 export const BLOCKED_POLL_INTERVAL: Millis = 10_000;
 
 /**
- * Returns the first scheduled time that has not been handled. All missed times count as one run, however late. Returns
- * undefined if no leader has processed the schedule yet, or only a leader whose clock was far ahead.
+ * Returns the first scheduled time that has not been handled. All missed times count as one run, however late.
+ * `findSettledTime` returns the time up to which the schedule has been handled. Returns undefined if no leader has
+ * processed the schedule yet, or only a leader whose clock was far ahead.
  */
 export function computeNextRunTime(schedule: string, lastRunAt: string, now: Millis): Millis | undefined {
   const lastHandledTime =
@@ -43,7 +44,8 @@ export const hasBackupSchedule = ({ in_use, policy }: Volume): boolean => in_use
 
 /**
  * Returns the updated volume record (`next`), or how long to `wait` before deciding again. If it returns neither,
- * nothing is due until the cluster's state changes. An 'urgent backup' may also cancel a scheduled restore test.
+ * nothing is due until the cluster's state changes. An 'urgent backup' may also cancel a scheduled restore test. The
+ * policy's backup method is the way in which the data is read, and some methods stop the service's tasks for that.
  */
 export function decideScheduledBackup(
   context: ReconcileContext,

@@ -1,8 +1,8 @@
 /**
- * Searches the backup target for the backup that a restore asks for, and for the write-ahead log (WAL) that follows it.
- * The WAL is stored in "parts", which a "receiver" on another node has collected. A "base backup" is the full copy of
- * the database on which the WAL is replayed. A "chain" is one unbroken history of WAL, and a "span" is the period to
- * which a base backup and its WAL can restore.
+ * Searches the backup target (the storage for backups) for the backup that a restore asks for. For PostgreSQL, that is
+ * a "base backup", the full copy of the database, and the write-ahead log (WAL) to replay on it. A "receiver" on
+ * another node collects the WAL, and uploads it in "parts". A "chain" is one unbroken history of WAL, and a "span" is
+ * the period to which a base backup and its WAL can restore.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -55,8 +55,9 @@ export interface FoundWal {
 }
 
 /**
- * A request whose `at` is "" asks for the latest state. A "suspect" backup is one that was empty or had shrunk. Throws
- * BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target.
+ * `at` in the request is the point in time to restore to, or "" for the latest state. The node must support the
+ * volume's backup "method", the way in which its backups are made. A "suspect" backup is one that was empty or had
+ * shrunk. Throws BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target.
  */
 export async function searchBackup(
   caller: ArchiveCaller,
@@ -138,7 +139,7 @@ class WalSearch {
     return withStoredUntil(parts, this.#origin?.backup_status.archive);
   }
 
-  /** Has the receiver store its WAL. Returns the text for `FoundWal.unflushed`. */
+  /** Makes the receiver upload the WAL that it still has. Returns why that was not possible, or "". */
   async #flushReceiver(): Promise<string> {
     const { view, signal } = this.#caller;
     const nodeId = this.#origin?.backup_status.archive?.node_id;
@@ -155,8 +156,8 @@ class WalSearch {
   }
 
   /**
-   * Whether to fail rather than restore without the receiver's commits, which cannot be added later. An automatic
-   * restore gives them up on its second attempt.
+   * Whether the restore should fail, so that it can be tried again, instead of continuing without the commits that only
+   * the receiver has. Those commits cannot be added later. An automatic restore gives them up on its second attempt.
    */
   #isWorthWaiting(): boolean {
     const { volume, request } = this.#query;

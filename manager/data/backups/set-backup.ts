@@ -1,9 +1,11 @@
 /**
- * The procedure that backs up all volumes of a stack as of one point in time. The result is a "backup set", and each
- * volume's restic snapshot is one "part" of it. Each volume has a backup method. A first pass stores each volume while
- * its tasks run. For the method `stop`, a second pass stores the changes during a "hold", which stops the tasks for a
- * limited time. A snapshot only counts once the leader has confirmed it. `run` is the context of the running operation,
- * through which the procedure reads the cluster store and reports progress.
+ * The procedure that backs up all volumes of a stack as of one point in time (`moment`), as the stack file's key
+ * `x-backup` configures it. The result is a "backup set", and each volume's restic snapshot is one "part" of it.
+ *
+ * Each volume's backup `method` says how its data is read, such as from a database dump or from its files. A first pass
+ * stores each volume while its tasks run. For the method `stop`, a second pass stores the changes during a "hold",
+ * which stops the tasks for a limited time. A snapshot only counts once the leader has confirmed it. `run` is the
+ * context of the running operation, through which the procedure reads the cluster store and reports progress.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, sleep } from '../../../lib/clock.js';
@@ -199,8 +201,9 @@ class SetBackup {
   }
 
   /**
-   * Confirms one volume's snapshot. It is suspect (stored, but not counted as good) if it has shrunk, or if another
-   * database has replaced the volume's former one, unless the user accepts that.
+   * Confirms one volume's snapshot, and adds it to this backup set. The snapshot is "suspect" (stored, but not counted
+   * as good) if its data has shrunk, or if another database has replaced the volume's former one. With `accept`, the
+   * user has allowed both.
    */
   async #confirmPart(backup: VolumeBackup, moment: string): Promise<StoredPart> {
     const { view, volume, operation } = backup.run;
@@ -223,7 +226,8 @@ class SetBackup {
   }
 
   /**
-   * Resolves when the backup target alone can restore the database to `at`, which is all that a new cluster would have.
+   * Resolves when the backup target (the storage, such as S3) has the WAL that is needed to restore the database from
+   * its `base` backup to the time `at`. A new cluster would have nothing but that storage.
    */
   async #awaitWal({ run, plan }: VolumeBackup, base: BaseBackup, at: string): Promise<void> {
     const { view, clock, volume } = run;

@@ -85,8 +85,8 @@ async function restoreBackupSet(run: VolumeOperationRun, options: StageOptions):
 
 /**
  * Stages an empty volume for a mounted folder that has no backup, because it had only files that a deploy had uploaded.
- * Its next task puts them there again. In the result, `moment` is the time of the data, and `choice` is null since no
- * backup was chosen.
+ * The next task that mounts the volume writes those files again. In the result, `moment` is the time of the data, and
+ * `choice` is null since no backup was chosen.
  */
 async function stageEmptyVolume(
   { volume, operation, signal }: SingleVolumeRun,
@@ -98,9 +98,9 @@ async function stageEmptyVolume(
 }
 
 /**
- * Returns a run for each volume. Its view of the cluster store has the services from the backup set instead of the
- * current ones. That is needed because dumps and base backups are loaded with the services and commands from the backup
- * set, which the cluster does not have yet.
+ * Splits the operation into one `SingleVolumeRun` for each volume. Each sees a modified view of the cluster store, with
+ * the services from the backup set instead of the current ones. That is needed because dumps and base backups are
+ * loaded with the services and commands from the backup set, which the cluster does not have yet.
  */
 function createPartRuns(run: VolumeOperationRun): SingleVolumeRun[] {
   const stackOperation = run.view.stackBackups.get(run.operation.stack)?.operation;

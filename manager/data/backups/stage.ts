@@ -1,7 +1,8 @@
 /**
- * Restores a backup into a temporary staging volume. The real volume and its tasks are not affected. A dump or a
- * database's base backup needs a "loader": a container that turns it, and its write-ahead log (`log`), into the
- * volume's files.
+ * Restores a backup into a temporary staging volume. The real volume and its tasks are not affected. A database dump or
+ * a PostgreSQL base backup needs a "loader": a container that turns the backup into the volume's files. For a base
+ * backup, it also replays the archived write-ahead log (WAL), which `log` describes. `operationRun` is the running
+ * restore, or a restore test, which restores a backup only to check it.
  */
 import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -50,7 +51,8 @@ const RESTORE_BY_KIND: Record<StoredBackup['kind'], { step: string; loaderOf?: L
   files: FILES_RESTORE,
   dump: { step: 'loading the dump', loaderOf: buildDumpLoader },
   base: { step: 'restoring the database from its backup and its WAL', loaderOf: buildBaseBackupLoader },
-  // The node rejects these two kinds. They are backups of the managers' state and of a whole stack, not of a volume.
+  // The node rejects these two kinds, which are not backups of a volume: `upload` is a backup of the managers' state,
+  // and `set` of a whole stack.
   upload: FILES_RESTORE,
   set: FILES_RESTORE,
 };
@@ -146,7 +148,10 @@ function requireCompleteness(
   throw swarmError('RESTORE_INCOMPLETE', { name, moment: truncateToSecond(moment), shortfall, advice });
 }
 
-/** Describes what was staged, as a phrase that can follow "restored from". */
+/**
+ * Describes what was staged, as a phrase that can follow "restored from". A backup is "suspect" if it has shrunk so
+ * much that it does not count as good.
+ */
 export function describeStagedBackup({ backup, log, moment }: StagedBackup, now: Millis): string {
   const name = `the ${backup.suspect ? 'suspect ' : ''}backup ${shortenSnapshotId(backup.snapshot)}`;
   const ms = now - parseTime(moment);
@@ -155,9 +160,10 @@ export function describeStagedBackup({ backup, log, moment }: StagedBackup, now:
 }
 
 /**
- * Returns sentences about what the restored data may lack. `at` is the requested time, or "" for the latest data. A
- * backup is "suspect" if it has shrunk so much that it does not count as good, and `passedOver` is such a later backup
- * that was skipped.
+ * Returns sentences about what the restored data may lack. `at` is the requested time, or "" for the latest data.
+ * `passedOver` is a later backup that was skipped because it is suspect. `log.leftAt` is when the database began a new
+ * WAL history that has no base backup yet. `log.unflushed` is a warning that the latest WAL may be missing from the
+ * archive.
  */
 export function listRestoreCaveats({ passedOver, log, replayed, shortfall }: StagedBackup, at: string): string[] {
   return [

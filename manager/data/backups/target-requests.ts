@@ -111,7 +111,8 @@ export class BackupTargetApi {
     return { warnings, node: tested.node, target: this.get(id) };
   }
   /**
-   * Frees the target's password for use by volumes, if the user has deleted the managers' backups. Returns warnings.
+   * Checks whether the user has deleted the backups of the managers' state from the target, and if so, clears the
+   * record of them. The target's password may then be given to workers, for backups of volumes. Returns warnings.
    */
   async #forgetManagersBackups(target: BackupTarget, signal: AbortSignal): Promise<string[]> {
     const { view } = this.#store;
@@ -132,7 +133,10 @@ export class BackupTargetApi {
     });
     return [];
   }
-  /** Lets the next backup of each volume count as its first, which may create the repository. */
+  /**
+   * Clears the recorded restic repository of each volume and stack that uses the target, and that of the managers.
+   * Their next backup then counts as the first, which may create the repository.
+   */
   async #forgetRepositories(id: string): Promise<void> {
     const { view } = this.#store;
     const { name } = resolveBackupTarget(view, id).spec;

@@ -28,8 +28,8 @@ type ScheduleDecision = ReturnType<typeof decideScheduledBackup>;
 export const hasTestSchedule = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.test_schedule);
 
 /**
- * Returns the updated volume (`next`), or how long to wait. It is called for a volume that has no backup due. The first
- * test follows the first good backup.
+ * Returns the updated volume (`next`), or how long to `wait`, or `{}` if there is nothing to do. It is called for a
+ * volume that has no backup due. The first test follows the first good backup.
  */
 export function decideScheduledTest(context: ReconcileContext, volume: Volume): ScheduleDecision {
   const { view, now, newId } = context;
@@ -58,7 +58,8 @@ export function decideScheduledTest(context: ReconcileContext, volume: Volume): 
 
 /**
  * Whether there is a backup to test. A backup does not count if the volume has since been given another backup target
- * (storage location). If a database's WAL archive lacks its base backup, that backup must be made first.
+ * (storage location). If a database's WAL archive lacks its base backup, that backup must be made first. An empty
+ * `makeBackupChoice()` selects the volume's default repository.
  */
 function hasGoodBackup(view: StoreView, volume: Volume): boolean {
   const { policy, backup_status: status } = volume;

@@ -54,8 +54,8 @@ export class VolumeBackup {
   }
 
   /**
-   * Stores the data while the tasks run. With the method `stop`, this also verifies the image, the password and the
-   * target before any task is stopped.
+   * Stores the data while the tasks run. If the backup method is `stop` (the tasks stop for a second pass), this also
+   * verifies the image, the password and the target before any task is stopped.
    */
   async runFirstPass(signal: AbortSignal): Promise<void> {
     const { run } = this;
@@ -73,8 +73,9 @@ export class VolumeBackup {
   }
 
   /**
-   * Stores what has changed since the first pass. Fails if a task uses the volume. `mark` is the id by which the node
-   * recognizes the right copy. With `barrier`, the node starts restic and then waits for the leader's signal (`onCue`).
+   * Stores what has changed since the first pass. Fails if a task uses the volume (`atRest`). `mark` is the id by which
+   * the node recognizes the volume's authoritative copy. With `barrier`, the node starts restic and then waits for the
+   * leader's signal (`onCue`), so that several volumes are read at the same time.
    */
   async runSecondPass(signal: AbortSignal, barrier?: BarrierCallOptions): Promise<void> {
     const { name, mark } = this.run.volume;
@@ -97,8 +98,8 @@ export class VolumeBackup {
       : isSuspectBackup(size, this.#earlierGoodBackups, volume.backup_status.empty_accepted);
     const suspect = hasShrunk && !operation.accept;
     const node = view.nodes.get(volume.node_id);
-    // Leave a suspect snapshot unconfirmed if the node runs an older version. That node would confirm it as a good
-    // backup, and let older backups expire in its favour.
+    // Leave a suspect snapshot unconfirmed if the node runs an older version (a feature level below MARKS_LEVEL). That
+    // node would confirm it as a good backup, and let older backups expire in its favour.
     if (suspect && (!node || getNodeLevel(node) < MARKS_LEVEL)) {
       this.warnings.push(
         `${formatNodeName(view, volume.node_id)} runs an older version of swarm-ts, so only restic itself can list and restore it`,
@@ -112,7 +113,11 @@ export class VolumeBackup {
     return confirmed.backup;
   }
 
-  /** Returns the volume's record with the result of the backup. */
+  /**
+   * Returns the volume's record with the result of the backup. `empty_accepted` records that an empty backup has
+   * counted as good, so that the next empty one is not suspect. The user's `accept` also clears the alert that the
+   * volume contains a different database.
+   */
   withResult(volume: Volume, backup: ConfirmedBackup): Volume {
     const status = backup.suspect
       ? withSuspectBackup(volume.backup_status, backup, this.#began)
@@ -143,6 +148,10 @@ export class VolumeBackup {
     const { node_id: nodeId, generation } = run.volume;
     const { id, stack } = run.operation;
     run.report({ step });
+    /**
+     * Stored with the snapshot. `generation` rises whenever the volume's data is replaced, or another copy becomes the
+     * authoritative one. `set` identifies the whole-stack backup that the snapshot is part of.
+     */
     const tags = { generation, node: formatNodeName(run.view, nodeId), ...(stack !== '' && { set: { id, stack } }) };
     const request = { ...pass, ...tags, repository: this.plan.repository, ...(barrier && { onCue: true }) };
     this.#lastPassResult = await this.#callNode(nodeId, 'backup-store', request, {
@@ -168,7 +177,7 @@ function mayExpireOthers({ volume, operation }: SingleVolumeRun): boolean {
 /**
  * Checks before a backup that the tasks really keep their data in the volume, and not in an anonymous volume. Throws
  * BACKUP_IMPOSSIBLE if the data is elsewhere. Without this check, backups of each new task's empty database would make
- * the good backups expire.
+ * the good backups expire. A node whose version (feature level) is too old to report anonymous volumes is not checked.
  */
 async function checkDataLocation(
   { view, volume }: SingleVolumeRun,

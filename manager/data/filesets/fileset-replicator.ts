@@ -38,6 +38,7 @@ interface FilesetReplicatorOptions {
 
 /** The delay before a reconciliation, since a deploy changes several services in a row. */
 const DEBOUNCE_MS: Millis = 500;
+/** Stands in for the reference that a request has left out. It matches no fileset. */
 export const NO_FILESET: FilesetRef = { stack: '', digest: '' };
 
 export class FilesetReplicator {

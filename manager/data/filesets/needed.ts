@@ -63,7 +63,8 @@ export function mayReadFileset(view: StoreView, nodeId: string, { stack, digest 
     return listRestoredSpecs(record).filter(({ name }) => name === loader);
   });
   const tasks = [...view.tasks.byNode(nodeId)];
-  // All versions of a folder count, since its desired version may have changed again since the node was told.
+  // The filesets of the writable folders that the node's tasks mount. All versions of such a folder count, because its
+  // desired version may have changed again after the node was told.
   const folderVersions = computeProjectVersions(view, tasks).folders.flatMap((folder) => [
     { stack: folder.stack, digest: folder.version.digest },
     ...view.stackRevisions

@@ -42,6 +42,10 @@ export interface FilesetApiOptions {
   clock: Clock;
 }
 
+/**
+ * An empty response. `is_deployed_lost` is true if no reachable manager has the deployed fileset, so that nothing can
+ * be compared.
+ */
 const NO_PREVIEW: PreviewFilesetResponse = {
   ...{ added: [], changed: [], removed: [], manifest: Buffer.alloc(0) },
   ...{ conflicts: [], deletions: [], unanswered_nodes: [], is_deployed_lost: false },
@@ -144,7 +148,7 @@ export class FilesetApi {
 
   /**
    * Returns whether each of these volumes has data, and whether it was seeded. Asks the node with each volume's data.
-   * If the store knows no such node, asks all nodes, since any may have a volume that a user has filled.
+   * If the cluster store knows no such node, asks all nodes, since any may have a volume that a user has filled.
    */
   async findVolumes(
     { stack, names }: FindProjectVolumesRequest,
@@ -174,6 +178,7 @@ export class FilesetApi {
       if (decidingReports.length === 0) return [];
       return { name, has_data: withData.length > 0, is_seeded: decidingReports.every(({ is_seeded }) => is_seeded) };
     });
+    /** The nodes' records of having run a task of the stack with a writable project folder. */
     const written = listNodeWrites(view, 'byStack', [stack]).filter(({ is_project_folder }) => is_project_folder);
     return {
       volumes,
@@ -195,7 +200,10 @@ export class FilesetApi {
     }
   }
 
-  /** Returns undefined if the node cannot be asked, fails, or does not answer in time. */
+  /**
+   * Returns undefined if the node cannot be asked (it is not ready, or its version is too old), fails, or does not
+   * answer in time.
+   */
   async #queryNode<Name extends keyof ProjectCalls>(
     nodeId: string,
     name: Name,

@@ -92,7 +92,10 @@ function selectNodesWithData(pathStates: readonly NodePathState[], path: string)
   return criteria.map((matches) => pathStates.filter(matches)).find(({ length }) => length > 0) ?? [];
 }
 
-/** Returns why the folder cannot be copied into a volume, or undefined if it can. */
+/**
+ * Returns why the folder cannot be copied into a volume, or undefined if it can. `nodeNames` are the nodes that have
+ * data at the path.
+ */
 function explainConversionObstacle(
   nodeNames: readonly string[],
   { content, shared }: HostPathState,

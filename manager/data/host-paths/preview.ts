@@ -26,7 +26,7 @@ function listBindPaths(spec: ServiceSpec, view: StoreView): string[] {
 
 /**
  * Asks the nodes about the bind-mounted paths of these services, and returns a view of the store that has their
- * answers. Stores nothing.
+ * answers. Stores nothing. The view is returned unchanged if the cluster does not track host paths.
  */
 export async function withFreshHostPaths(
   options: HostPathQueryOptions,

@@ -59,8 +59,9 @@ export class HostPathUsage {
       if (isDesiredToRun(task)) this.#addNeed(task, path);
       if (!bind.writes || !hasStarted(task)) continue;
       const isPinnedToData = service !== undefined && mustFollowData(service.spec, bind, task);
-      // Counts only the last writer if the service must run where its data is, and otherwise only tasks that have not
-      // terminated. An older task must not bring back a record that was dropped.
+      // For a service that must run where its data is, only the task that last wrote to the path counts. For other
+      // services, only tasks that have not terminated count. Otherwise an older task could bring back a record that was
+      // dropped.
       const isRelevant = isPinnedToData
         ? findLastWriter(this.#view, service, path) === task
         : !isTerminal(task.status.state);
@@ -94,6 +95,10 @@ export class HostPathUsage {
       services: this.#listPathServices(node, entry),
     }));
     const hasService = ({ services }: HostPath): boolean => services.some((name) => this.#view.services.byName(name));
+    /**
+     * Paths that no task needs now, but that a task has written to. A limited number is kept, first those whose service
+     * still exists.
+     */
     const unused = allEntries.filter(
       (entry) => !needs.has(entry.path) && entry.written && (!isMissingOrEmpty(entry) || hasService(entry)),
     );
@@ -151,8 +156,10 @@ const createBlankEntry = (path: string): HostPath => ({
 
 /**
  * Returns the node's entry for the path after an answer. If the answer is `unknown`, the previous content is kept,
- * except that an empty folder that a task writes to is assumed to have files by now. `asked_after` is a raft index
- * after which the node was asked. It is 0 if the path has content.
+ * except that an empty folder that a task writes to is assumed to have files by now.
+ *
+ * `asked_after` says how recent the answer is: the node was asked after this raft index. It is 0 if the path has
+ * content.
  */
 export function applyAnswer(node: Node, path: string, answer: HostPathState, specVersion: number): HostPath {
   const last = findHostPathEntry(node, path) ?? createBlankEntry(path);

@@ -1,6 +1,7 @@
 /**
- * The leader's loop that maintains `Node.host_paths`: it asks the nodes what they have at the sources of bind mounts,
- * so that the scheduler can place tasks where their folders are. README.md has its rules.
+ * The leader's loop that maintains `Node.host_paths`: a host path is the source of a bind mount, and the loop asks the
+ * nodes what they have at those paths. It stores one entry for each path in the node's record, so that the scheduler
+ * can place tasks where their folders are. README.md has its rules.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -29,7 +30,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
   readonly name = 'host-path-surveyor';
   /** Nodes whose answers may be out of date. */
   readonly #staleNodeIds = new Set<string>();
-  /** Whether any task or node entry had a host path in the last run. In most clusters, none has. */
+  /** Whether the last reconciliation found any host path in a task or in a node's record. Most clusters have none. */
   #hasHostPaths = false;
   /**
    * `at`: when to next poll the host paths that tasks are waiting for, or 0 for at once. `pause`: the delay until the

@@ -1,9 +1,12 @@
 /**
  * Tracks the "clones" of a PostgreSQL database with a standby, and decides when one may be deleted. A clone is a
- * standby's volume, which has a copy of the primary's data. The standby status is stored in the record of the primary's
- * volume. There, `id` is the current standby ("" if there is none), `last_clone` is the last clone that has streamed
- * WAL, `left` maps former standbys to the nodes that still have their clones, and `unproven` lists the standbys that
- * have not streamed since the primary restarted. Pure.
+ * standby's volume, which has a copy of the primary's data. Pure.
+ *
+ * The standby status is stored in the record of the primary's volume, with these fields:
+ * - `id`: the current standby, or "" if there is none.
+ * - `last_clone`: the last clone that has streamed WAL.
+ * - `left`: for each former standby, the node that still has its clone.
+ * - `unproven`: the standbys that have not streamed since the primary restarted.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import {
@@ -25,8 +28,9 @@ import { getStandbyStatus, withStandby } from './record.js';
 import { listStandbyTasks } from './service.js';
 
 /**
- * Records a clone that streams for the first time. `name` is its volume's name. The clone has at least the commits from
- * before its standby was created. That time is read from the secret that was created for the standby.
+ * Records a clone that streams for the first time. `name` is its volume's name. The clone has at least the commits up
+ * to `complete_until`, the time at which its standby was created. That time is read from the secret that was created
+ * for the standby.
  */
 export function withClone(view: StoreView, volume: Volume, name: string | undefined): Volume {
   const { id, node_id, last_clone } = getStandbyStatus(volume);
@@ -58,9 +62,9 @@ export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now 
   withCopy(withoutClone(volume, id), convertCloneToCopy(id, nodeId, markStale(formatRfc3339(now)), formatRfc3339(now)));
 
 /**
- * Returns the volume's record after the primary has gone back in time, or has other data. Any running operation on the
- * volume is preempted. The clones are kept as diverged (split) copies, since they may have the only copy of confirmed
- * commits.
+ * Returns the volume's record after the primary has lost commits, or has other data. Any running operation on the
+ * volume is interrupted (preempted), and `generation`, which counts the replacements of the data, rises. The clones are
+ * kept as diverged ("split") copies, since they may have the only copy of confirmed commits.
  */
 export const withDivergence = (volume: Volume, viewAndTime: StoreMoment): Volume =>
   withNextGeneration(
@@ -72,7 +76,7 @@ export const withDivergence = (volume: Volume, viewAndTime: StoreMoment): Volume
 /** Returns a former standby whose volume can be deleted now. */
 export function findRemovableClone(view: StoreView, volume: Volume): [id: string, nodeId: string] | undefined {
   // Without the primary's volume, a former standby may be the best data that is left. So that volume must be known to
-  // exist: its node is up and has it, and all nodes have reported their copies (`survey`).
+  // exist: its node is up and has it (`missing` is 'present'), and all nodes have reported their copies (`survey`).
   if (!isNodeUp(view, volume.node_id) || volume.missing !== 'present' || volume.survey !== 'done') return undefined;
   const { left, last_clone, node_id: currentNodeId } = getStandbyStatus(volume);
   return Object.entries(left).find(([id, nodeId]) => {

@@ -1,7 +1,8 @@
 /**
  * Keeps what the leader observes about a PostgreSQL primary and its standby between reconciliations. The observations
  * stay in memory, since they change too often for raft. An "examination" is the result of a query that the leader
- * periodically runs on the primary. A "clone" is the standby's copy of the data.
+ * periodically runs on the primary. A "clone" is the standby's copy of the data, which the standby keeps current by
+ * streaming the primary's WAL.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -55,6 +56,10 @@ export class StandbyObserver {
     this.history = getStandbyStatus(volume).history;
   }
 
+  /**
+   * Records the examination, and returns the observation on which the leader decides. `neededBytes` is the disk space
+   * that a clone needs, and `freeBytes` returns the free space of a node, or Infinity if it was not measured.
+   */
   async observe(
     volume: Volume,
     examination: PrimaryExamination | undefined,
@@ -121,7 +126,10 @@ export class StandbyObserver {
     };
   }
 
-  /** Returns the last errors in the task's log, or "" if the log has none or cannot be read. */
+  /**
+   * Returns the last errors in the task's log, or "" if the log has none, if it cannot be read, or if a label of the
+   * cluster forbids quoting tasks' logs (`areLastLinesOff`).
+   */
   async #readLogError(task: Task, stopping: AbortSignal): Promise<string> {
     const { lines, clock, store, log } = this.#options;
     if (!lines || areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';

@@ -1,7 +1,8 @@
 /**
- * Gathers the input for the state machine (step.ts) that manages a database's primary and its synchronous standby, the
- * "pair". The input comes from the store, and from the leader's last query of the primary (the "examination"). The
- * "true copy" is the primary's volume, and a "clone" is the standby's copy of the data. Pure.
+ * Gathers the input for the state machine (step.ts) that manages a PostgreSQL primary and its synchronous standby
+ * server, together a "pair". The input comes from the cluster store, and from the result of the leader's last query of
+ * the primary (`PrimaryExamination`). The data volume has two copies: the primary's authoritative "true copy", and the
+ * standby's "clone". Pure.
  */
 import { posix } from 'node:path';
 import { isAwayForReboot } from '../../../model/node/reboot.js';
@@ -52,6 +53,10 @@ export function explainStandbyObstacle(
   return `the database has its data in ${data.folder}, which is not in this volume`;
 }
 
+/**
+ * In the result, `freeNode` is the node for a new standby, if there is no standby yet (its id is ""). `unusedId` is a
+ * fresh id for a new standby.
+ */
 export function gatherPairInput(
   volume: Volume,
   observation: StandbyObservation,
@@ -62,10 +67,10 @@ export function gatherPairInput(
   const forcedClone = isForcingFailover(volume) ? getStandbyStatus(volume).last_clone : null;
   const { view, unusedId } = context;
   const isStandbyDesired = shouldHaveStandby(volume) && explainStandbyObstacle(view, volume, examination) === '';
-  // The copy of the latest primary, unless its node has lost it (`missing` is not 'present'). The copy's mark, an id
-  // stored beside its files, contains an epoch that rises with each new primary. After a restore of the managers, the
-  // copy is only known once `survey` is done: all nodes were asked for their copies, and the one with the highest epoch
-  // became the true copy.
+  // The copy of the latest primary, unless its node has lost it (`missing` is not 'present'). The copy's `mark` is an
+  // id that is stored beside its files, and contains an epoch that rises with each new primary.
+  // After the managers were restored from a backup, they first ask all nodes for their copies, and make the one with
+  // the highest epoch the true copy. Until this `survey` is done, the copy is unknown.
   const latestCopies =
     volume.missing === 'present' ? [{ node: volume.node_id, epoch: parseMarkEpoch(volume.mark) }] : [];
   return {

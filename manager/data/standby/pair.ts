@@ -64,8 +64,8 @@ export interface PrimaryReport {
 }
 
 /**
- * What the leader observes. Any of it may be out of date, and `lost` and `down` may be wrong. That can cost time, but
- * never a commit.
+ * What the leader observes. Any of it may be out of date, and `lost` and `down` may be wrong. Such an error can delay a
+ * step, but never loses a database commit.
  */
 export interface StandbyPairInput {
   desired: 'standby' | 'switchover' | 'no standby';
@@ -84,8 +84,8 @@ export interface StandbyPairInput {
   /** A node on which a new standby could run. */
   freeNode: string | undefined;
   /**
-   * The copies of current and former primaries. Only needed in the phase `in_doubt`. Undefined if a node has not
-   * answered.
+   * The copies of the data that current and former primaries have. Only needed in the phase `in_doubt`. Undefined if a
+   * node has not answered.
    */
   copies: readonly { node: string; epoch: number }[] | undefined;
   /** A fresh random id, for a new standby or a rule's token. */
@@ -101,7 +101,8 @@ export type StandbyCall =
   /** Removes this rule, and no other. */
   | { kind: 'release'; node: string; rule: SyncRule }
   /**
-   * Detaches the clone, replays its WAL, and makes it the node's copy, unless that copy has already reached `epoch`.
+   * Disconnects the clone from the primary, replays its WAL, and makes it the node's copy of the database's volume,
+   * unless that copy has already reached `epoch`.
    */
   | { kind: 'promote'; node: string; clone: string; epoch: number }
   /** Raises the epoch of the node's copy, if its current epoch equals `found`. */

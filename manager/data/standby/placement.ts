@@ -45,7 +45,8 @@ export function findStandbyTask(view: StoreView, volume: Volume): Task | undefin
 /**
  * Returns the standby's condition: `up`, `down`, `blocked` (it runs, but no primary could start on its node), or
  * `unfit` (it should be replaced). A standby that is down, blocked or failing is kept while no other node is free,
- * since it still has a second copy of the data. `hasGap` means that the primary has removed WAL that the standby needs.
+ * since it still has a second copy of the data. A node that is away for a planned reboot counts as `down`. `hasGap`
+ * means that the primary has removed WAL that the standby needs.
  */
 export function assessStandby(
   volume: Volume,
@@ -69,6 +70,10 @@ export function assessStandby(
   return isBlocked ? 'blocked' : 'up';
 }
 
+/**
+ * Returns the best node for a new standby. The node's version (its feature level) must support standbys. Prefers nodes
+ * on which no standby has failed, then those without an older copy of the volume, then those with fewer tasks.
+ */
 export function chooseStandbyNode(view: StoreView, volume: Volume, observation: StandbyObservation): Node | undefined {
   const [task, service] = [findPrimaryTask(view, volume), findPrimaryService(view, volume)];
   if (!task || !service) return undefined;

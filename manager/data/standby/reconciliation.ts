@@ -1,8 +1,14 @@
 /**
  * One reconciliation of a PostgreSQL database that has a synchronous standby. It queries ("examines") the primary, lets
- * step.ts decide the next step for the pair of servers, and executes that step. The state is kept in the cluster store,
- * in the record of the database's volume. The "true copy" is the volume of the primary, and a "clone" is the volume of
- * a standby. A "mark" is an id stored beside a copy's files. It contains an epoch, which rises with each new primary.
+ * `decideStandbyStep` decide the next step for the pair of servers, and executes that step. The state is kept in the
+ * cluster store, in the record of the database's volume. The "true copy" is the volume of the primary, and a "clone" is
+ * the volume of a standby. A "mark" is an id stored beside a copy's files. It contains an epoch, which rises with each
+ * new primary.
+ *
+ * The record has a `phase`. The primary is not examined while it stops for a switchover (`stopping`), while the standby
+ * is promoted (`promoting`), after the managers were restored from a backup (`in_doubt`), or while its copy gets a
+ * higher epoch (`reclaiming`). A `note` tells users what the pair is waiting for, and a `hold` is a temporary stop of
+ * the volume's tasks.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -108,8 +114,8 @@ export class StandbyReconciliation {
     const [volume, view] = [this.#volume, this.#view];
     const [status, pair, task] = [getStandbyStatus(volume), toStandbyPair(volume), findPrimaryTask(view, volume)];
     if (!volume.in_use && !isPromoting(volume)) return this.#retireStandby();
-    // The volume's data was replaced, as by a restore. Recording that leads to a new epoch in the mark. A task that is
-    // about to start still expects the current mark, so this waits until a task runs.
+    // The volume's data was replaced, for example by a restore. Recording that in the standby's status gives the mark a
+    // new epoch. A task that is about to start still expects the current mark, so wait until a task runs.
     if (status.generation !== volume.generation)
       return listTasksOnTrueCopy(view, volume).some((each) => isRunningAsDesired(each, view)) &&
         volume.survey === 'done'
@@ -152,8 +158,8 @@ export class StandbyReconciliation {
         );
       return examination;
     } finally {
-      // `isProven` says that the last examination has found the primary with all its earlier WAL. It is left alone if
-      // the service was removed, since a primary that stops for that reason has not failed.
+      // `isProven` says that the last examination has found the primary with all its earlier WAL. The flag is left
+      // unchanged if the primary's service was removed, since a primary that stops for that reason has not failed.
       if (findPrimaryService(this.#view, this.#volume))
         observer.isProven = Boolean(examination?.history) && !examination?.hasDiverged;
     }
@@ -161,7 +167,7 @@ export class StandbyReconciliation {
 
   /**
    * Removes the standby of a volume that is no longer used, since the database's service and networks are being
-   * removed. A later primary stops waiting for the standby as it would for any lost one.
+   * removed. If a primary starts again later, it treats the standby as lost, and stops waiting for it.
    */
   async #retireStandby(): Promise<NextRun> {
     const [volume, pair] = [this.#volume, toStandbyPair(this.#volume)];
@@ -170,8 +176,8 @@ export class StandbyReconciliation {
         withPair(stored, { ...pair, standby: undefined, phase: { is: 'async' } }, context),
       );
     if (isTrueCopyLost(volume, this.#view) || volume.survey !== 'done') return 'on change';
-    // The primary is not known to have all its data, so keep the clones: a user may remove a stack because its database
-    // is broken.
+    // The primary is not known to have all its data, so keep the clones, and only mark them as stale. The user may have
+    // removed the stack because its database is broken.
     if (!this.#observer.isProven && listClonesWithData(volume).length > 0)
       return this.#updateVolume((stored, { now }) =>
         withoutStandby(stored, markStale(formatRfc3339(now)), formatRfc3339(now)),
@@ -216,6 +222,10 @@ export class StandbyReconciliation {
     return changes(this.#view).length > 0 && store.update(changes).then(() => true);
   }
 
+  /**
+   * Stores why the pair cannot take a next step, for users to see. First deletes a former standby's clone, if that is
+   * safe.
+   */
   async #recordWait(wait: StandbyWaitReason, observation: StandbyObservation): Promise<NextRun> {
     const [volume, view, { found: examination }] = [this.#volume, this.#view, observation];
     // A former standby's clone is only deleted once an examination has shown that the primary still has its earlier
@@ -237,8 +247,8 @@ export class StandbyReconciliation {
   }
 
   /**
-   * Deletes a former standby's clone. One that has not streamed since the primary restarted (`isUnproven`) may have
-   * commits that the primary has lost, so it is kept.
+   * Deletes a former standby's clone. The clone is kept if its standby has not replicated since the primary restarted
+   * (`isUnproven`), since it may have commits that the primary has lost. Returns undefined if there is nothing to do.
    */
   async #removeClone(): Promise<NextRun | undefined> {
     const [id, nodeId] = findRemovableClone(this.#view, this.#volume) ?? [];
@@ -259,7 +269,8 @@ export class StandbyReconciliation {
 
   /**
    * Asks the primary's node whether it still has the true copy. The record may not know yet that the node is lost, or
-   * that somebody has removed the volume.
+   * that somebody has removed the volume. The call 'volume-survey' reports the existence and the mark of each named
+   * volume.
    */
   async #hasTrueCopy(): Promise<boolean> {
     const { id, name, node_id, mark, generation } = this.#volume;
@@ -299,8 +310,8 @@ export class StandbyReconciliation {
   }
 
   /**
-   * Throws unless the standby's node can reach the volume's folder. Otherwise it could store no epoch, and rename no
-   * folder.
+   * Throws unless the standby's node can access the folder of its volume. A promotion needs that access, to store the
+   * new epoch and to rename the folder.
    */
   async #checkStandbyFolderReachable(): Promise<void> {
     const { id, node_id: nodeId } = getStandbyStatus(this.#volume);

@@ -2,9 +2,10 @@
  * Writes the state of a PostgreSQL primary and its standby (a `StandbyPair`) into the stored object of the database's
  * volume. Pure.
  *
- * The volume has several copies: the primary's is the authoritative one (the true copy), and a standby's is a clone.
- * Beside each copy's files lies an id (`mark`) with an epoch that rises with each new primary. A replaced copy becomes
- * stale, or split if it may have data that the true copy lacks.
+ * The volume has several copies: the primary's is the authoritative one (the "true copy"), and a standby's is a
+ * "clone". Beside each copy's files lies an id (`mark`) that contains an epoch, a number that rises with each new
+ * primary. The volume's `generation` rises whenever its data is replaced. A replaced copy becomes "stale", or "split"
+ * if it may have data that the true copy lacks.
  */
 import { millisToNanos, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -47,10 +48,11 @@ export function toStandbyPair(volume: Volume): StandbyPair {
 }
 
 /**
- * Converts the stored phase. In `in_doubt`, the managers were restored from a backup, so the status may be outdated. In
- * `reclaiming`, the primary's copy was found with the epoch `found`, and is being given a higher one. In `joining`, all
- * commits after the WAL position `barrier` have waited for the standby. `rule` is the primary's setting for synchronous
- * replication.
+ * Converts the stored phase. `rule` is the primary's setting for synchronous replication.
+ * - `async`: commits do not wait for a standby.
+ * - `in_doubt`: the managers were restored from a backup, so the status may be outdated.
+ * - `reclaiming`: the primary's copy was found with the epoch `found`, and is being given a higher one.
+ * - `joining`: all commits after the WAL position `barrier` have waited for the standby.
  */
 function toPhase({ phase: is, clone, token, barrier, found_epoch: found }: StandbyStatus): StandbyPhase {
   if (is === 'async' || is === 'in_doubt') return { is };
@@ -61,7 +63,8 @@ function toPhase({ phase: is, clone, token, barrier, found_epoch: found }: Stand
 
 /**
  * Writes the pair into the standby status. A standby that is no longer the current one moves to `left`, which lists the
- * clones that are still to be deleted.
+ * clones that are still to be deleted. Also clears the problem that users are shown (`trouble`, and its explanation
+ * `waits_for`).
  */
 function withPairInStatus(volume: Volume, { epoch, standby, phase }: StandbyPair): Volume {
   const { id, node_id, left: formerStandbys, failed_nodes } = getStandbyStatus(volume);
@@ -88,10 +91,11 @@ function withPairInStatus(volume: Volume, { epoch, standby, phase }: StandbyPair
  * that the pair has had.
  */
 export function withPairResetForNewData(stored: Volume, { now }: StandbyContext): Volume {
-  // Removes a standby that a leader before 0.16.0 has left in the status.
+  // Removes a standby that a leader older than version 0.16.0 has left in the status.
   const volume =
     getStandbyStatus(stored).id === '' ? stored : withoutStandby(stored, markSplit('lost'), formatRfc3339(now));
   const foundEpoch = parseMarkEpoch(volume.mark);
+  /** Skips one epoch, which a delayed promotion may still take. */
   const epoch = Math.max(foundEpoch, getStandbyStatus(volume).epoch) + 2;
   return withPairInStatus(volume, {
     epoch,
@@ -111,6 +115,10 @@ export interface StandbyContext {
   unusedId: string;
 }
 
+/**
+ * Starts the operation that shows a promotion to users. A switchover is planned, and a failover follows a failure of
+ * the primary.
+ */
 export function withPromotion(volume: Volume, promotion: 'switchover' | 'failover', context: StandbyContext): Volume {
   const input = {
     id: context.unusedId,
@@ -134,6 +142,7 @@ export function withPair(stored: Volume, pair: StandbyPair, context: StandbyCont
   if (previousPhase === 'in_doubt' && pair.phase.is === 'reclaiming')
     return withPairInStatus(withDoubtResolved(context.view, stored), pair);
   const isReclaimed = previousPhase === 'reclaiming' && pair.phase.is === 'async';
+  /** In the phase `leaving`, the primary stops waiting for the standby. */
   const isPromotionRefused = previousPhase === 'promoting' && pair.phase.is === 'leaving';
   const updatedVolume = isPromotionRefused
     ? withStandby(stored, { last_clone: null })
@@ -186,6 +195,11 @@ function withPrimaryStoppedForPromotion(stored: Volume, context: StandbyContext)
   };
 }
 
+/**
+ * Makes the standby's copy the true copy. A "forced" failover promotes a standby that lags. Unless the promotion was
+ * planned, the old primary's copy becomes split, with the cause 'ahead' (it may have commits that the standby lacked)
+ * or 'failed_over'.
+ */
 function withPromotedStandby(
   stored: Volume,
   { primary, epoch }: StandbyPair,
@@ -196,7 +210,8 @@ function withPromotedStandby(
   const { id, node_id, last_clone } = getStandbyStatus(stored);
   const isForced = isForcingFailover(stored);
   const oldCopyState = isPlanned ? markStale(formatRfc3339(now)) : markSplit(isForced ? 'ahead' : 'failed_over');
-  // Another clone may be further ahead than the lagging one that was promoted.
+  // After a forced failover, another clone may be further ahead than the lagging one that was promoted, so the clones
+  // are kept. Otherwise they are 'redundant', and get deleted.
   const clones: CloneDisposition = isForced ? markSplit('lost') : 'redundant';
   const trueCopyChange = {
     nodeId: primary,

@@ -1,7 +1,7 @@
 /**
- * Defines the service that runs a PostgreSQL standby, with its volume and its password. The standby's volume holds the
- * "clone": its copy of the primary's data. Each standby has an id, which is part of these objects' names, and is "" if
- * the primary's volume has no standby. Pure.
+ * Defines the service that runs a PostgreSQL standby (a streaming replica that can be promoted), with its volume and
+ * its password. The standby's volume holds the "clone": its copy of the primary's data. Each standby has an id, which
+ * is part of these objects' names, and is "" if the primary's volume has no standby. Pure.
  */
 import { createHash } from 'node:crypto';
 import { generateId, generateTokenSecret } from '../../../lib/id.js';
@@ -102,7 +102,8 @@ export function buildStandbyServiceChanges(
 
 /**
  * Derives the standby's spec from the primary's task. The standby gets the primary's `project_mounts` (files that a
- * deploy has uploaded from the Compose project's folder) read-only.
+ * deploy has uploaded from the Compose project's folder) read-only. `variables` refer to secret values that the
+ * container's command and environment use.
  */
 function buildStandbySpec({ volume, primary, port }: StandbyServiceInput, secret: Secret): ServiceSpec {
   const { id, node_id } = getStandbyStatus(volume);
@@ -142,8 +143,8 @@ function buildStandbySpec({ volume, primary, port }: StandbyServiceInput, secret
 }
 
 /**
- * Returns the primary's other mounts that the standby gets. A host path may hold the server's settings, but only the
- * primary may write to it.
+ * Returns the primary's other mounts that the standby gets. A bind-mounted host path may hold the server's settings.
+ * The standby gets it read-only, since only the primary may write to it.
  */
 function listSafeMounts({ spec }: Task): Mount[] {
   return spec.container_spec.mounts.flatMap((mount) => {

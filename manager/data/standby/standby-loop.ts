@@ -2,12 +2,12 @@
  * The leader's reconciliation loop for PostgreSQL databases with a synchronous standby server: it keeps the standby
  * running, and promotes it to primary. The state of both is stored in the object of the primary's volume.
  *
- * - Owns: the volume's `standby`; a promotion's operation, and its `hold`, which stops the primary; the service and the
- *   secret of a standby.
+ * - Owns: the volume's field `standby`; during a promotion, also its fields `operation` and `hold` (which has the
+ *   primary's task stopped); the service and the secret of a standby.
  * - Watches: volumes with a standby; their tasks; nodes.
  * - Writes: what it owns; which copy of the volume is authoritative after a promotion. If the primary has reverted to
- *   older data, it also raises the volume's `generation` (a counter of data replacements), and records the standbys'
- *   copies that are kept.
+ *   older data, it also raises the volume's `generation` (a counter of data replacements), and records which of the
+ *   standbys' copies of the data are kept.
  * - Never: has a timer for a volume without a standby; starts or stops a task, which the orchestrator does.
  */
 import { swarmError } from '../../../lib/errors.js';

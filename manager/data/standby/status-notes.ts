@@ -24,7 +24,10 @@ import { getStandbyStatus, withStandby, withProgressStep } from './record.js';
 /** The kind of problem (`trouble`), and the text for users (`waits_for`). */
 export type StandbyNote = Pick<StandbyStatus, 'trouble' | 'waits_for'>;
 
-/** `observation.found` is the result of querying the primary, if it has answered. */
+/**
+ * `wait` is the reason that the leader's reconciliation has given for waiting. `observation.found` is the result of
+ * querying the primary, if it has answered.
+ */
 export function describeStandbyWait(
   view: StoreView,
   volume: Volume,
@@ -70,7 +73,8 @@ function explainMissingNode(
 
 /**
  * Records the standby's lag, a failure that has lasted, and which copy of the data (`clone`) streams from the primary.
- * `examination` is the result of querying the primary, and has a `replica` while a standby is streaming.
+ * `withStreamingProof` records whether the standby has streamed since the primary last restarted. `examination` is the
+ * result of querying the primary, and has a `replica` while a standby is streaming.
  */
 export function withObservation(
   view: StoreView,
@@ -89,8 +93,9 @@ export function withObservation(
 
 /**
  * Writes the note into the volume's record. While the standby is being promoted to primary, the note also becomes the
- * progress text of that operation. `hold` is set once the operation has stopped the primary. Until then, the operation
- * fails after a timeout, with the note as its reason.
+ * progress text of that operation. `forced` marks a failover to a standby that may lack confirmed commits. `hold` is
+ * set once the operation has stopped the primary. Until then, the operation fails after a timeout, with the note as its
+ * reason.
  */
 export function withNote(storedVolume: Volume, note: StandbyNote, now: Millis): Volume {
   const [previous, { trouble }] = [getStandbyStatus(storedVolume), note];
@@ -111,7 +116,10 @@ export function withNote(storedVolume: Volume, note: StandbyNote, now: Millis): 
   );
 }
 
-/** The first three reasons need no text. `protected` means that the standby is in sync. */
+/**
+ * The first three reasons need no text. `x-standby` is the stack file's setting that asks for a standby. `protected`
+ * means that the standby is in sync.
+ */
 const describeWaitReason = (wait: StandbyWaitReason, volume: Volume): string =>
   ({
     protected: '',

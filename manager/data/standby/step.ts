@@ -1,11 +1,20 @@
 /**
- * The transitions of the state machine for a database's primary and its synchronous standby. The "pair" is the stored
- * record of the two. The "rule" is the primary's setting that makes commits wait for one "clone" (the standby's copy of
- * the data), and the epoch rises with each new primary. Pure, and without a clock. README.md has the invariants.
+ * The transitions of the state machine for a PostgreSQL primary and its synchronous standby. Pure, and without a clock.
+ * README.md has the invariants.
  *
- * The phases: `async` (no rule), `joining` (the rule is being set), `in_sync`, `stopping` (the primary stops for a
- * switchover), `promoting`, `leaving` (the rule is being removed), `in_doubt` (the managers were restored from a
- * backup) and `reclaiming` (the primary's copy gets a higher epoch).
+ * The "pair" is the stored record of the two servers. Its epoch rises with each new primary. A "clone" is a standby's
+ * copy of the data, with a random name. The "rule" (`SyncRule`) is the primary's setting that makes commits wait for
+ * one clone.
+ *
+ * The phases of a pair:
+ * - `async`: there is no rule.
+ * - `joining`: the rule is being set.
+ * - `in_sync`: the standby has every confirmed commit.
+ * - `stopping`: the primary stops for a switchover.
+ * - `promoting`: the standby becomes the primary.
+ * - `leaving`: the rule is being removed.
+ * - `in_doubt`: the managers were restored from a backup, so the record may be outdated.
+ * - `reclaiming`: after `in_doubt`, the newest copy of the data gets a higher epoch.
  */
 import { must } from '../../../lib/assert.js';
 import type {
@@ -80,14 +89,18 @@ export function decideServerAction({ primary, phase }: StandbyPair, node: string
 }
 
 /**
- * Waits unless the primary has reported. Without the primary, even a lagging standby may be the best copy that is left.
+ * Calls `decide` with the primary's report, or waits if there is no report. `lost` means that the primary's node is
+ * down. Nothing may change then, since even a lagging standby may be the best copy that is left.
  */
 function requireReport({ primary }: StandbyPairInput, decide: (report: PrimaryReport) => StandbyStep): StandbyStep {
   if (primary === 'lost') return { wait: 'primary lost, standby not in sync' };
   return typeof primary === 'object' ? decide(primary) : { wait: 'primary does not answer' };
 }
 
-/** `replica` is the clone that is streaming, if any. An `unfit` standby is one that should be replaced. */
+/**
+ * `replica` describes the standby that is streaming from the primary, if any. An `unfit` standby is one that should be
+ * replaced. `unusedId` is a fresh random id.
+ */
 function decideWhileAsync(pair: StandbyPair, input: StandbyPairInput, { rule, replica }: PrimaryReport): StandbyStep {
   const { desired, standby, freeNode, unusedId } = input;
   // The primary has a rule although the record has none: a delayed call has set it, or the record was restored from
@@ -168,6 +181,7 @@ function decideWhileInDoubt(pair: StandbyPair, { copies }: StandbyPairInput): St
   return { record: { epoch, primary: latest.node, standby: undefined, phase } };
 }
 
+/** Whether the primary has exactly this rule. Each rule has a unique `token`. */
 const hasRule = (report: PrimaryReport, { token }: SyncRule): boolean => report.rule?.token === token;
 
 /**

@@ -1,9 +1,10 @@
 /**
  * Implements `swarm volume use`. Several nodes may have a volume of the same name, and the user chooses which of these
- * copies is the "true copy": the authoritative one, which tasks use. The other copies become stale (replaced). This
- * file computes the changes to the name's records (`Volume` objects in the cluster store). A name has several records
- * if tasks keep separate data under it. A service is "bound" to a record if its tasks must run on the node with the
- * true copy. Pure.
+ * copies is the "true copy": the authoritative one, which tasks use. The other copies become stale (replaced).
+ *
+ * This file computes the changes to the volume records (`Volume` objects in the cluster store). One volume name has
+ * several records if tasks keep separate data under it. A service is "bound" to a record if its tasks must run on the
+ * node with the true copy. Pure.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -62,8 +63,9 @@ const getChoiceRequestKind = (volume: Volume, nodeId: string): DataRequest =>
   confirmsTrueCopy(volume, nodeId) ? 'choice of the true copy' : 'choice of another copy';
 
 /**
- * Throws VOLUME_BUSY if another operation is in the way, VOLUME_UNBOUND if the volume has no single true copy, and
- * VOLUME_TAKEN if another record that is in use has the node's copy.
+ * Throws VOLUME_BUSY if a running operation, such as a move, conflicts with the choice; VOLUME_UNBOUND if the volume
+ * has no single true copy (it has a driver, or each node uses its own); and VOLUME_TAKEN if another record that is in
+ * use has the node's copy.
  */
 export function checkChoice(view: StoreView, stored: Volume, nodeId: string): void {
   const volume = withReplicatedServices(view, stored, nodeId);
@@ -76,7 +78,10 @@ export function checkChoice(view: StoreView, stored: Volume, nodeId: string): vo
   if (competitor) ensureVolumeAllows(view, competitor, 'change of records');
 }
 
-/** Returns all records that change. */
+/**
+ * Returns all volume records that the choice changes. `withPreemption` ends a running operation on the volume that the
+ * choice overrides.
+ */
 export function applyCopyChoice(view: StoreView, stored: Volume, choice: CopyChoice, now: Millis): Volume[] {
   const { nodeId } = choice;
   const time = formatRfc3339(now);
@@ -115,7 +120,8 @@ const isAmongReplicas = (view: StoreView, volume: Volume, nodeId: string): boole
 
 /**
  * Records the replicated services that mount the volume in `spread_services`. Such services run on any node while they
- * have several replicas, and return to this copy once they have one replica or `x-shared`.
+ * have several replicas, and return to this copy once they have one replica, or the option `x-shared`, with which all
+ * replicas use one copy.
  */
 function withReplicatedServices(view: StoreView, volume: Volume, nodeId: string): Volume {
   if (!isAmongReplicas(view, volume, nodeId)) return volume;
@@ -127,9 +133,9 @@ function withReplicatedServices(view: StoreView, volume: Volume, nodeId: string)
 function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now: Millis): Volume {
   const { nodeId, mark = volume.mark } = choice;
   /**
-   * Marks a copy as stale from the time when its tasks will have stopped. So the user also gives up what these tasks
-   * write while they stop. Tasks on a lost node do not count, since nobody can stop them, and their later writes are
-   * not given up.
+   * Marks a copy as stale from the time when its tasks will have stopped, so that the user also gives up what these
+   * tasks write while they stop. Tasks on a lost node are not waited for, since nobody can stop them. What they write
+   * later is not given up.
    */
   const abandonCopy = (node_id: string): CopyDisposition => {
     const tasks = listTasksOnTrueCopy(view, { ...volume, node_id }).filter((task) => !isOnLostNode(task, view));
@@ -141,8 +147,8 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
   const hasOldCopy =
     view.nodes.get(volume.node_id) !== undefined && !(chosenCopy && isReturnedTrueCopy(volume, chosenCopy));
   const time = formatRfc3339(now);
-  // A "clone" is the volume of a database's standby. The user cannot choose it by naming another node, so such a choice
-  // does not give it up either.
+  // A "clone" is the copy that a database's standby server (a PostgreSQL replica) uses. The user cannot choose a clone
+  // by naming another node, so such a choice does not give up the clone either.
   const staysUndecided = (copy: VolumeCopy): boolean => isClone(copy) && !confirmsTrueCopy(volume, nodeId);
   const copies = volume.copies.map((copy) =>
     copy.state === 'stale' || staysUndecided(copy) ? copy : { ...copy, ...abandonCopy(copy.node_id) },
@@ -168,7 +174,7 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
 /**
  * Makes restores use the backups of the chosen copy. That copy belonged to a replica, and was backed up under its own
  * record, `origin`. Until the next backup, a restore must use that record's backup, and not a backup of the copy that
- * the user has given up.
+ * the user has given up. A copy's `former_id` names the record under which it was backed up.
  */
 function withOriginBackups(view: StoreView, origin: Volume | undefined, next: Volume, before: Volume): Volume {
   const former = findFormerRecord(view, before);

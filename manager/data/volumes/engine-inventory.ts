@@ -19,6 +19,7 @@ export class EngineInventory {
     this.#options = options;
   }
 
+  /** Also reports which of `request.volumes` exist in any engine. With `is_quick`, it waits less for slow nodes. */
   async findComposeProjects(
     request: FindComposeProjectsRequest,
     signal: AbortSignal,
@@ -36,6 +37,7 @@ export class EngineInventory {
     return { images: [...new Map(answers.flatMap(({ images }) => images).map((one) => [one.image, one])).values()] };
   }
 
+  /** Asks the nodes in `node_ids`, or if there are none, the nodes on which tasks of `services` run. */
   async listAnonymousVolumes(
     { services, node_ids }: ListAnonymousVolumesRequest,
     signal: AbortSignal,

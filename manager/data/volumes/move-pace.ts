@@ -16,6 +16,7 @@ const CONVERGED_RATIO = 0.75;
 /** The time for tasks to stop, and for the steps after the last pass. */
 const HANDOVER_TIME: Millis = 1000;
 
+/** Returns the cost of copying the changes, in bytes: their size, plus ENTRY_BYTES for each file. */
 const computeWeight = ({ bytes, files }: TransferChanges): number => bytes + files * ENTRY_BYTES;
 
 export class MovePacer {

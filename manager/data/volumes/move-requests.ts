@@ -1,7 +1,7 @@
 /**
  * Serves the requests to move a local volume to another node, and to preview that. Volumes that tasks need together
- * move together. A database with a standby on the destination needs no copying: the standby is promoted instead (a
- * switchover). The "true copy" is the copy that tasks use.
+ * move together. A database with a standby (a streaming replica) on the destination needs no copying: the standby is
+ * promoted instead (a switchover). The "true copy" is the copy that tasks use.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -76,8 +76,8 @@ export async function moveVolume(
 }
 
 /**
- * Returns what `moveVolume` would move, to where, and what would stay behind. For that last part, `listMoveWarnings`
- * gets the volumes that move (`moving`) and all volumes of the cluster (`volumes`).
+ * Returns what `moveVolume` would move, to where, and what would stay behind. `viewAndTime` is a view of the cluster
+ * store, with the current time. In the result, `obstacle` is why the move would wait until a user acts, or "".
  */
 export function previewMove(viewAndTime: StoreMoment, { ref, node, force }: MoveVolumeRequest): MovePreview {
   const { view } = viewAndTime;
@@ -99,6 +99,10 @@ export function previewMove(viewAndTime: StoreMoment, { ref, node, force }: Move
   const { nodeId, volumes, slots } = decision;
   const [from, to] = [view.nodes.get(volume.node_id), formatNodeName(view, nodeId)];
   const tasks = slots.map(({ task }) => task);
+  /**
+   * The input for the warnings about what stays behind. `moving` are the volumes that move, and `volumes` all volumes
+   * of the cluster. `to` is undefined if the managers have yet to choose the destination.
+   */
   const move = { to: requestedNodeId || isUnderWay ? to : undefined, tasks, moving: volumes, volumes: view.volumes };
   return {
     to_node: to,

@@ -24,7 +24,10 @@ import { planMove, type VolumeMovePlan } from '../../rules/placement/move-plan.j
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from './run.js';
 import { withNodeContext, VolumeTransfer, type AdoptionResult } from './transfer.js';
 
-/** Without --max-pause, the tasks may be stopped for this many times the expected pause. */
+/**
+ * Without --max-pause, the tasks may be stopped for this many times the expected pause (the estimated duration of the
+ * last pass).
+ */
 const PAUSE_SAFETY_FACTOR = 4;
 
 export const createMoveProcedure = (callNode: CallNode, pullOrCopy?: PullOrCopy): VolumeProcedure => ({
@@ -35,6 +38,10 @@ export const createMoveProcedure = (callNode: CallNode, pullOrCopy?: PullOrCopy)
 });
 
 class VolumeMove {
+  /**
+   * The operation in progress: its volumes, and the means to report progress, to stop tasks and to update the stored
+   * records.
+   */
   readonly #run: VolumeOperationRun;
   readonly #callNode: CallNode;
   /** Gets a task's image onto a node, from a registry or from another node. */
@@ -81,8 +88,9 @@ class VolumeMove {
           throw this.#createError('a task has started on it');
         const now = formatRfc3339(run.clock.now());
         /**
-         * The copies of the database's standbys (`clones`) are redundant, since the moved data has everything that they
-         * have. The move does not interrupt the archived WAL history, so `withSameChain` keeps it.
+         * If the volume is a PostgreSQL database, the volumes of its standby servers (`clones`) are now redundant,
+         * since the moved data has everything that they have. The move leaves no gap in the database's archived WAL, so
+         * `withSameChain` continues the same series of WAL backups.
          */
         const trueCopyChange = {
           nodeId: this.#nodeId,
@@ -96,7 +104,10 @@ class VolumeMove {
     };
   }
 
-  /** Returns the expected pause. */
+  /**
+   * Copies the files in passes while the tasks run, until another pass would not help. Returns the expected duration of
+   * the last pass, for which the tasks are stopped.
+   */
   async #copyWhileRunning(): Promise<Millis> {
     const { clock } = this.#run;
     this.#run.report({ step: 'reading the list of files' });
@@ -110,7 +121,8 @@ class VolumeMove {
         const expectedPause = pacer.estimatePause(changes, scanned - began);
         this.#run.report({ expected_pause: millisToNanos(Math.round(expectedPause)) });
         if (!pacer.isAnotherPassUseful(changes)) {
-          // The tasks keep writing during a wait, so the estimate must be made again.
+          // `wait` returns true if it had to wait for other members. The tasks have kept writing meanwhile, so the
+          // estimate must be made again.
           if (await this.#quorumGate.wait()) continue;
           return expectedPause;
         }

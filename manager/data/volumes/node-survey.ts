@@ -5,7 +5,8 @@
  * A volume can exist on several nodes. Its record names the "true copy", which tasks use, and lists the others: a copy
  * is "stale" if it was replaced, and "split" if it may have data that the true copy lacks. A "mark" is a random id,
  * stored beside the files, that identifies the true copy. A service is "bound" to a record if its tasks must run where
- * the true copy is. A record's `survey` is 'done' unless a survey of all nodes is pending.
+ * the true copy is. A record's `survey` is 'done' unless a survey of all nodes is pending, and its `missing` is
+ * 'present' unless the true copy has disappeared.
  */
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { isRelocating } from '../../../model/volume/activity.js';
@@ -56,7 +57,8 @@ export const isIdleTrueCopyOn = (view: StoreView, volume: Volume, nodeId: string
 /**
  * Returns the copies whose marks must be removed. If the managers are restored from an earlier backup, their record may
  * name such a copy as the true one, and only the missing mark shows that it is not. A copy that a survey has discovered
- * (cause `found`), or has seen changed after it became stale (`written`), keeps its mark until a user has decided.
+ * (cause `found`), or has seen changed after it became stale (`written`), keeps its mark until a user has decided. So
+ * does the true copy itself, if its host has left and returned under another node id.
  */
 export function listCopiesToUnmark(volume: Volume): VolumeCopy[] {
   if (volume.survey !== 'done' || isRelocating(volume)) return [];
@@ -147,7 +149,9 @@ function findOwningRecord(
 
 /**
  * Creates a record for a marked volume. A service that is deployed again must find the data that it had, even if the
- * store was restored from a backup that predates the volume.
+ * store was restored from a backup that predates the volume. Does nothing if the volume is empty, or if a record or a
+ * starting task already claims it. The stack that created the volume is recorded only if all managers are new enough
+ * (OWNERS_LEVEL).
  */
 function createRecordForCopy(view: StoreView, name: string, { nodeId, found }: VolumeSurveyAnswer): StoreChange[] {
   const { mark = '', empty = true, stack = '' } = found.get(name) ?? {};

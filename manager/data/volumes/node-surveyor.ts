@@ -154,7 +154,8 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
       if (event.action !== 'update') return;
       const [{ status, node_id }, before] = [event.object, event.old.status];
       if (before.state !== status.state) this.#handleTaskChange(event.object);
-      // The task's service may be gone, and then only a survey gives the volume a record.
+      // The task has written to a volume that so far only held files uploaded by a deploy, so the volume now has data
+      // of its own. If the task's service is gone, only a survey creates a record for that volume.
       if (before.written_volumes.length < status.written_volumes.length) this.enqueue(node_id);
     },
     volume: (event) => event.action === 'update' && this.#handleVolumeChange(event.object, event.old),
@@ -185,14 +186,15 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     const { node_id, survey, operation, history } = volume;
     const lacksMark = (each: Volume): boolean =>
       each.mark === '' && each.has_data && hasBoundServices(each) && each.survey === 'done';
-    // A user has ended a survey that was waiting for nodes, so some nodes may never have been asked.
+    // The volume was waiting for some nodes to say whether they have a copy (`awaited_nodes`), and a user has ended
+    // that wait (`survey` is 'done'). So some nodes may never have been asked.
     if (old.awaited_nodes.length > 0 && survey === 'done') for (const { id } of view.nodes.values()) this.survey(id);
     if (old.node_id !== node_id && old.node_id !== '') this.survey(old.node_id);
     if (lacksMark(volume) && (!lacksMark(old) || old.node_id !== node_id)) this.enqueue(node_id);
     if (old.operation && !operation && history.at(-1)?.state !== 'succeeded')
       for (const id of [node_id, old.operation.node_id]) this.survey(id);
-    // If the volume of a database's former standby (a clone) was just recorded as a copy, survey its node: the standby
-    // may have stopped before it had any data.
+    // If the volume of a database's former standby (a "clone" of the primary's data) was just recorded as a copy,
+    // survey its node: the standby may have stopped before it had any data.
     for (const copy of volume.copies.filter(isClone))
       if (!old.copies.some(({ name }) => name === copy.name)) this.survey(copy.node_id);
     const before = listCopiesToUnmark(old).map((copy) => copy.mark);

@@ -53,7 +53,7 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
       return;
     }
     const procedure = operation && this.options.procedures[`${operation.stack === '' ? '' : 'set '}${operation.kind}`];
-    if (stored && isPromoting(stored)) return; // the standby loop promotes databases
+    if (stored && isPromoting(stored)) return; // the loop for PostgreSQL standbys runs promotions
     // An operation may cover several volumes, and is run once, under the id of the first.
     if (!procedure || listOperationVolumes(store.view, stored)[0]?.id !== id) return;
     if (!this.#hasCapacity(operation)) return void this.#queued.add(id);
@@ -97,15 +97,19 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
   }
 
   /**
-   * Whether the operation may start now. Scheduled backups and scheduled restore tests each have their own queue, so
-   * that no restore waits for them. An operation that an earlier leader has begun (`attempts > 0`) never waits, since
-   * it may have stopped tasks.
+   * Whether the operation may start now. Scheduled backups and scheduled restore tests (trial restores that check a
+   * backup) each have their own queue, so that no restore waits for them. An operation that an earlier leader has begun
+   * (`attempts > 0`) never waits, since it may have stopped tasks.
    */
   #hasCapacity(operation: VolumeOperation): boolean {
     const sameQueue = [...this.#runs.values()].filter((run) => getQueueName(run.operation) === getQueueName(operation));
     return operation.attempts > 0 || sameQueue.length < limits.volume_operations_max;
   }
 
+  /**
+   * Returns the volume with one more attempt of its operation counted. A hold from an earlier attempt is released,
+   * unless the procedure keeps it.
+   */
   #withNewAttempt(stored: Volume, { keepsHold = false }: VolumeProcedure): Volume {
     const volume = keepsHold ? stored : withHoldReleased(stored, this.options.clock.now());
     return {

@@ -16,8 +16,8 @@ export interface NodePollOptions {
 }
 
 /**
- * Returns the answers that arrive within `ms`. `among` restricts the call to these node ids. Nodes that cannot take
- * calls (`canBeSurveyed`) are skipped, and only a limited number of nodes is asked. The oldest nodes are preferred:
+ * Returns the answers that arrive within `ms`. `among` restricts the call to these node ids. `canBeSurveyed` skips the
+ * nodes that cannot take calls, and at most `findings_nodes_max` nodes are asked. The oldest nodes are preferred:
  * callers look for leftovers of Docker Compose, which usually ran on the swarm's first server.
  */
 export async function pollNodes<Name extends NodeCallName>(

@@ -1,7 +1,8 @@
 /**
  * A volume move or a scheduled backup briefly stops the tasks that use the volume. If such a task is a member of a
  * quorum group (a clustered database such as etcd), this gate delays the stop while another member is unavailable. A
- * `VolumeOperationRun` is the running move or backup.
+ * `VolumeOperationRun` is the running move or backup, and a `HoldGate` is a condition that must be met before it stops
+ * ("holds") the tasks.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

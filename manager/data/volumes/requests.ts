@@ -167,8 +167,8 @@ export class VolumeApi {
 
   /**
    * Records that a user has copied files into the node's volume. On the node of the true copy, that replaces the data,
-   * and so interrupts a running operation (`withPreemption`) and ends the PostgreSQL WAL history (`withChainEnded`). A
-   * volume name without a record needs no entry: the data is discovered when a service mounts it.
+   * and so interrupts a running operation (`withPreemption`) and ends the unbroken series of archived PostgreSQL WAL
+   * (`withChainEnded`). A volume name without a record needs no entry: the data is discovered when a service mounts it.
    */
   async noteCopy({ name, node }: VolumeOnNode, signal: AbortSignal): Promise<void> {
     const { id: nodeId } = resolveNode(this.#store.view, node);
@@ -222,8 +222,9 @@ export class VolumeApi {
     await this.#store.update((view) => this.#buildCopyRemoval(findCopyOwner(view, name, nodeId)));
   }
   /**
-   * Returns why a stale copy is still needed, after inspecting both it and the true copy. The record may not know yet
-   * that somebody has written to the stale copy, or removed the true copy.
+   * Returns why a stale copy is still needed, or undefined if it is not, after inspecting both it and the true copy.
+   * The record may not know yet that somebody has written to the stale copy, or removed the true copy. The stale copy
+   * is scanned completely (`whole`), so that no such write is missed.
    */
   async #recheckCopyNeeded(owner: CopyOwner | undefined, signal: AbortSignal): Promise<string | undefined> {
     if (!owner?.copy) return undefined;

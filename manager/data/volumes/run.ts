@@ -1,8 +1,10 @@
 /**
- * A "run" is one attempt at a volume operation: a move, backup, restore or restore test. The run gives the operation's
- * procedure the means to report progress and to update the volume's "record", its object in the cluster store. A "hold"
- * stops the volume's tasks for a limited time. The "true copy" is the copy of the volume that tasks use, and the
- * record's `generation` rises whenever that data is replaced.
+ * One attempt (a "run") at a volume operation: a move, backup, restore or restore test. `VolumeOperationRun` lets the
+ * operation's steps report progress, stop the volume's tasks for a limited time (a "hold"), and update the volume's
+ * record in the cluster store.
+ *
+ * A volume may have copies on several nodes, and tasks use only the authoritative "true copy". The record's
+ * `generation` rises whenever that data is replaced.
  */
 import { must } from '../../../lib/assert.js';
 import {
@@ -170,7 +172,8 @@ export class VolumeOperationRun {
 
   /**
    * Stops the tasks that use the true copy, and resolves when they have terminated. They start again after `release`,
-   * when the operation ends, or after `max`, which aborts the run. A job that uses the volume may finish first.
+   * when the operation ends, or after `max`, which aborts the run. A job that uses the volume may finish first, and
+   * `gate` can delay the stop further.
    */
   async hold(max: Millis, volumes = this.volumes, gate?: HoldGate): Promise<void> {
     const findJobTask = (): Task | undefined =>
@@ -261,8 +264,8 @@ export class VolumeOperationRun {
   }
 
   /**
-   * Returns the tasks that a hold must wait for. Tasks on a down node are left out, since they never report that they
-   * have stopped.
+   * Returns the tasks that a hold must wait for. Leaves out the tasks that a hold does not stop (`staysDuringHold`),
+   * and tasks on a down node, which never report that they have stopped.
    */
   #listUsingTasks(volumes: readonly Volume[]): Task[] {
     return volumes
@@ -270,6 +273,7 @@ export class VolumeOperationRun {
       .filter((task) => !isOnLostNode(task, this.view));
   }
 
+  /** Aborts the run when the hold has lasted for `max`. The error codes call a hold a "pause". */
   #startHoldDeadline(name: string, since: Millis, max: Millis): void {
     const now = this.clock.now();
     const code = getOperationName(this.operation) === 'move' ? 'MOVE_PAUSE_OVER' : 'VOLUME_PAUSE_OVER';

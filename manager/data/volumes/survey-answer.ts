@@ -4,7 +4,8 @@
  *
  * The record names the node with the "true copy" (the authoritative one), and lists stale (replaced) and split
  * (diverged) copies. A "mark" is a random id beside the files that identifies the true copy. The record's `survey` is
- * 'after_recovery' after the managers were restored from a backup.
+ * 'due' while the nodes are still to be asked, and 'after_recovery' after the managers were restored from a backup. A
+ * volume's "bound" services are those that it ties to its node.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -71,7 +72,7 @@ export function applySurveyAnswer(
   const finding = found.get(stored.name);
   /**
    * `creator` is the stack that the volume belongs to. It is taken from the true copy's label, or from any copy while
-   * there is no true copy.
+   * there is no true copy. It is recorded only if all managers support that (OWNERS_LEVEL).
    */
   const maySetCreator = [nodeId, ''].includes(stored.node_id) && getClusterLevel(view) >= OWNERS_LEVEL;
   const volume = { ...stored, copies, creator: (maySetCreator && finding?.stack) || stored.creator };
@@ -99,10 +100,10 @@ function updateCopy(
   finding: VolumeFinding | undefined,
   now: string,
 ): VolumeCopy | undefined {
-  // Accessing a volume that is gone creates an empty one, so that counts as gone too.
+  // The engine creates an empty volume when a missing one is accessed, so an empty volume counts as gone too.
   if (!finding || (finding.empty && (finding.mark === '' || copy.state === 'split'))) return undefined;
-  // The copy has another mark than the record knows. Managers that were restored from a backup may not know that it has
-  // been the true copy since that backup.
+  // The copy has another mark than the record knows. Managers that were restored from a backup may not know that this
+  // copy became the true copy after the backup was made.
   const hasNewMark = Boolean(finding.mark) && finding.mark !== copy.mark;
   const isCheckedForWrites = survey === 'after_recovery' ? copy.cause !== 'found' : copy.state === 'stale';
   const updatedCopy = { ...copy, mark: finding.mark ?? copy.mark };
@@ -147,8 +148,8 @@ function applyTrueCopyFinding(
 
 /**
  * Whether tasks must wait if the true copy is missing, rather than start on an empty volume. They wait only if the
- * volume has data, and ties services to its node ("bound" services). A user who removes an unused volume wants to start
- * afresh, unless the volume has backups.
+ * volume has data, has bound services, and its policy for lost data is not 'empty'. A user who removes an unused volume
+ * wants to start afresh, unless the volume has backups.
  */
 function mustWaitIfMissing(view: StoreView, volume: Volume): boolean {
   const { has_data, in_use, survey, missing, backup_status } = volume;

@@ -70,8 +70,8 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   const hasAnswered = answers.some(({ nodeId }) => nodeId === volume.node_id) || !view.nodes.get(volume.node_id);
   if (stored.survey !== 'after_recovery' || !hasAnswered) return done;
   // A copy loses its mark when another copy replaces it. So among the marked copies, the true copy is the one with the
-  // highest epoch, or else the one that has changed last. If the node of the recorded true copy no longer has it, its
-  // time counts as -1, which is older than any other.
+  // highest epoch, or else the one that has changed last. If the node of the recorded true copy no longer has the
+  // volume (`missing` is not 'present'), the time of that copy counts as -1, which is older than any other.
   const trueCopyModified = (volume.missing === 'present' ? getFinding(volume.node_id)?.modified : undefined) ?? -1;
   const isNewerThanTrueCopy = ({ mark, modified }: CandidateCopy): boolean =>
     (mark !== '' || volume.mark === '') &&
@@ -79,13 +79,16 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   return withNewestAsTrueCopy(done, candidates.filter(isNewerThanTrueCopy), now);
 }
 
-/** Whether a survey since `time` has discovered the copy, or has found that it was written to. */
+/**
+ * Whether a survey since `time` has discovered the copy, or has found that it was written to. A copy has a `name` only
+ * if it was set aside under another volume name, and such a copy does not count.
+ */
 const isNewlyFound = ({ state, cause, name, since }: VolumeCopy, time: string): boolean =>
   state === 'split' && (cause === 'found' || cause === 'written') && name === '' && since >= time;
 
 /**
- * Returns the nodes whose answers are still needed. A store that was restored from a backup lacks later moves, restores
- * and volumes. Any node may then have the data, so the survey waits for each, however long it is down.
+ * Returns the nodes whose answers are still needed. A cluster store that was restored from a backup lacks later moves,
+ * restores and volumes. Any node may then have the data, so the survey waits for each, however long it is down.
  */
 function listAwaitedNodes(
   view: StoreView,
@@ -93,7 +96,10 @@ function listAwaitedNodes(
   newCopies: readonly VolumeCopy[],
   round: SurveyRound,
 ): string[] {
-  /** Services depend on this volume's data, and their `x-on-loss` does not let them start on an empty volume. */
+  /**
+   * Services depend on this volume's data, and their policy for a lost node (`x-on-loss`) does not let them start on an
+   * empty volume.
+   */
   const mustWaitForData = hasBoundServices(volume) && resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
   // The cluster lists the nodes that have not reported their volumes since the managers were last restored. Another
   // loop (node-surveyor.ts) may take a node off that list without updating this volume, so the volume's own list counts

@@ -3,7 +3,8 @@
  * So the cluster store learns about volumes that are older than their record, or that somebody has created or removed
  * by hand. After the managers were restored from a backup (a "recovery"), volumes are surveyed again.
  *
- * - Owns: `survey`, `awaited_nodes` and `has_driver` of a volume.
+ * - Owns: a volume's `survey` (whether one is due or 'done'), `awaited_nodes` (whose answers the survey still needs)
+ *   and `has_driver` (whether a node has reported a volume driver for it).
  * - Watches: volumes; nodes that go down, come back or are removed.
  * - Writes: these fields; what the answers show about the volume's copies; which copy is authoritative, if the record
  *   names none or after a recovery.
@@ -57,8 +58,8 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
     if (volumes.length === 0) return;
     if (volumes.some(({ survey }) => survey === 'after_recovery')) this.#recoveredAt ??= clock.monotonic();
     const getAnswers = await this.jobs.run((signal) => this.#queryNodes(volumes, signal));
-    // Each volume gets its own transaction, so that it sees the previous results: a node's copy that one volume record
-    // has claimed must not be claimed by the next record too.
+    // Each volume gets its own transaction, so that it sees the results for the previous volumes. Otherwise, two volume
+    // records could both take the same copy on a node as theirs.
     for (const queried of volumes) {
       const answers = getAnswers(queried);
       await store.update((view) => {
@@ -137,6 +138,10 @@ const hasAvailabilityChanged = (event: EventOf<'node'>): boolean =>
   event.old.status.state !== event.object.status.state ||
   canBeSurveyed(event.old) !== canBeSurveyed(event.object);
 
+/**
+ * Returns the key under which the volume is surveyed. Returns undefined if it needs no survey: it is in use, or other
+ * work on its data currently forbids changes to its record.
+ */
 function getQueueKey(view: StoreView, volume: Volume): string | undefined {
   if (volume.survey !== 'done') return DUE_KEY;
   return volume.in_use || !volumeAllows(view, volume, 'change of records') ? undefined : UNUSED_KEY;

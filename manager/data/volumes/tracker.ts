@@ -2,11 +2,11 @@
  * The volume tracker is a loop of the leader. For each local volume that a task mounts, it maintains a record (a
  * `Volume` in the cluster store) that says which node has the data.
  *
- * - Owns: which records exist, and their fields `in_use`, `has_data`, `policy`, `services` (those whose tasks must run
- *   on the node with the data), `spread_services` (those that had to, but now run several tasks) and `bypassed` (all
- *   tasks of the latter are on other nodes).
+ * - Owns: which records exist, and their fields `in_use`, `has_data`, `policy`, `services`, `spread_services` and
+ *   `bypassed`. The tasks of `services` must run on the node with the data. `spread_services` once had to, but now run
+ *   several tasks. `bypassed` is true if all tasks of the `spread_services` are on other nodes.
  * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the
- *   cluster's feature level (version).
+ *   cluster's feature level (version), since `tracksVolumes` is false until all managers support the records.
  * - Writes: volumes.
  * - Never: changes which node's copy is authoritative for one of a record's `services`.
  */

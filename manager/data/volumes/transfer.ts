@@ -29,6 +29,7 @@ export type AdoptionResult = Required<Pick<TrueCopyChange, 'setAside' | 'mark'>>
 
 export class VolumeTransfer {
   readonly volume: Volume;
+  /** The current attempt of the move operation, with its abort signal and its view of the cluster store. */
   readonly #operationRun: VolumeOperationRun;
   readonly #callNode: CallNode;
   readonly #names: TransferRef;
@@ -76,7 +77,8 @@ export class VolumeTransfer {
     const request = { ...this.#names, root: this.#containerRootIds };
     try {
       const [sent, received] = await Promise.all([
-        // Only a complete download may end the upload.
+        // End the upload to the new node only if the download from the old node has succeeded, so that truncated data
+        // never looks complete.
         this.#call(this.volume.node_id, 'transfer-send', request, { signal, download }).then((result) => {
           upload.end();
           return result;

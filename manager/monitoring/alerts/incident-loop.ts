@@ -1,9 +1,10 @@
 /**
  * The leader's loop that checks the cluster for problems every few seconds, and maintains the incidents. An incident is
- * an open alert: it groups the problems of one cause that have lasted longer than the cluster's alert delay. For each
- * message to the alert channels, the loop stores a "notice", but it sends nothing itself. It also removes expired
- * silences, and writes nothing while nothing changes. It only works once the cluster's feature level says that all
- * managers support monitoring.
+ * an open alert: it groups the problems of one cause that have lasted longer than the cluster's alert delay.
+ *
+ * The loop sends nothing itself: it stores each message for the alert channels (the destinations of alerts) in the
+ * cluster store. It also removes expired silences, and writes nothing while nothing changes. It only works once the
+ * versions of all managers support monitoring, which the cluster's feature level shows.
  *
  * It runs on a timer, not after each change: most rules depend on the time, and a storm of changes must not add to its
  * work.
@@ -58,7 +59,7 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
     const times = computeAlertTimes(store.view.cluster());
     const { settle, delay } = times;
     const timeUntilSettled = this.#leaderSince + settle - clock.monotonic();
-    // For the time `settle` after an election, nodes are still reconnecting. During that time a new leader opens no
+    // For `settleTime` after an election, nodes are still reconnecting. During that time a new leader opens no
     // incidents, and only checks whether open ones have ended.
     if (timeUntilSettled > 0 && store.view.incidents.size === 0)
       return this.enqueueAfter(WORK_QUEUE_KEY, timeUntilSettled);
@@ -68,6 +69,10 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
       Math.min(Math.max(delay / CHECKS_PER_ALERT_DELAY, CHECK_INTERVAL.least), CHECK_INTERVAL.most),
     );
     const { findSince: sinceOf, wasExplained } = seen;
+    /**
+     * The input of the health rules. `findSince` returns since when a problem exists, `wasExplained` whether an
+     * external cause was found for it earlier, and `explainUnmovable` why a volume cannot move to another node.
+     */
     const healthContext: HealthContext = {
       ...{ view: store.view, now: clock.now(), times, measured, findSince: sinceOf, wasExplained },
       explainUnmovable: (volume) => explainUnmovable({ view: store.view, now: clock.now() }, volume),

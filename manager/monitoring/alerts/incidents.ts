@@ -1,8 +1,9 @@
 /**
- * Decides which incidents open, change and resolve, and which alert channels are notified. Pure.
+ * Decides which incidents open, change and resolve, and which alert channels (receivers such as webhooks) are notified.
+ * Pure.
  *
  * An incident groups the lasting problems that have one cause. When it opens, the channels get a "firing" message. When
- * its problems have been absent for the time `times.calm`, it resolves, and they get a "resolved" message, the
+ * its problems have been absent for a quiet period (`times.calm`), it resolves, and they get a "resolved" message, the
  * all-clear. These messages are stored as notices until they are sent.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';

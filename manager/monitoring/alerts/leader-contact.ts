@@ -85,8 +85,8 @@ export class LeaderContactTracker {
     this.#hasLeader = leader !== undefined;
     if (leader === undefined) {
       this.#cancelSave?.();
-      // If this manager stops leading before its caller has reported and cleared the leaderless period, that period
-      // continues, and keeps its start.
+      // If this manager stops leading before the leaderless period was reported and cleared, the period counts as
+      // continuing, and keeps its start time.
       if (!hadLeader || this.#leaderlessPeriod) return;
       this.#lostAt = clock.monotonic();
       this.#saveContactTime();

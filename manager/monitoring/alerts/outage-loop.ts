@@ -1,6 +1,7 @@
 /**
- * After an election, records how long the cluster had no leader, and notifies the alert channels once (`is_told`). A
- * notice is a stored alert message, and an all-clear is a notice that a problem has ended.
+ * After an election, records how long the cluster had no leader, and notifies the alert channels (receivers such as
+ * Slack or e-mail) once. The outage's `is_told` is true when no notification is due any more. A notice is a stored
+ * alert message, and an all-clear is a notice that a problem has ended.
  *
  * Owns: `Cluster.last_outage`.
  * Watches: the all-clear notices of managers that reported the outage while it lasted.
@@ -27,8 +28,9 @@ import { CONTACT_SAVE_INTERVAL, type LeaderContactTracker, type LeaderlessPeriod
 
 const WORK_QUEUE_KEY = 'cluster';
 /**
- * A shorter period without a leader is not an outage. This exceeds an election, and a restart of the only manager. It
- * also allows for the time since that manager last saved its contact with a leader, which it does only periodically.
+ * A shorter period without a leader is not an outage. This is longer than an election, and than a restart of the only
+ * manager. It also has a margin, because a manager only periodically saves the time of its last contact with a leader,
+ * from which the period is measured.
  */
 const OUTAGE_MIN: Millis = 20_000;
 /** The new leader waits this long before it notifies, so that the other managers can store their all-clears first. */

@@ -63,9 +63,9 @@ export class ProblemTracker {
     ]);
   }
   /**
-   * Records the services whose problems currently have an external cause. Each item of `changes` is a key for the last
-   * update of such a service. For the next RECOVERY_GRACE, that update is not blamed for problems. Must be called after
-   * `record`.
+   * Records the services whose problems currently have an external cause, which explains them. Each item of `changes`
+   * identifies the last update of such a service. For the next RECOVERY_GRACE, that update is not blamed for problems.
+   * Must be called after `record`.
    */
   recordExplained(changes: readonly string[]): void {
     for (const change of changes) this.#externalCauseSeenAt.set(change, this.#now);

@@ -2,8 +2,10 @@
  * Sends the stored notices (alert messages) to their channels (destinations such as a webhook). Also sends the periodic
  * messages that some kinds of channel need: pings for a dead man's switch, and repeats of firing alerts.
  *
+ * A "receiver" is the server behind a channel.
+ *
  * Owns: the status of channels, and notices once they are stored.
- * Watches: notices, channels, the end of incidents.
+ * Watches: notices, channels, the end of incidents (groups of problems with one cause).
  * Never: waits for a receiver inside the loop; records a message as sent before the receiver has accepted it.
  */
 import type { Millis } from '../../../lib/clock.js';

@@ -1,6 +1,8 @@
 /**
- * Sends the request for every kind of alert channel that uses HTTP, and classifies the response: `sent`, `failed` (a
- * later attempt may succeed), `refused` (this message would be refused again), or `gone` (every message would).
+ * Sends the request for every kind of alert channel (a receiver of alerts, such as a webhook) that uses HTTP, and
+ * classifies the response: `sent`, `failed` (a later attempt may succeed), `refused` (this message would be refused
+ * again), or `gone` (every message would be refused). A `failed` result has `after` if the receiver asks for a delay
+ * before the next attempt.
  */
 import type { IncomingMessage } from 'node:http';
 import { parseTime, type Millis } from '../../../lib/clock.js';

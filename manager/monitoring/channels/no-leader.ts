@@ -1,8 +1,11 @@
 /**
- * Sends an alert when the cluster has no leader. The leader sends all other alerts, so this class runs on every
- * manager, and uses the alert channels (destinations, such as a webhook) in its local store. Managers take turns, and
- * ask each other which channels they have notified. Managers that cannot reach each other both send: a duplicate is
- * better than a lost alert. A notice is an alert message, and the all-clear is the notice that the outage is over.
+ * Sends an alert when the cluster has no leader. All other alerts are sent by the leader, but this class runs on every
+ * manager. It reads the alert channels (destinations, such as a webhook) from the manager's own copy of the cluster
+ * store.
+ *
+ * Managers take turns, and ask each other which channels they have notified. Managers that cannot reach each other both
+ * send: a duplicate is better than a lost alert. A `Notice` is an alert message, and the "all-clear" is the notice that
+ * the outage is over.
  */
 import { once } from 'node:events';
 import { formatRfc3339, sleep, type Cancel, type Millis } from '../../../lib/clock.js';
@@ -126,7 +129,7 @@ export class NoLeaderAlerter {
       const isRepeat = notifiedIds.has(id);
       const responses = isRepeat ? [] : await Promise.all(others.map(queryManager));
       delay = PERIODIC_INTERVAL_MS;
-      // If another manager has a leader, that leader reports that this manager is cut off.
+      // If another manager has a leader, only this manager is cut off, and that leader sends an alert about it.
       if (ended.signal.aborted || responses.some((response) => response?.has_leader)) continue;
       if (responses.some((response) => response?.told_channel_ids.includes(id)))
         return log.info({ channel: spec.name }, 'another manager has sent the alert that there is no leader');
@@ -168,7 +171,8 @@ export class NoLeaderAlerter {
   async #storeAllClear(notice: Notice, { since, notifiedIds }: Outage): Promise<void> {
     const { store, clock } = this.#options;
     const minutes = Math.round((clock.now() - since) / 60_000);
-    // Waits for the new leader to record the outage, which may have begun before this manager was started.
+    // Waits for the new leader to record the outage, which may have begun before this manager was started. Leaders do
+    // that from the feature level (cluster version) OUTAGES_LEVEL on.
     if (getClusterLevel(store.view) >= OUTAGES_LEVEL) await this.#sleep(STORE_RETRY_MS, this.#stopping.signal);
     const outage = store.view.cluster()?.last_outage;
     const durationText =

@@ -20,8 +20,8 @@ export const acceptsNotices = ({ spec, status }: AlertChannel): boolean =>
   !status.stopped && CHANNEL_KINDS[spec.kind].periodic !== 'ping';
 
 /**
- * Returns the oldest first. The order is that of the table, not of the timestamps, since the clocks of two leaders may
- * disagree.
+ * Returns the channel's queue, oldest first. It uses the order in which the notices were stored, not their timestamps,
+ * since the clocks of two leaders may disagree.
  */
 export const listQueuedNotices = (view: StoreView, channelId: string): Notice[] =>
   [...view.notices.values()].filter(({ channel_ids }) => channel_ids.includes(channelId));

@@ -1,6 +1,7 @@
 /**
  * One attempt to send a message to an alert channel (a destination such as a webhook), with the rules that hold for
- * every kind of channel: a timeout, and no link-local addresses.
+ * every kind of channel: a timeout, and no link-local addresses. The result 'failed' may be temporary, while 'refused'
+ * is permanent.
  */
 import { once } from 'node:events';
 import type { Clock } from '../../../lib/clock.js';

@@ -41,7 +41,10 @@ export interface DeliveryAttempt {
   channel: AlertChannelSpec;
   message: ChannelMessage;
   now: Millis;
-  /** Options for the connection. `lookup` returns only addresses that have been checked. */
+  /**
+   * Options for the connection. `lookup` returns only addresses of the URL's host that were checked not to be
+   * link-local.
+   */
   connection: { lookup: LookupFunction; signal: AbortSignal; ca: string | undefined };
 }
 
@@ -55,7 +58,10 @@ export interface ChannelDriver {
   findUrlProblem?(url: URL): string | undefined;
   /** The minimum time between two messages, by the receiver's rate limits. */
   minInterval: Millis;
-  /** What the receiver is sent every minute: its open incidents again, or a ping in place of all messages. */
+  /**
+   * What the receiver is sent every minute. 'repeat': the alerts that are still firing. 'ping': a sign of life, in
+   * place of all other messages.
+   */
   periodic?: 'repeat' | 'ping';
   /** May reject with an error of the connection. */
   send(attempt: DeliveryAttempt): Promise<DeliveryResult>;

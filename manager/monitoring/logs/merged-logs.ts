@@ -38,8 +38,9 @@ export class LogBroker {
   }
 
   /**
-   * Sends the lines until `signal` is aborted or no more can come. Without follow, that is after the existing lines.
-   * With follow, it is when the services or the task are gone. Throws LIMIT_REACHED, CANCELLED.
+   * Sends the lines until `signal` is aborted or no more can come. Without `follow`, it ends after the existing lines.
+   * With `follow`, it ends when the services or the task are gone. `clients` selects the quota: administrators and less
+   * privileged users each have their own. Throws LIMIT_REACHED, CANCELLED.
    */
   stream(
     selector: LogSelector,
@@ -54,8 +55,8 @@ export class LogBroker {
   }
 
   /**
-   * Searches the lines that the nodes keep. Throws the errors of `parseSearchRequest` and `LogSearchRun`, and
-   * CANCELLED.
+   * Searches the lines that the nodes have archived on their disks. Throws the errors of `parseSearchRequest` and
+   * `LogSearchRun`, and CANCELLED.
    */
   search(
     request: SearchLogsRequest,
@@ -222,7 +223,10 @@ function listSelectedServices(view: StoreView, selector: ServicesSelector): Serv
   return [...view.services.values()].filter((service) => isServiceSelected(selector, service));
 }
 
-/** Whether the commit may have changed the selected services or tasks. */
+/**
+ * Whether a commit of the cluster store may have changed the selected services or tasks. `reset` means that the store's
+ * whole content was replaced.
+ */
 function affectsSelection({ events, reset }: Commit, selector: LogSelector, view: StoreView): boolean {
   if (reset) return true;
   return events.some(({ kind, object }) => {

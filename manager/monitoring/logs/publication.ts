@@ -1,4 +1,7 @@
-/** Validates the log lines that an agent of an earlier swarm-ts version sends with the RPC `PublishLogs`. Pure. */
+/**
+ * Validates the log lines that an agent of an earlier swarm-ts version sends with the RPC `PublishLogs`. Such a message
+ * is a "publication". A rule checks one field, and returns its problem or undefined. Pure.
+ */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import {

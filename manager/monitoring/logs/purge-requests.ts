@@ -1,6 +1,7 @@
 /**
- * Deletes the logs that nodes have kept of services. It adds a purge record to the cluster object, which reaches every
- * node sooner or later. It also calls the nodes that are reachable now, and waits until they confirm the purge.
+ * Deletes ("purges") the log lines of services that nodes have stored on their disks, where they outlive the
+ * containers. It adds a purge record to the cluster object, which reaches every node sooner or later. It also calls the
+ * nodes that are reachable now, and waits until they confirm the purge.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';

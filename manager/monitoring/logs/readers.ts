@@ -9,9 +9,9 @@ import { getConnectionLimit } from '../../../lib/open-files.js';
 import type { StreamSink } from '../../../model/cluster-api.js';
 
 /**
- * Each class of clients has its own quota, so that less privileged clients cannot use up what administrators need.
- * `readers` here means the less privileged ones: users of the read-only socket, workers, and users with a role below
- * `admin`.
+ * Each class of clients has its own quota, so that less privileged clients cannot use up what administrators need. The
+ * value 'readers' means the clients with restricted rights: users of the Docker API's read-only socket, workers, and
+ * users with a role below `admin`.
  */
 export type LogClientClass = 'administrators' | 'readers';
 

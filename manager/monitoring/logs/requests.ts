@@ -21,7 +21,10 @@ const FORWARDED_HEADER = 'swarm-forwarded';
 
 type LogSink = StreamSink<ServiceLogsResponseInput>;
 
-/** Rejects like LogBroker.stream, and with NOT_FOUND. */
+/**
+ * Streams the requested log lines to `sink`. Rejects with NOT_FOUND, and with the errors of `LogBroker.stream`, which
+ * collects the lines from the nodes.
+ */
 export function serveLogs(
   { store, logs }: { store: Store; logs: Pick<LogBroker, 'stream'> },
   { ref, stack, options }: ServiceLogsRequest,

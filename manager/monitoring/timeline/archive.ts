@@ -1,11 +1,11 @@
 /**
  * Stores this manager's copy of the timeline (the cluster's event history) in a local database. New entries are
- * buffered, and then written in compressed pages. `append` never touches the disk, and a failing disk never fails the
- * manager.
+ * buffered, and then written in compressed blocks ("pages"). `append` never touches the disk, and a failing disk never
+ * fails the manager.
  *
- * Each entry belongs to one of two retention classes (`RetentionBudget`), `changes` or `activity`. Each class has its
- * own limits of age and size, and its own partition of the database. Entries arrive in batches: a `TimelineSpanEntries`
- * has all entries of one `span`, which is a range of consecutive raft commits.
+ * Each entry belongs to one of two retention classes (called "budgets" in type names), `changes` or the less valuable
+ * `activity`. Each class has its own limits of age and size, and its own partition of the database. Entries arrive in
+ * batches: a `TimelineSpanEntries` has all entries of one `span`, which is a range of consecutive raft commits.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import type { OpenHistoryDb } from '../../../lib/history/sealed-db.js';
@@ -39,7 +39,7 @@ export interface BudgetSnapshot {
   known: readonly CommitSpan[];
   unwritten: TimelineEntry[];
   /**
-   * Returns the entries of a page. Returns none if the page has been removed, or if `mentions` are given and it
+   * Returns the entries of a page. Returns none if the page has been removed, or if `searchTerms` are given and it
    * contains none of these strings.
    */
   read: (head: PageHeader, mentions: readonly string[]) => Promise<TimelineEntry[]>;
@@ -128,8 +128,8 @@ export class TimelineArchive {
   }
 
   /**
-   * Serves another manager's fetch: returns the first part of `span` that this manager has in the retention class
-   * `name`. Throws HISTORY_UNAVAILABLE.
+   * Serves another manager's fetch: returns the first contiguous part ("run") of `span` that this manager has in the
+   * retention class `name`. Throws HISTORY_UNAVAILABLE.
    */
   async readFirstRun(name: string, span: CommitSpan): Promise<TimelineSpanEntries | undefined> {
     await this.write();

@@ -37,6 +37,10 @@ interface Options {
 
 const RPC_TIMEOUT: Millis = 3_000;
 
+/**
+ * A gRPC client of another manager's service `Tunnels`, which gives access to containers, and also has the call
+ * `NoteVisit`.
+ */
 type Client = InstanceType<typeof Tunnels>;
 
 export class AuditEventBroadcaster implements Pick<

@@ -1,9 +1,9 @@
 /**
- * Adds the last log lines of a failed task to the timeline (the cluster's event history), since its container is soon
- * removed.
+ * A loop that adds the last log lines of a failed task to the timeline (the cluster's event history), since the task's
+ * container is soon removed. It writes them as a "note", a timeline entry that records no change of a stored object.
  *
- * Watches: tasks that fail, except those that were lost with their node (`status.unheard`). Writes: "notes", which are
- * timeline entries without a change of a stored object. Never: delays a restart or a removal, or retries a task.
+ * It skips tasks that count as failed only because their node is down (`status.unheard`). It never delays a task's
+ * restart or removal, and makes only one attempt to read a task's lines.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -58,7 +58,8 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
     if (!task) return;
     try {
       const lines = await this.jobs.runWithTimeout(limits.last_lines_within_ms, (signal) => this.#read(task, signal));
-      // The container still has the lines that a user has deleted (purged).
+      // Leave out the lines that a user has deleted (purged) from the service's logs, since the container still has
+      // them.
       const purgeCutoff = findPurgeCutoff(store.view.cluster()?.log_purges ?? [], task.service_name);
       const log_lines = takeLastLines(lines.filter(({ stamp }) => stamp >= purgeCutoff).map(({ text }) => text));
       if (log_lines.length === 0) return;
@@ -69,8 +70,9 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
   }
 
   /**
-   * Requires that all managers are new enough to support notes (`supportsOrigins` checks that too), and that no label
-   * of the service or the cluster turns this feature off.
+   * Whether the last lines of this service's tasks are recorded. All managers must be new enough to support notes, and
+   * no label of the service or the cluster may turn the feature off. `supportsOrigins` is named after another timeline
+   * feature, but makes the same version check.
    */
   #isEnabled(serviceId: string): boolean {
     const { view } = this.options.store;

@@ -32,8 +32,8 @@ export const hasPageRoom = ({ content_bytes, earliest }: PageHeader, { time }: T
 
 /**
  * Adds entries from the beginning of `entries` to `page`, or to a new page, and returns the page and how many were
- * taken. The entries that come from one commit of the cluster store stay in one page; `getPositionAfterKey` gives the
- * same result for all of them.
+ * taken. The entries that come from one commit of the cluster store stay in one page, even if it is full. They are
+ * recognized by `getPositionAfterKey`, which returns the same value for all of their keys.
  */
 export function fillPage(
   page: EncodedTimelinePage | undefined,

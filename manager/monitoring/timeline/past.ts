@@ -1,10 +1,10 @@
 /**
  * Reads past entries of the timeline (the cluster's event history) in order.
  *
- * Entries are stored in two retention classes, called budgets: one for rare changes, one for frequent activity. Each
- * has pages on disk (summarized by `heads`), `unwritten` entries in memory, and the ranges of store commits for which
- * it has all entries (`known`). This file merges both, adds an entry for each gap, and holds only one page of each in
- * memory at a time.
+ * Entries are stored in two retention classes, called budgets: one for rare changes, one for frequent activity. A
+ * `BudgetSnapshot` has the headers of its pages on disk (`heads`), the entries that are still in memory (`unwritten`),
+ * and the ranges of commits of the cluster store for which it has all entries (`known`). This file merges the two
+ * classes, and adds a `gap` entry where entries are missing. It holds only one page of each class in memory at a time.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
@@ -18,6 +18,7 @@ type Batches = AsyncGenerator<TimelineEntry[], void>;
 type Direction = 'forward' | 'backward';
 
 interface PastReadOptions {
+  /** One snapshot for each retention class. */
   contents: readonly BudgetSnapshot[];
   query: TimelineQuery;
   /** Later entries are left out. */

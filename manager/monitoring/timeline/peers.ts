@@ -2,9 +2,9 @@
  * Client and server of the gRPC call with which managers copy the timeline (the cluster's event history) from each
  * other.
  *
- * `Fetch` asks for the entries of one retention class (`budget`) within a range of commits (`span`). The other manager
- * may have gaps, so it returns only the first contiguous part of that range that it has, with the `span` of that part.
- * A response without a `span` means that it has none of the range.
+ * `Fetch` asks for the entries of one retention class (`budget`) within a range of raft commits (`span`). The other
+ * manager may have gaps, so it returns only the first contiguous part of that range that it has, with the `span` of
+ * that part. A response without a `span` means that it has none of the range.
  */
 import type { HistoryPeer } from '../../../lib/history/catch-up.js';
 import type { TimelineCopiesHandlers } from '../../../proto/gen/swarm/v1/TimelineCopies.js';

@@ -1,7 +1,7 @@
 /**
  * Filters the entries of the timeline (the cluster's event history) by a request, and by what its caller may see. Each
  * entry has a key that sorts in the order of the history. An entry may also carry an event in the format of `docker
- * events`. An entry of the type `touched` carries nothing else, and is not shown in the history. Pure.
+ * events`. An entry of the type `touched` exists only to carry such an event, and is not shown in the history. Pure.
  */
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -45,7 +45,8 @@ export const mayPageMatch = (query: TimelineQuery, { last, earliest, latest }: P
 
 /**
  * A query with `after` matches only entries with a later key, and one with `events` only entries that carry a Docker
- * event. A `gap` entry stands for missing entries, and so matches every subject.
+ * event. A `gap` entry stands for missing entries, and so matches every subject. `problems` selects only what went
+ * wrong. An entry into which repeats are folded lasts until `last_time`.
  */
 export function matchesQuery(query: TimelineQuery, entry: TimelineEntry): boolean {
   const { after, events, types, subjects } = query;

@@ -42,7 +42,8 @@ export interface TimelineClient {
 const EMPTY_RESPONSE: TimelineResponse = { entries: [], synced: false, position: '', no_majority: false };
 
 /**
- * Resolves at the end, or when the client has disconnected. Throws HISTORY_UNAVAILABLE, LIMIT_REACHED, WATCH_RENEWED.
+ * Resolves when all requested entries are sent, or when the client has disconnected. Throws HISTORY_UNAVAILABLE,
+ * LIMIT_REACHED, WATCH_RENEWED.
  */
 export async function serveTimeline(
   { archive, clock, position, subscribe }: TimelineStreamSource,

@@ -82,8 +82,8 @@ export class Timeline {
 
   /**
    * Serves another manager that is fetching missed entries. This manager may have only parts of the commit range
-   * `span`. Returns the entries of the first such part (a "run"), for one retention class (`budget`). Throws
-   * HISTORY_UNAVAILABLE.
+   * `span`. Returns the entries of the first such part (a "run"), for one `budget`, which is a class of entries with
+   * its own retention limit. Throws HISTORY_UNAVAILABLE.
    */
   readFirstRun(budget: string, span: CommitSpan): Promise<TimelineSpanEntries | undefined> {
     return this.#archive.readFirstRun(budget, span);
@@ -144,8 +144,9 @@ export class Timeline {
   }
 
   /**
-   * Returns a function that reduces an entry to what the caller may see. Workers with read access (`readers`) may only
-   * see Docker events. Entries with log lines that were purged are hidden. Throws if the caller may not read.
+   * Returns a function that reduces an entry to what the caller may see. 'managers' and 'readers' are access levels. A
+   * worker that only has the level 'readers' may only see Docker events. Entries that quote log lines which a user has
+   * since purged are hidden. Throws if the caller may not read.
    */
   #getRedactor({ caller }: ClusterCall, onlyEvents: boolean): (entry: TimelineEntry) => TimelineEntry[] {
     const { view } = this.#options.store;

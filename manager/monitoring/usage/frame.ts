@@ -1,6 +1,6 @@
 /**
- * One resource usage sample of a node, in the compact form in which the leader keeps it: 24 bytes per task. A `Use` is
- * one task's or service's resource usage, with an optional value for each measure.
+ * A "frame" is one sample of a node's resource usage, in the compact form in which the leader keeps it: 24 bytes per
+ * task. A `Use` is one task's or service's resource usage, with an optional value for each measure.
  */
 import { addUsage, MEASURES, type Use } from '../../../model/usage/use.js';
 import type { HostSample } from '../../../proto/gen/swarm/v1/HostSample.js';
@@ -10,7 +10,7 @@ import type { Task } from '../../../proto/types.js';
 type TaskList = readonly { id: string; service_id: string }[];
 
 export class UsageFrame {
-  /** The number of the sampling period, counted from the Unix epoch. */
+  /** The number of the sampling period (a time slot, not a task's slot), counted from the Unix epoch. */
   readonly slot: number;
   /** The usage of the host as a whole. */
   readonly host: HostSample | null;

@@ -1,7 +1,7 @@
 /**
  * Aggregates the resource usage samples of one minute into means and peaks. A `UsageFrame` is one sample of a node and
  * its tasks, and a `Use` has a value for each resource, such as CPU and memory. `TalliesByVersion` are counts of HTTP
- * requests, separately for a service's stable tasks and its canaries. Pure.
+ * requests, separately for a service's regular tasks and its canaries (tasks that try a new version). Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import {
@@ -41,7 +41,7 @@ export interface MinuteUsage {
   nodes: ReadonlyMap<string, NodeMinute>;
   /** The sum of each service's tasks, by the service's id. */
   services: ReadonlyMap<string, MeanAndPeak>;
-  /** The requests of the services with routes, by the service's id. */
+  /** The requests of the services with HTTP routes, by the service's id. */
   requests: ReadonlyMap<string, RequestMinute>;
 }
 
@@ -90,8 +90,8 @@ export class MinuteAggregator {
     const services = new Map<string, MeanAndPeak>();
     for (const [id, mean] of this.#meanByService) {
       const sums = [...this.#sumsByPeriod.values()].flatMap((slot) => slot.get(id) ?? []);
-      // The mean is a candidate for the peak: if each period lacks the sample of some node, all their sums may be below
-      // the mean.
+      // The mean counts as a candidate for the peak, so that the peak is never below it. The sums alone could all be
+      // lower, if every period lacks the sample of some node.
       services.set(id, { mean, peak: computePeakUsage([mean, ...sums]) });
     }
     return { at, nodes: this.#nodes, services, requests: this.#requests };

@@ -33,7 +33,10 @@ import type { Service } from '../../../proto/types.js';
 import type { CanaryRequestStats } from '../../rules/tasks/plan.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Enough for the health rules, and for the minutes that a new leader reports. */
+/**
+ * How long the counts are kept. That is enough for the checks behind `swarm status`, and for the minutes that a new
+ * leader reports.
+ */
 const WINDOW: Millis = 6 * 60_000;
 /** The time from a request to the arrival of the sample that counts it. */
 const SAMPLE_LATENCY: Millis = 1.5 * SAMPLE_INTERVAL;
@@ -42,7 +45,9 @@ interface ServiceRequests {
   periods: RequestPeriods;
   /** The totals since this manager became the leader. */
   total: TalliesByVersion;
-  /** For the canary update that began at `began`: the samples in which both versions could get requests. */
+  /**
+   * The samples of the canary update that started at `began`, from the time in which both versions could get requests.
+   */
   canaryTrial?: { began: string; periods: RequestPeriods };
 }
 

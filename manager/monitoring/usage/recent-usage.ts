@@ -4,7 +4,7 @@
  * values of a task or service.
  *
  * Owns: the samples.
- * Watches: the samples that the dispatcher passes on.
+ * Watches: the samples that the dispatcher receives from the agents.
  * Writes: nothing; it emits each minute's sums to its listeners.
  * Never: accepts a node's sample of another node's task, or keeps more than one sample of a node for each period.
  */
@@ -75,7 +75,10 @@ export class RecentUsage implements LeaderLoop {
     return Promise.resolve();
   }
 
-  /** Keeps a validated sample, unless the node has one of that period or a later one. */
+  /**
+   * Stores a validated sample, unless the node already has one of that period or a later one. `age` is how long ago the
+   * sample was measured.
+   */
   addSample(nodeId: string, { age, host, tasks, requests, sent_at = 0 }: Sample): void {
     this.clocks?.record(nodeId, sent_at);
     if (age > WINDOW) return;
@@ -187,9 +190,10 @@ export class RecentUsage implements LeaderLoop {
 }
 
 /**
- * Returns the period of a sample. If a node measures near the border of two periods, its samples would fall sometimes
- * into one, and sometimes into the other. So the period is counted on from the previous sample's period, as long as the
- * sample's time is less than half a period outside the result.
+ * Returns the number of the sampling period that a sample belongs to. If a node measures near the border of two
+ * periods, jitter would put its samples sometimes into one period, and sometimes into the other. So the number is the
+ * previous sample's number plus the periods that have passed since. Only if the sample's time lies half a period or
+ * more outside that period is the number computed from the time alone.
  */
 function assignSamplingPeriod(at: Millis, previous: { slot: number; at: Millis } | undefined): number {
   const exact = at / SAMPLE_INTERVAL;

@@ -20,8 +20,8 @@ export class AddressTable {
   /** The pools of each usable network, IPv4 first. */
   readonly #pools = new Map<string, readonly SubnetAddressPool[]>();
   /**
-   * By network id: the subnets and VXLAN id that a usable network has. `requested` has those that the other networks
-   * ask for.
+   * A `NetworkClaim` is a network's subnets and VXLAN id. By network id, `taken` has the claims of the usable networks,
+   * and `requested` what the other networks ask for.
    */
   readonly taken = new Map<string, NetworkClaim>();
   readonly requested = new Map<string, NetworkClaim>();

@@ -67,9 +67,10 @@ export class AllocationQueue {
     this.#freed.add(resource);
   }
   /**
-   * Wakes as many objects as there are free addresses, which `draft` counts. A woken object may not take one after all,
-   * so this continues until no address or no object is left. When a range becomes free in a network that had none, all
-   * nodes are due.
+   * Wakes as many waiting objects as there are free addresses. `draft` holds the allocator's tentative assignments of
+   * this pass, and counts the free addresses. A woken object may not take an address after all, so a network stays in
+   * `#freed` until no address or no waiting object is left. When an address range becomes free in a network that had
+   * none, all nodes are due.
    */
   wakeForFreed(draft: AddressDraft, listNodeIds: () => Iterable<string>): void {
     for (const resource of this.#freed) {

@@ -7,8 +7,8 @@
  * changes a user's specification.
  *
  * An object that lacks a resource (a subnet, a port, an address) waits in the queue until `wake` is called for that
- * resource. Events keep a table of all addresses up to date (address-table.ts). It is loaded from the store at each
- * start, so that a new leader assigns nothing twice.
+ * resource. Events keep a table of all addresses up to date (address-table.ts). That table is loaded from the cluster
+ * store at each start, so that a new leader assigns nothing twice.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
@@ -28,6 +28,7 @@ import { supportsExtensions } from './nodes.js';
 import { needsAddresses } from './tasks.js';
 import { ANY_CHANGE, getAddressResource, INGRESS_ADDRESSES, FREE_PORT, FREE_SUBNET } from './wait-list.js';
 
+/** The loop's only key. The objects that need work are tracked in `#queue` instead. */
 const WORK_QUEUE_KEY = 'what is due';
 
 export class Allocator extends KeyedLoop {
@@ -40,7 +41,7 @@ export class Allocator extends KeyedLoop {
     this.#table = new AddressTable(options.store.view);
   }
 
-  /** Allocates for one batch of objects. */
+  /** Allocates for one batch of objects. First wakes the objects that wait for addresses which have been freed. */
   protected async reconcile(): Promise<void> {
     const { store, clock } = this.options;
     while (!this.#table.isLoaded) await runInSlices(this.#table.loading, clock);
@@ -63,14 +64,14 @@ export class Allocator extends KeyedLoop {
   }
   /**
    * Returns how many changes were written. If the store refuses them, retries them in halves, so that one object does
-   * not block the others.
+   * not block the others. A single refused object waits for the next change of any service or network (ANY_CHANGE).
    */
   async #allocateBatch(batch: AllocationBatch): Promise<number> {
     const { store, clock, random, log } = this.options;
     let written = 0;
     try {
       await commitFirstBatch(store, (view) => {
-        // The whole store was replaced meanwhile, and everything is due again.
+        // The cluster store's whole content was replaced meanwhile, so all objects have been queued again.
         if (!this.#table.isLoaded) return [];
         const result = allocate({ view, now: clock.now(), newId: () => generateId(random) }, this.#table, batch);
         written = result.changes.length;

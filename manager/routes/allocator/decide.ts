@@ -29,7 +29,7 @@ export type AllocationBatch = Readonly<Record<AllocationKind, readonly string[]>
 
 export interface AllocationResult {
   changes: StoreChange[];
-  /** Objects that did not get everything they need. */
+  /** Objects that did not get everything they need, each with the resources that it waits for. */
   blocked: { kind: AllocationKind; id: string; awaited: AwaitedResource[] }[];
   /**
    * Attachable networks that have no address range left for another node. The waiting nodes are not listed in
@@ -59,7 +59,7 @@ class AllocationPass implements AllocationResult {
   readonly #view: StoreView;
   readonly #table: AddressTable;
   readonly #draft: AddressDraft;
-  /** The first shortage of each service that was checked; "" for none. */
+  /** By service id: the message about the first shortage of each service that was checked, or "" for none. */
   readonly #shortages = new Map<string, string>();
 
   constructor(view: StoreView, table: AddressTable) {

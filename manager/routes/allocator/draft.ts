@@ -1,8 +1,10 @@
 /**
- * The addresses that one pass of the allocator takes tentatively. The table of assigned addresses does not change until
- * the pass is committed, since the pass may be repeated. The "mesh" is the ingress network and its extensions, which
- * add addresses to it. A pool is the addresses of one subnet, each identified by its offset. In an attachable network,
- * each node gets a range of addresses for its standalone containers.
+ * Tracks the IP addresses that one pass of the address allocator takes tentatively. The table of assigned addresses
+ * does not change until the pass is committed, since the pass may be repeated.
+ *
+ * A pool is the addresses of one subnet, each identified by its offset. The ingress network can be enlarged with
+ * further networks ("extensions"), and together they are the routing "mesh". In an attachable network, each node gets a
+ * range of addresses for its standalone containers.
  */
 import { formatAddressShortageAdvice } from '../../../model/network/room.js';
 import type { Network } from '../../../proto/types.js';
@@ -71,16 +73,16 @@ export class AddressDraft {
     return pool.formatRange(first);
   }
   /**
-   * Returns the id of the mesh network with the most free addresses, where a freed address stays unused longest. The
-   * ingress network wins a tie with an extension. Undefined if there is no ingress network.
+   * Returns the id of the mesh network with the most free addresses, because there a freed address stays unused
+   * longest. The ingress network wins a tie with an extension. Undefined if there is no ingress network.
    */
   pickMeshNetwork(): string | undefined {
     const rank = ({ id, spec }: Network): number => this.#countFreeInNetwork(id) + (spec.extension ? 0 : 0.5);
     return this.#listOpenMeshNetworks().sort((a, b) => rank(b) - rank(a))[0]?.id;
   }
   /**
-   * Returns how many more objects can get an address from `awaited`, which is a network's id, or MESH_ADDRESSES for the
-   * whole mesh.
+   * Returns how many more objects can get an address from `awaited`, which is a network's id, or INGRESS_ADDRESSES for
+   * the whole mesh.
    */
   countAvailable(awaited: AwaitedResource): number {
     const ids = awaited === INGRESS_ADDRESSES ? this.#listOpenMeshNetworks().map(({ id }) => id) : [awaited];

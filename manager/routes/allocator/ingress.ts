@@ -18,7 +18,8 @@ const toCreateChange = (object: Network): StoreChange => ({ action: 'create', ki
  * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. `founder`
  * describes the host that creates the cluster: it has the addresses (`hosts`) and subnets (`routed`) that this host
  * uses, which the network must avoid. If it is given, the network's subnet is chosen here, since the leader's address
- * allocator would otherwise choose it before that host has reported them.
+ * allocator would otherwise choose it before that host has reported them. No other network exists yet, so no subnets
+ * are `taken` or `requested`.
  */
 export function planNewCluster(
   cluster: Cluster,

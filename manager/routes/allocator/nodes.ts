@@ -21,12 +21,13 @@ export const supportsExtensions = (node: Node): boolean => getNodeLevel(node) >=
 /** An instance serves the nodes of one pass of the allocator. */
 export class NodeAttachmentAllocator {
   readonly #view: StoreView;
+  /** The allocator's index of networks and their used addresses. */
   readonly #table: AddressTable;
   /** The addresses that this pass of the allocator has taken so far. */
   readonly #draft: AddressDraft;
-  /** Attachable networks that have a range left. In a large cluster, few have. */
+  /** Attachable networks that still have a free address range. In a large cluster, there are few of these. */
   readonly #networksWithFreeRange = new Set<string>();
-  /** Attachable networks that have none left. */
+  /** Attachable networks that have no free address range. */
   readonly outOfRanges: string[] = [];
 
   constructor(view: StoreView, table: AddressTable, draft: AddressDraft) {

@@ -13,11 +13,15 @@ export const NO_PORT_LEFT: AllocationShortage = {
   message: `published ports ${PORT_FIRST} to ${PORT_LAST} are all in use`,
 };
 
-/** An instance serves one pass of the allocator, and visits each port once. */
+/**
+ * Searches for free ports. The allocator, which assigns ports and addresses to services, creates one instance for each
+ * of its passes. An instance tries each port only once.
+ */
 export class PortSearch {
   readonly #view: StoreView;
   /** By protocol: the port at which the search continues. */
   readonly #nextPort = new Map<string, number>();
+  /** The ports that the swarm reserves for itself, such as "tcp/2377", each with its purpose. */
   #reserved: ReadonlyMap<string, string> | undefined;
 
   constructor(view: StoreView) {

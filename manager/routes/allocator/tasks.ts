@@ -16,14 +16,17 @@ export function needsAddresses(task: Task): boolean {
 export interface TaskAllocation {
   /** The task with its addresses, or with the reason why it has none. Undefined if nothing changes. */
   task: Task | undefined;
-  /** What the task waits for, if it gets no addresses. */
+  /**
+   * What the task waits for, if it gets no addresses: the ids of services and networks, or the name of a resource that
+   * has run out.
+   */
   awaited: AwaitedResource[];
 }
 
 /**
  * Allocates the addresses of a task that `needsAddresses`, given the cluster's stored state (`view`) and the time.
- * `draft` hands out free addresses. `getEndpointState` returns whether the service has its virtual IPs and published
- * ports, and otherwise which shortage prevents that.
+ * `draft` hands out free addresses. A one-off task of `swarm run` (`task.run`) needs no service. `getEndpointState`
+ * returns whether the service has its virtual IPs and published ports, and otherwise which shortage prevents that.
  */
 export function allocateTask(
   task: Task,
@@ -52,7 +55,8 @@ export function allocateTask(
   const endpoint = service && getEndpointState(service);
   if (endpoint && !endpoint.isReady) return toWaiting([], endpoint.shortage);
   // A rolling update may create a task before its slot's turn (`prepared_ahead`). Such a task gets addresses only while
-  // most are free. Otherwise the orchestrator stops it, and the slot gets a new task when the update reaches it.
+  // most addresses of its networks are free. Otherwise the orchestrator stops it, and the slot gets a new task when the
+  // update reaches it.
   if (task.prepared_ahead && !attachments.every(({ target }) => draft.isMostlyFree(target)))
     return toWaiting([], 'not prepared ahead, since half of the addresses of a network are in use');
   const taken = draft.take(attachments.map(({ target }) => target));
@@ -76,8 +80,8 @@ export function allocateTask(
 
 /**
  * Whether addresses are all that the task waits for. A task that shares another service's network namespace
- * (`network_owner`) must still join that service's task. A one-off task of `swarm run` (`run`) must still be checked by
- * the loop for such tasks.
+ * (`network_owner`) must still join that service's task. A one-off task of `swarm run` (`task.run`) must still be
+ * checked by the leader's loop for one-off tasks.
  */
 const needsOnlyAddresses = ({ status, spec, run }: Task): boolean =>
   getTaskReason(status) === 'awaits_addresses' && spec.network_owner === '' && !run;

@@ -6,7 +6,8 @@
  *
  * - Owns: the hosts' certificates, issuers, and the TXT records of their challenges.
  * - Watches: the routes of services, and the cluster's settings for ACME.
- * - Never: contacts an authority that no route asks for; sends a request whose step is not stored.
+ * - Never contacts an authority that no route asks for.
+ * - Never sends a request before its step is recorded in the cluster store.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { HOUR, parseTime, type Millis } from '../../../lib/clock.js';
@@ -219,7 +220,10 @@ export class CertificateLoop extends KeyedLoop<Options> {
     return { ...record, proof: null, order: isNeeded ? { ...order, step: 'placed' } : order };
   }
 
-  /** Of the hosts that run into the same outage of the authority, only the first records it. */
+  /**
+   * Records that the authority has failed, with a backoff. If several hosts run into the same outage, only the first
+   * records it. `config.digest` is a hash of the ACME settings with which the failure occurred.
+   */
   #recordOutage({ config, issuer: usedIssuer }: IssuanceContext, error: unknown): CertificateWrites {
     if (!(error instanceof AuthorityFailure)) throw error;
     const now = this.options.clock.now();
@@ -230,7 +234,10 @@ export class CertificateLoop extends KeyedLoop<Options> {
     return { issuer: { ...issuer, setback, ...(error.kind === 'no_account' && { account_url: '' }) } };
   }
 
-  /** Asks the authority when to renew. Without advice, the certificate is renewed as planned. */
+  /**
+   * Asks the authority when to renew (ACME Renewal Information, called "advice" here). Without advice, the certificate
+   * is renewed as planned.
+   */
   async #refreshAdvice({ record, config, issued }: NamedStep<'ask_advice'>): Promise<SiteCertificate> {
     const { clock, random, log } = this.options;
     try {

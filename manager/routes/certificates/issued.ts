@@ -13,6 +13,10 @@ import { withExpense } from './rate-limits.js';
 
 const ADVICE_INTERVAL: Millis = 12 * HOUR;
 
+/**
+ * `profile` is the ACME certificate profile. `advice_at` is when to ask for advice next, and `by_dns` says whether the
+ * DNS-01 challenge was used.
+ */
 export function toIssuedCertificate(
   parsed: SitePem,
   { key, issuer_id, profile }: Pick<IssuedCertificate, 'key' | 'issuer_id' | 'profile'>,

@@ -8,7 +8,7 @@ import type { AcmeSettings } from '../../../proto/gen/swarm/v1/AcmeSettings.js';
 import type { StoreView } from '../../store/types.js';
 import { computeShortDigest } from '../outbound/digest.js';
 
-/** For the cluster's own authority, all settings are empty. */
+/** For the cluster's own CA, all settings are empty. `eab_id` and `eab_key` are for ACME's External Account Binding. */
 export interface IssuerConfig extends AcmeSettings {
   /** A hash of the settings, which shows that they have changed. */
   digest: string;
@@ -23,7 +23,9 @@ const NO_SETTINGS: AcmeSettings = {
   eab_key: '',
 };
 
-/** Returns undefined if the leader has no certificate to get for the host. */
+/**
+ * Returns undefined if no route of the host asks for a certificate from an ACME server or from the cluster's own CA.
+ */
 export function findIssuerConfig(host: string, view: StoreView): IssuerConfig | undefined {
   const route = listHostRoutes(host, view.services).find(({ tls }) => tls === 'acme' || tls === 'internal');
   if (!route) return undefined;

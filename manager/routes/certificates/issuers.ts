@@ -20,8 +20,9 @@ const COMMON_NAME_MAX = 64;
 export const generateKeyPem = async (): Promise<string> => privateKeyToPem((await generateKeys()).privateKey);
 
 /**
- * Creates the keys of an issuer: a root certificate for the internal CA, or an ACME account key. That root is separate
- * from the root CA of the nodes, so trusting it for websites has no effect on the cluster.
+ * Creates the keys of an issuer: a root certificate for the internal CA, or an ACME account key (`eab_id` is the id of
+ * its external account binding). The internal CA's root is separate from the root CA of the nodes, so trusting it for
+ * websites has no effect on the cluster.
  */
 export async function generateIssuerKeys(
   config: IssuerConfig,

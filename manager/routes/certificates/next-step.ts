@@ -1,9 +1,10 @@
 /**
  * Decides the next step toward a valid TLS certificate for one host name. Pure.
  *
- * An issuer is an ACME account or the cluster's own CA. Before the leader places an ACME order, it makes a self-check
- * of whether the validation would succeed. In the host's stored record, `proof` is the TXT record of a DNS-01
- * challenge, `obstacle` tells users why the order waits, and `setback` is the last failure with its backoff.
+ * An issuer is an ACME account or the cluster's own CA. Before the leader places an ACME order, it tests by itself
+ * whether the authority's validation would succeed (a "self-check"). In the host's stored record, `proof` is the TXT
+ * record of a DNS-01 challenge, `obstacle` tells users why the order waits, and `setback` is the last failure with its
+ * backoff.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { DAY, HOUR, parseTime, type Millis } from '../../../lib/clock.js';
@@ -60,9 +61,14 @@ export interface IssuanceContext {
 }
 
 /**
- * `rest`: nothing to do. `resolve`: look up the host's addresses in DNS. `sign`: sign with the cluster's own CA.
- * `register`: create or update the ACME account. `look`: run the self-check. `begin`, `continue`: drive an ACME order.
- * `ask_advice`: ask the authority when to renew.
+ * - `rest`: nothing to do.
+ * - `store`, `remove`: write or delete the host's record.
+ * - `resolve`: look up the host's addresses in DNS.
+ * - `sign`: sign with the cluster's own CA.
+ * - `register`: create or update the ACME account.
+ * - `look`: run the self-check.
+ * - `begin`, `continue`: drive an ACME order.
+ * - `ask_advice`: ask the authority when to renew.
  */
 export type CertificateStep =
   | { do: 'rest' }
@@ -83,6 +89,10 @@ const EARLY_RETRIES_MAX = 10;
 
 const wait = (until: Millis): CertificateStep => ({ do: 'wait', until });
 
+/**
+ * `config.digest` is a hash of the issuer's settings. A certificate from an ACME staging environment never replaces a
+ * valid one from another issuer, since no browser trusts it.
+ */
 export function planCertificateStep({
   record,
   config,
@@ -161,7 +171,7 @@ function planWhenDue(context: IssuanceContext, { lastCheck }: HostObservations, 
   const { order, setback } = record;
   /**
    * `setback.sight` is set only after a failed validation. It is the digest of the self-check before that validation: a
-   * different result allows a retry before the backoff ends.
+   * self-check with a different result allows a retry before the backoff ends.
    */
   const isValidationFailure = !!setback?.sight;
   const pollAt = order?.poll_at ? parseTime(order.poll_at) : 0;

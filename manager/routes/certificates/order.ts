@@ -38,8 +38,9 @@ export interface OrderDependencies {
 }
 
 /**
- * Returns the record with a new order. `check` is the leader's own test of the challenge, and the order keeps its
- * digest in `sight`. `obstacle` tells users why the order waits.
+ * Returns the certificate record with a new order. `check` is the result of the leader's own test whether the challenge
+ * would succeed. The order keeps a digest of what that test saw in `sight`. `obstacle` tells users why the order waits.
+ * `replaces` identifies the certificate that is being renewed, or is "".
  */
 export function withNewOrder(
   { record, config, issuer }: IssuanceContext,
@@ -89,7 +90,7 @@ export class AcmeOrderRunner {
 
   /**
    * Returns the record to store, or undefined if the authority is still working. Throws the AuthorityFailures that
-   * concern all hosts.
+   * concern all host names, not only this one.
    */
   async advance(): Promise<SiteCertificate | undefined> {
     try {
@@ -118,8 +119,9 @@ export class AcmeOrderRunner {
   }
 
   /**
-   * The authority's state says what the order needs: `challenged` an answer to the challenge, `ready` the CSR, `valid`
-   * the download. `is_accepted`: the authority has accepted the request to validate.
+   * Reads the order from the authority, and does what its state needs: `challenged` needs an answer to the challenge,
+   * `ready` needs the CSR, and `valid` the download. `busy` means waiting, and `invalid` has failed. `is_accepted` is
+   * true once the authority has accepted the request to validate.
    */
   async #continueOrder(): Promise<SiteCertificate | undefined> {
     const { record, issuer } = this.#context;

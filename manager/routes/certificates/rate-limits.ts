@@ -38,6 +38,10 @@ const parseTimeOrZero = (text: string | undefined): Millis => (text ? parseTime(
 const listExpenseTimes = ({ id }: Pick<Issuer, 'id'>, expenses: readonly Expense[]): Millis[] =>
   expenses.filter(({ issuer_id }) => issuer_id === id).map(({ at }) => parseTime(at));
 
+/**
+ * Returns when the limit allows the next event, given the times of the earlier ones. 0 if there are too few to reach
+ * the limit.
+ */
 function computeLimitEnd(times: readonly Millis[], { count, within }: RateLimit): Millis {
   const oldest = times.at(-count);
   return oldest === undefined ? 0 : oldest + within;
@@ -76,7 +80,9 @@ export const withOrderCounted = (issuer: Issuer, now: Millis): Issuer => ({
   orders_paid_at: formatRfc3339(Math.max(now, parseTimeOrZero(issuer.orders_paid_at)) + ORDER_COST),
 });
 
-/** Adds an expense. Keeps as many for each issuer as any limit counts. */
+/**
+ * Records an event that counts toward a rate limit. Keeps, for each issuer, as many events as the largest limit counts.
+ */
 export function withExpense(expenses: readonly Expense[], issuerId: string, now: Millis): Expense[] {
   const recent = expenses.filter(({ at }) => parseTime(at) > now - ISSUANCE_LIMIT.within);
   const issuerExpenses = [
@@ -107,6 +113,7 @@ export interface IssuanceFailure {
    * failed validation. If a later test sees something else, an early retry is allowed.
    */
   sight?: string;
+  /** Whether the order used the DNS-01 challenge. */
   byDns?: boolean;
 }
 

@@ -14,6 +14,7 @@ import type { ChallengeProbeResult, ChallengeProbe } from './probe.js';
 
 /** How many addresses of a host name are probed, and how many proxies. */
 const PROBED_ADDRESSES_MAX = 8;
+/** The `digest` of a self-check with the verdict `clear`. */
 export const CLEAR_DIGEST = 'clear';
 
 export interface SelfCheck {

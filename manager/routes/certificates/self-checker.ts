@@ -53,7 +53,7 @@ export class SelfChecker {
     this.#resolveAt.delete(host);
   }
 
-  /** Runs a check for a host whose certificate is due. `thumbprint` identifies the ACME account. */
+  /** Runs a check for a host name that needs a new certificate. `thumbprint` identifies the ACME account. */
   async check(record: SiteCertificate, thumbprint: string, signal: AbortSignal): Promise<void> {
     const { host } = record;
     const last = this.#lastChecks.get(host);
@@ -77,8 +77,9 @@ export class SelfChecker {
    * the authority reaches the proxies. After a failure, DNS-01 and HTTP-01 alternate, so that HTTP-01 can still renew a
    * certificate if the DNS credential was revoked.
    *
-   * A check's `digest` identifies its result, and `setback.sight` is the digest of the check before the last failed
-   * validation. If they are equal, DNS-01 has just failed.
+   * A check's `digest` identifies its result. The certificate's `setback` records its last failed validation, and
+   * `setback.sight` is the digest of the check that preceded that validation. If it equals the digest of the DNS-01
+   * check, then DNS-01 is what has failed.
    */
   async #chooseChallenge(record: SiteCertificate, request: SelfCheckRequest, signal: AbortSignal): Promise<SelfCheck> {
     /** Where the TXT record of a DNS-01 challenge would go, or the `obstacle` that prevents DNS-01. */
@@ -100,8 +101,8 @@ export class SelfChecker {
   }
 
   /**
-   * Looks up a host name whose certificate is valid, and so needs no check. Returns its record, updated with the node
-   * addresses to which DNS leads now.
+   * Looks up a host name whose certificate is valid, and so needs no check. Returns its stored certificate record,
+   * updated with the node addresses to which DNS leads now.
    */
   async resolve(record: SiteCertificate, signal: AbortSignal): Promise<SiteCertificate> {
     const addresses = await this.#probe.resolve(record.host, signal);

@@ -18,7 +18,10 @@ export interface CertificateWrites {
   removed?: SiteCertificate;
 }
 
-/** Writes nothing if an object has changed since the step began. The loop then decides again. */
+/**
+ * Writes nothing if an object has changed since the step began. The loop then decides again. Of consecutive failures of
+ * an issuer, only the first is logged.
+ */
 export async function storeCertificateWrites({ store, log }: LoopOptions, writes: CertificateWrites): Promise<void> {
   const old = writes.record && store.view.certificates.get(writes.record.id);
   await store.update((view) => toStoreChanges(view, writes));

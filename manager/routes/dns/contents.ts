@@ -19,7 +19,7 @@ export interface NameRecords {
    * If this cluster added records, the wildcard would no longer apply.
    */
   hidden: DnsRecord[];
-  /** The name, this one or a parent, that is delegated to other name servers. */
+  /** This DNS name or a parent of it, if NS records delegate it to other name servers. Otherwise undefined. */
   delegation: string | undefined;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Computes the desired state of each DNS name in a DNS zone that the cluster manages, from the services' HTTP routes
- * and the zone's settings. The zone manages the `names` that it lists, and with `keeps: 'routes'` also the hosts of
- * routes. Pure.
+ * and the zone's settings. The cluster maintains records for the `names` that the zone lists. If the zone's setting
+ * `keeps` is 'routes', it also maintains records for the host names of routes. Pure.
  */
 import { isInZone, mayUseDnsZone, findDnsZone } from '../../../model/dns/names.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
@@ -21,6 +21,7 @@ export function computeDesiredNameStates(
   zone: DnsZone,
 ): Map<string, DesiredNameState> {
   const { name, keeps, names } = zone.spec;
+  /** This zone and the zones nested in it. A DNS name belongs to the most specific one. */
   const zones = [...view.dnsZones.values()].filter(({ spec }) => isInZone(spec.name, name));
   const belongsToZone = (host: string): boolean => findDnsZone(host, zones)?.id === zone.id;
   const desiredStates = new Map<string, DesiredNameState>();

@@ -1,7 +1,7 @@
 /**
  * An ownership mark is a TXT record that says which A and AAAA records of a DNS name belong to a swarm, like the
- * registry records of Kubernetes' external-dns. It changes in the same request as those records. It has a name of its
- * own, so that it conflicts with no CNAME and no SPF record.
+ * registry records of Kubernetes' external-dns. The mark is changed in the same request to the DNS provider as those
+ * records. It is stored under a separate, prefixed DNS name, so that it conflicts with no CNAME and no SPF record.
  */
 import { buildTxtRecord, type DnsRecord } from './provider.js';
 

@@ -52,8 +52,9 @@ export function listNamesToPlan({ desiredStates, contents }: ZonePlanInput): str
 }
 
 /**
- * Plans one name. Its records are the swarm's `own`, `foreign` ones, or those of a foreign wildcard that new records
- * would hide (`hidden`). The outcome `kept` means that the swarm maintains the name.
+ * Plans one DNS name. Its existing records are the swarm's `own`, other people's (`foreign`), or those of a foreign
+ * wildcard that new records would hide (`hidden`). `delegation` is set if NS records hand the name to other name
+ * servers. The outcome `kept` means that the swarm maintains the name.
  */
 export function planName(input: ZonePlanInput, name: string): NamePlan {
   const { zone, desiredStates, contents } = input;
@@ -166,8 +167,8 @@ const haveSameKeys = (a: readonly DnsRecord[], b: readonly DnsRecord[]): boolean
   a.map(toDnsRecordKey).sort().join('\n') === b.map(toDnsRecordKey).sort().join('\n');
 
 /**
- * Names only the types, since every role sees this text but may not see the zone. Behind Cloudflare's proxy, even an
- * address is a secret.
+ * Describes the records only by their types, since users of every role see this text, including those who may not see
+ * the zone. Behind Cloudflare's proxy, even an address is a secret.
  */
 function describeForeignRecords(records: readonly DnsRecord[], name: string): string {
   if (records.some(({ type }) => type === 'TXT')) return 'records of another swarm';

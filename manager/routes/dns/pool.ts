@@ -1,7 +1,7 @@
 /**
  * Decides which node addresses the cluster publishes at an external DNS provider, for DNS failover. These addresses are
  * the "pool" of a DNS zone. A failing address is withdrawn after a grace period. Each such withdrawal is a "lapse", and
- * repeated lapses keep the address out for longer, which damps flapping. Pure: all state is in the store.
+ * repeated lapses keep the address out for longer, which damps flapping. Pure: all state is in the cluster store.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -12,6 +12,7 @@ type Pool = readonly DnsAddress[];
 
 const parseOptionalTime = (text: string): Millis => (text === '' ? -Infinity : parseTime(text));
 const getGraceEnd = ({ failing_since }: DnsAddress): Millis => parseOptionalTime(failing_since) + limits.dns_grace_ms;
+/** Returns when the address's last lapse is forgotten, so that the next one counts as its first. */
 const getLapseExpiry = ({ lapsed_at }: DnsAddress): Millis => parseOptionalTime(lapsed_at) + limits.dns_quiet_ms;
 
 /**
@@ -35,7 +36,8 @@ export function computeNextPool(previous: Pool, health: ReadonlyMap<string, Addr
     .map((address) => pool.get(address) ?? { ...NEW_ADDRESS, address })
     .filter((entry) => isWorking(entry) && !entry.is_published);
   const eligible = unpublished.filter((entry) => computeRepublishTime(entry) <= now);
-  // If no working address would be published otherwise, publish even those that are kept out for flapping.
+  // Publish the eligible addresses. If that would leave no working address published, also publish those that are kept
+  // out for flapping.
   for (const entry of eligible.length > 0 || published.some(isWorking) ? eligible : unpublished) {
     const sameFamily = published.filter(({ address }) => address.includes(':') === entry.address.includes(':'));
     if (sameFamily.length >= limits.dns_addresses_max) continue;

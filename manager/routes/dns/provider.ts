@@ -45,7 +45,10 @@ export class DnsFailure extends Error {
   }
 }
 
-/** Every provider accepts a TTL of a minute. */
+/**
+ * Every provider accepts a TTL of a minute. `proxied` is Cloudflare's option to send a name's traffic through its
+ * proxy.
+ */
 export const buildTxtRecord = (name: string, value: string): DnsRecord => ({
   name,
   type: 'TXT',

@@ -40,7 +40,10 @@ interface ProviderState {
   failures: number;
 }
 
-/** What a round needs of a node: its addresses, and the `obstacle` that keeps its proxy out of DNS, if any. */
+/**
+ * What a round needs of a node: its addresses, and the reason (`obstacle`) why they must stay out of DNS, if there is
+ * one.
+ */
 const getNodeInputs = (node: Node) =>
   listProxyNodeAddresses([node]).map(({ addresses, obstacle }) => [addresses, obstacle]);
 /** What a round needs of a service: the hosts of its routes, and those of them that an administrator has approved. */
@@ -160,8 +163,8 @@ export class DnsRecordLoop extends KeyedLoop<Options> {
 }
 
 /**
- * Returns the zone with the result of a round. `before` is the zone at the start of the round. A takeover is kept if it
- * has not succeeded yet, or was requested after that start.
+ * Returns the zone with the result of a round. `before` is the zone at the start of the round. A permission to take
+ * over a host name is kept if the takeover has not succeeded yet, or was requested after that start.
  */
 function withRoundResult(zone: DnsZone, before: DnsZone, { names, listed, cachedUntil }: DnsRoundResult): DnsZone {
   const isPending = (name: string): boolean =>

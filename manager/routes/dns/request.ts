@@ -1,6 +1,6 @@
 /**
  * Sends requests to the API of a DNS provider, which hosts a DNS zone whose records the cluster manages. Every request
- * gets a time limit and an address check. There are also helpers for JSON over HTTP.
+ * has a time limit, and must not go to a link-local address. There are also helpers for JSON over HTTP.
  */
 import type { LookupFunction } from 'node:net';
 import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
@@ -97,6 +97,10 @@ export const getJsonField = (value: unknown, name: string): unknown =>
 
 export const toArrayOrUndefined = (value: unknown): unknown[] | undefined => (Array.isArray(value) ? value : undefined);
 
+/**
+ * Classifies an HTTP error: `denied` if the credential is rejected, `refused` if the request is, and `unavailable`
+ * otherwise.
+ */
 export const classifyStatus = (status: number): DnsFailure['kind'] =>
   status === 401 || status === 403 ? 'denied' : [400, 409, 422].includes(status) ? 'refused' : 'unavailable';
 

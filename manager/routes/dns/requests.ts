@@ -50,6 +50,10 @@ export class DnsZoneApi {
     this.#connect = connect;
   }
 
+  /**
+   * Returns the zones, and for each node with a reverse proxy the addresses for its DNS records, or what keeps it out
+   * of them (`obstacle`).
+   */
   list(): MethodResponse<'listDnsZones'> {
     const { dnsZones, nodes } = this.#options.store.view;
     const reports = listProxyNodeAddresses(nodes.values()).map(({ node, addresses, obstacle }) => {

@@ -15,7 +15,7 @@ import type { DnsProvider, RecordChange } from './provider.js';
 import { DnsFailure } from './provider.js';
 
 export interface DnsRoundResult {
-  /** The status of each DNS name, for users. */
+  /** The status of each DNS name, for users. `unused_since` says since when no route has needed the name. */
   names: DnsName[];
   /**
    * The addresses in the swarm's records whose planned change was not made. These addresses may still be in DNS, even

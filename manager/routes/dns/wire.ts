@@ -1,13 +1,14 @@
 /**
- * Encodes and parses DNS messages, as far as updates and transfers need them (RFC 1035). Unlike the package
- * `dns-packet`, it tells where a record begins, which is needed to verify a TSIG signature. It also leaves a record's
- * data undecoded, since a zone may contain many record types. Pure.
+ * Encodes and parses DNS messages, as far as dynamic updates and zone transfers need them (RFC 1035). Unlike the
+ * package `dns-packet`, it tells where a record begins, which is needed to verify a TSIG signature. It also leaves a
+ * record's data undecoded, since a zone may contain many record types. Pure.
  */
 import { DnsFailure } from './provider.js';
 
 export const RECORD_TYPES = { A: 1, NS: 2, CNAME: 5, SOA: 6, TXT: 16, AAAA: 28, TSIG: 250, AXFR: 252 } as const;
 export const RECORD_CLASSES = { IN: 1, NONE: 254, ANY: 255 } as const;
 const NAME_BYTES = 255;
+/** A length byte with these two high bits begins a compression pointer (RFC 1035, 4.1.4). */
 const POINTER = 0xc0;
 
 export interface WireRecord {
@@ -95,6 +96,10 @@ export class DnsWireReader {
   }
 }
 
+/**
+ * Parses a response. After the 2-byte id, the header has five 16-bit fields: the flags, and the record count of each
+ * section.
+ */
 export function readMessage(bytes: Buffer): DnsWireMessage {
   const reader = new DnsWireReader(bytes, 2);
   const [flags = 0, questions = 0, answers = 0, authorities = 0, additionals = 0] = [2, 2, 2, 2, 2].map((n) =>

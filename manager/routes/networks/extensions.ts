@@ -41,7 +41,10 @@ export function toExtension(view: StoreView, requested: Network): Network {
   };
 }
 
-/** Throws NO_SUBNET_LEFT if the extension has no subnet, and the cluster's pools have none for it. */
+/**
+ * Throws NO_SUBNET_LEFT if the extension requests no IPv4 subnet, and the cluster's address pools have none left for
+ * it. A "claim" is the subnets and VXLAN id that a network requests or was given.
+ */
 export function checkSubnetLeft(view: StoreView, extension: Network): void {
   if (getRequestedClaim(extension).subnets.some(({ family }) => family === 4)) return;
   const taken = [...view.networks.values()].flatMap((network) => getAllocatedClaim(network).subnets);

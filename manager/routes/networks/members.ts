@@ -1,4 +1,4 @@
-/** Lists the owners of addresses in a network, for `network inspect`. */
+/** Lists the owners of addresses in a network (its "members"), for `network inspect`. */
 import { parseIpAddress } from '../../../lib/ip.js';
 import { computeBridgeMac, computeContainerMac } from '../../../model/network/facts.js';
 import { holdsAddresses } from '../../../model/network/needs.js';

@@ -92,7 +92,9 @@ export class NetworkApi {
       const stored = resolveNetwork(view, id);
       const remainingTasks = listRemainingTasks(view, stored);
       checkNetworkUnused(view, stored, request.when_unused || stored.spec.extension ? [] : remainingTasks);
-      /** Records that let a rollback of the stack recover the removed network. */
+      /**
+       * "Tombstones" are records of removed objects, from which a rollback of the stack can create the network again.
+       */
       const tombstoneWrites = buildTombstoneWrites(view, { network: stored });
       if (remainingTasks.length === 0)
         return [{ action: 'remove', kind: 'network', object: stored }, ...tombstoneWrites];

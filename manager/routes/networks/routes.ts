@@ -1,11 +1,12 @@
 /**
- * Lists the state of all HTTP routes and of the nodes' proxies, for `swarm route ls` and the web UI. A generator, so
- * that the caller can pause it. Pure.
- *
- * In the result, `closed` says why a route refuses all requests (its list of users for basic authentication cannot be
- * read), and `closed_on` names the nodes whose proxies refuse them because they are too old to enforce its rules.
- * `internal_root` is the root certificate of the cluster's own CA for websites, which is stored as an issuer with an
- * empty ACME `directory`. `reserved` are removed routes that a rollback may bring back.
+ * Lists the state of all HTTP routes and of the nodes' reverse proxies, for `swarm route ls` and the web UI. A
+ * generator, so that the caller can pause it. Pure. In the result:
+ * - `closed`: why a route refuses all requests (its list of users for basic authentication cannot be read), or "".
+ * - `closed_on`: the nodes whose proxies refuse the route's requests, because they are too old to enforce its rules.
+ * - `internal_root`: the root certificate of the cluster's own CA for websites, which is stored as an issuer with an
+ *   empty ACME `directory`.
+ * - `maintenance`: the host names that show a maintenance page, without that page's content.
+ * - `reserved`: removed routes that a rollback may bring back.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { compareNaturally } from '../../../lib/human.js';
@@ -62,6 +63,7 @@ export function* listRoutes(view: StoreView, now: Millis): PausableWork<RouteLis
   };
 }
 
+/** The status of a proxy whose node has not reported one yet. */
 const STARTING = { state: 'starting', problem: '', image: '', obstacle: null } as const;
 
 function buildProxyReport(node: Node): ProxyReport {

@@ -5,8 +5,8 @@
  *
  * The evidence is the nodes' write records: notes that a service has run there with a writable directory. They are
  * ordered by the service's data epoch, a number that rises whenever its directories change. Each finding has the
- * `newer` write that would be left behind, and the `older` write, if any, to the directory that is mounted. The rule
- * itself is in model/directories/older-data.ts. Pure.
+ * `newer` write that would be left behind, and the `older` write, if any, to the directory that is mounted. Its
+ * `isData` is false for a probable cache or deployed code. The rule itself is in model/directories/older-data.ts. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -56,7 +56,11 @@ export function withoutServices(view: StoreView, names: readonly string[]): Stor
   return draft;
 }
 
-/** Returns the older data that the specification mounts, whether or not a user has accepted it before. */
+/**
+ * Returns the older data that the specification mounts, whether or not a user has accepted it before. `unrecorded` are
+ * further writes, of which no node has sent a record. A record with `is_project_folder` is for a volume that replaces a
+ * folder beside the user's stack file.
+ */
 function findOlderDataInSpec(
   view: StoreView,
   spec: ServiceSpec,
@@ -214,7 +218,7 @@ function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeW
 
 /**
  * Whether the switch needs --accept-older-data. A return to a host folder that was converted into a volume always does.
- * Other switches do only if the cluster has the default `older_data_refused`.
+ * Other switches do only if the cluster has turned on the default behaviour `older_data_refused`.
  */
 export function needsConsent(view: StoreView, olderData: OlderDataMount): boolean {
   const cluster = view.cluster();
@@ -265,8 +269,9 @@ export function checkNoOlderData(
 
 /**
  * Returns a data epoch above those of all known write records, even if the leader's clock has gone back. After a
- * restore of the managers, nodes that have not been asked yet (`unsurveyed_nodes`) may still report later records. Only
- * a user's consent may override those, so the epoch does not jump to the current time without it.
+ * restore of the managers, nodes that have not been asked yet (`unsurveyed_nodes`) may still report later records. The
+ * epoch normally jumps to the current time, which would override those records. So in that situation it only does with
+ * a user's consent. Returns 0 if the cluster's feature level (its version) is too low for write records.
  */
 export function computeNextEpoch({ view, now }: ViewAtTime, stored: Service | undefined, hasConsent: boolean): number {
   if (getClusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;

@@ -88,7 +88,8 @@ export function* findDataProblems(viewAndTime: ViewAtTime, change: ProposedServi
 
 /**
  * Reports mounts at which the service would get a directory with older data than it last wrote. The kind 'older_data'
- * means that the user must confirm the switch (`needsConsent`).
+ * means that the user must confirm the switch (`needsConsent`). If the directories do not change, it warns about older
+ * data that already blocks the service's tasks, since no user has accepted it.
  */
 function findOlderDataProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProblem[] {
   const stored = view.services.byName(spec.name);
@@ -126,6 +127,11 @@ function warnAboutReplacement(
   return [{ kind: 'warning', text }];
 }
 
+/**
+ * Reports directories that two services would both mount. Each overlap has a verdict: 'server' (both run the same
+ * database server there), 'copy' (both probably run the same stateful program), 'unknown', or 'shared' (sharing is
+ * safe). A new conflict has the kind 'second_server', and everything else is a warning.
+ */
 export function* findSharingProblems(
   view: StoreView,
   { specs, remove_services }: ProposedServices,
@@ -236,7 +242,7 @@ const isAcrossStacks = ({ own, other }: OverlapFinding): boolean =>
 /**
  * Whether a deploy plan refuses the overlap. Besides real conflicts, it refuses one more case, which the scheduler
  * would allow: services of different stacks that look like the same server (the verdict `copy`) mount the same local
- * volume. That applies only if the cluster has enabled the rule `one_server_per_volume`.
+ * volume. That applies only if the cluster has enabled the default setting `one_server_per_volume`.
  */
 function isBlocking(view: StoreView, finding: OverlapFinding): boolean {
   const { overlap } = finding;
@@ -250,8 +256,8 @@ function isBlocking(view: StoreView, finding: OverlapFinding): boolean {
 
 /**
  * Warns about directories that another stack writes to. This happens when a stack file with a fixed volume `name` or a
- * relative path is deployed twice. Sharing that is clearly intended (the verdict `shared`) is reported only when it is
- * new.
+ * relative path is deployed twice. Safe sharing (the verdict `shared`) is usually reported only when it is new. `named`
+ * is the directory as the mount names it.
  */
 function warnAboutOtherStacks(findings: readonly OverlapFinding[]): string[] {
   const reportable = findings.filter((finding) => {

@@ -28,8 +28,8 @@ export const listServingTasks = (view: StoreView, service: Service): Task[] =>
   [...view.tasks.byService(service.id)].filter((task) => isServingClients(task, view));
 
 /**
- * Whether the service has clients. Jobs have none, and the clients of a database do not use its standby or the service
- * that archives its write-ahead log (WAL receiver).
+ * Whether the service has clients. Jobs have none, and the clients of a database do not use its standby server or the
+ * service that archives its write-ahead log (WAL receiver).
  */
 export const hasClients = ({ spec }: Service): boolean =>
   !isJob(spec) && !isStandby(spec.labels) && !isWalReceiver(spec.labels);
@@ -126,7 +126,8 @@ export function addPodMemberDowntimes(view: StoreView, downtimes: readonly Servi
       .filter(({ spec }) => !downtimes.some((other) => other.service === spec.name && other.action === action))
       .flatMap((member) => {
         const exclusion = { code: 'pod', subject: owner } as const;
-        // The member's own parallelism does not count, so its tasks are assessed as one.
+        // The update parallelism of the pod member's own service is irrelevant here, so all its tasks are assessed as a
+        // single task.
         const overrides = { exclusion, servingTasks: 1, affectedTasks: 1, node, schedule };
         return predictDowntime(view, member, action as DowntimeAction, listServingTasks(view, member), overrides);
       }),

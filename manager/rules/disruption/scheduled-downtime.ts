@@ -23,7 +23,8 @@ export function predictScheduledDowntime(view: StoreView, service: Service, befo
 
 /**
  * Forecasts the downtime that results if the service has a backup that stops its tasks. `exclusion` is the reason why
- * no other task can serve meanwhile.
+ * no other task can serve meanwhile. `isUnwritten` would exempt a volume that no task has written to; here none is
+ * exempt.
  */
 function predictForSpec(view: StoreView, service: Service): ServiceDowntime | undefined {
   const findBackup = ({ spec }: Service): StoppingBackup | undefined =>
@@ -33,8 +34,8 @@ function predictForSpec(view: StoreView, service: Service): ServiceDowntime | un
   const tasks = service.spec.mode.replicated?.replicas ?? Math.max(1, listServingTasks(view, service).length);
   const affectedTasks = backup.stopsAll ? tasks : Math.min(1, tasks);
   /**
-   * The services that form one clustered data store (such as etcd) with this service. Their members stop together if
-   * their backups belong to a backup of the whole stack (`isOfSet`).
+   * The services that form one clustered data store (such as etcd) with this service. The tasks of these services are
+   * the store's members. Members stop together if their backups are part of a backup of the whole stack (`isOfSet`).
    */
   const groupServices = listGroupServices(view, service);
   const stoppedTogether = backup.isOfSet ? groupServices.filter((each) => findBackup(each)?.isOfSet) : [];

@@ -48,9 +48,9 @@ export function getRequestedClaim({ spec }: Pick<Network, 'spec'>): NetworkClaim
 }
 
 /**
- * Returns the subnets that differ from an ingress network's subnet only in their first byte. Extensions of the ingress
- * network cannot use them, because nodes identify each other by the other three bytes of their addresses
- * (host/network/mark.ts).
+ * Returns the subnets that differ from an ingress network's subnet only in their first byte. Networks that add
+ * addresses to the ingress network cannot use them, because nodes identify each other by the other three bytes of their
+ * addresses (host/network/mark.ts).
  */
 export function computeLookalikeClaim(network: Pick<Network, 'spec' | 'state'>): NetworkClaim {
   const { name, subnets } = getAllocatedClaim(network);

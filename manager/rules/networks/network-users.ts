@@ -26,8 +26,9 @@ export function listNetworkServices(view: StoreView, { id, spec }: Network): Ser
 
 /**
  * Returns the services that need the network. No service needs an extension of the ingress network (a network that adds
- * addresses to it), since new tasks get their addresses elsewhere. The helper services of a database (its WAL receiver
- * and its standby) are removed after that database, so only their tasks count.
+ * addresses to it), since new tasks get their addresses elsewhere. The helper services of a PostgreSQL database (its
+ * WAL receiver and its standby) are left out too, since they are removed automatically after that database. Their tasks
+ * still count as users.
  */
 const listDependentServices = (view: StoreView, network: Network): Service[] =>
   network.spec.extension

@@ -15,8 +15,9 @@ export const needsWireguard = (view: StoreView): boolean =>
   getClusterEncryptionMode(view.cluster()) !== 'off' || [...view.networks.values()].some(isNetworkEncrypted);
 
 /**
- * Returns the purpose of each reserved port, by keys such as "tcp/2377". `publishAddress` is the address at which a
- * service would publish, or "" for all addresses.
+ * Returns the ports that the swarm itself uses, and that services therefore cannot publish. The keys are like
+ * "tcp/2377", and each value says what uses the port. `publishAddress` is the address at which a service would publish,
+ * or "" for all addresses. A manager's `flag` is the option of swarmd that has opened the port.
  */
 export function listReservedPorts(view: StoreView, publishAddress = ''): Map<string, string> {
   const dataPathPort = getDataPathPort(view);

@@ -67,8 +67,9 @@ export function findIngressSubnet(cluster: AddressPoolSettings | undefined, inUs
 }
 
 /**
- * Looks for a subnet that no host uses. If there is none, the widest routes are ignored first: they are the most likely
- * to include unused addresses, and one host's route must not keep the whole swarm from getting networks.
+ * Looks for a subnet that no host uses or has an IP route to. If there is none, it ignores the hosts' routes step by
+ * step, the widest first: those are the most likely to include unused addresses, and one host's route must not keep the
+ * whole swarm from getting networks.
  */
 function searchAvoidingRoutes(
   cluster: AddressPoolSettings | undefined,

@@ -16,7 +16,7 @@ import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getNodeName, resolveNode, resolveService } from './resolve.js';
 
-/** A shorter id prefix could also match another container on the user's host. */
+/** The minimum length of a container id prefix. A shorter one could also match another container on the user's host. */
 const ID_DIGITS_MIN = 12;
 
 /**
@@ -49,7 +49,7 @@ export function findNode(view: StoreView, ref: string): Node | undefined {
 
 /**
  * Returns the containers of the given services, tasks and containers, or of all running tasks if `refs` is empty.
- * Throws NOT_FOUND.
+ * Throws NOT_FOUND. This is a generator, so that the caller can pause the work.
  */
 export function* listContainers(view: StoreView, refs: readonly string[]): PausableWork<TaskContainer[]> {
   const found = new Map<string, TaskContainer>();

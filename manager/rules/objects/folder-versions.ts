@@ -62,7 +62,7 @@ function computeDesiredFolder(
   return { version: stored, is_due: hasRunStably };
 }
 
-/** Whether a version of the service that mounts these files has been recorded as working (the outcome `well`). */
+/** Whether a revision of the service that mounts these files has run stably (its outcome is 'well'). */
 export const hasRunStablyWithFolder = (view: StoreView, { id }: Service, { digest }: FolderVersion): boolean =>
   listRevisionsWithFileset(view, id, digest).some(({ outcome }) => outcome === 'well');
 
@@ -107,7 +107,7 @@ export const hasPendingDeployStep = ({ steps, steps_done }: StackRevision, { spe
 
 /**
  * Returns the folder's version if one of its services was rolled back. The folder is rolled back with the service, or
- * the old image would run on new files.
+ * the old image would run on new files. `is_data` marks a folder that began without files from the project.
  */
 function findRolledBackVersion(
   view: StoreView,
@@ -137,8 +137,8 @@ export function listRevisionsWithFileset(view: StoreView, serviceId: string, dig
 }
 
 /**
- * Returns the versions of the project files that the tasks mount: `folders` are the writable ones, and `copies` those
- * that have no volume.
+ * Returns the versions of the project files that the tasks mount. `folders` are the writable folders, which are kept in
+ * volumes. `copies` are the other files, of which each task gets its own copy.
  */
 export function computeProjectVersions(
   view: StoreView,

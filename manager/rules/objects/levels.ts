@@ -1,6 +1,6 @@
 /**
- * Rules about feature levels. A feature level is a number that says which features a version supports. The cluster's
- * level is the lowest of its managers, and no feature above it may be stored.
+ * Rules about feature levels. A feature level is a number that says which features a version of swarm-ts supports. The
+ * cluster's level is the lowest of its managers, and no feature above it may be stored.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
@@ -14,7 +14,7 @@ import { getEffectiveRole } from './role.js';
 export const getClusterLevel = (view: StoreView): number => view.cluster()?.feature_level ?? 0;
 export const getNodeLevel = (node: Node): number => node.description?.feature_level ?? 0;
 
-/** Includes nodes that are about to join the managers, and those that have not left yet. */
+/** Includes nodes that are being promoted, and demoted nodes that are still members of the raft group. */
 const listManagers = (view: StoreView): Node[] =>
   [...view.nodes.values()].filter((node) => getEffectiveRole(node) === 'manager');
 

@@ -57,7 +57,10 @@ export function redactClusterForWorker({ id, root_ca: { certificate, rotation } 
   return makeCluster({ id, root_ca: { certificate, rotation: rotation && { certificate: rotation.certificate } } });
 }
 
-/** Removes the registry credentials, and the versions and records that only managers need. */
+/**
+ * Removes the registry credentials, and the bookkeeping that only managers need: the service's version numbers before
+ * scheduled job runs and before autoscaling, and the records of pulled images.
+ */
 export function redactService(service: Service): Service {
   const { spec, previous_spec: previous } = service;
   const hasAnyCredentials = hasCredentials(spec.task_template) || (previous && hasCredentials(previous.task_template));
@@ -95,7 +98,7 @@ export const redactServiceRevision = (revision: ServiceRevision): ServiceRevisio
   spec: redactServiceSpec(revision.spec),
 });
 
-/** Removes the registry credentials. */
+/** Removes the registry credentials (`logins`). */
 export const redactStackRevision = (revision: StackRevision): StackRevision => ({
   ...revision,
   logins: {},

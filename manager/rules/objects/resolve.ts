@@ -68,7 +68,10 @@ function resolveNamed<T extends Identified & { spec: { name: string } }>(
   return resolve(kind, ref, table.get(ref) ?? table.byName(ref), table.values(), ({ spec }) => spec.name);
 }
 
-/** Leaves out the internal secrets and configs that lists do not show. */
+/**
+ * Leaves out the internal secrets and configs that lists do not show (`isPayloadListed`; a "payload" is a secret or
+ * config).
+ */
 function resolveSecretOrConfig<T extends Secret | Config>(kind: string, table: NamedTable<T>, ref: string): T {
   const exact = [table.get(ref), table.byName(ref)].find(
     (secretOrConfig) => secretOrConfig && isPayloadListed(secretOrConfig),

@@ -27,7 +27,9 @@ export function buildTombstoneWrites(view: StoreView, content: TombstoneContent)
   const { id, spec } = must(content.service ?? content.secret ?? content.config ?? content.network, 'a removed object');
   const stack = spec.labels[STACK_LABEL];
   if (!stack || getClusterLevel(view) < REMOVALS_LEVEL || view.removedObjects.get(id)) return [];
-  // A secret that is removed from a running stack may have leaked, so it is not kept for earlier revisions.
+  // Lists the secrets, configs and networks that need a tombstone. While the stack still has services, these are only
+  // the ones that its removed services use. Those of earlier revisions are not kept then, since a secret that is
+  // removed from a running stack may have leaked.
   const listNeededIds = (): Set<string> =>
     hasStack(view, stack) ? collectReferencedIds(listRemovedSpecs(view, stack)) : listIdsNeededForUndo(view, stack);
   if (!content.service && !listNeededIds().has(id)) return [];

@@ -1,8 +1,9 @@
 /**
  * Reads and changes the stored variables of a stack: values that the cluster keeps for its stack file, in place of a
  * `.env` file. Each value is a hidden, versioned secret, and the stack's `VariableSet` record lists the current ones.
- * Users can read a "plain" value, while only tasks get a "sealed" one. A user can "import" an env file, which deploys
- * then no longer read. Each deploy is stored as a revision, whose `deployed_values` say which values it used. Pure.
+ * Users can read a "plain" value, while only tasks get a "sealed" one. A user can "import" an env file: its variables
+ * are then stored, and deploys no longer read the file. Each deploy is stored as a revision, whose `deployed_values`
+ * say which values it used. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { PLAIN_VARIABLE_LABEL } from '../../../model/labels.js';
@@ -51,9 +52,14 @@ export interface VariableValue {
   data: Buffer;
   isPlain: boolean;
   author: string;
-  /** Set if the value has replaced that of an imported file: the SHA-256 of that value, or "sealed". */
+  /**
+   * If the value has replaced a value from an imported env file: the SHA-256 of the replaced value, or the word
+   * "sealed". Otherwise "".
+   */
   importDigest: string;
-  /** For an imported value, the variables that its line in the env file has expanded. */
+  /**
+   * For an imported value: the names of the variables that its line in the env file referred to, as in `URL=${HOST}/x`.
+   */
   derivedFrom: string[];
 }
 
@@ -136,10 +142,10 @@ function wasRemovedByRollback(history: readonly StackRevision[], name: string): 
 }
 
 /**
- * Returns the write that makes a rollback's values the current ones, since the next deploy would otherwise undo the
- * rollback. A value that is set but not yet deployed is kept: no revision has it, so it would be lost. A variable that
- * a user has removed returns only if a service refers to it. Writes nothing unless the revision is a rollback that has
- * not begun its steps.
+ * Returns the write that makes the values of a rollback the stack's current ones, since the next deploy would otherwise
+ * undo the rollback. There are two exceptions. A value that a user has set but not yet deployed is kept: no revision
+ * has it, so it would be lost. A variable that a user has removed is restored only if a service refers to it.
+ * Writes nothing unless the revision is a rollback that has not yet changed any service (`steps_done` is 0).
  */
 export function buildVariablesRollback(
   view: StoreView,
@@ -169,16 +175,16 @@ export function buildVariablesRollback(
     ),
   ].filter(([name]) => {
     const current = values.get(name);
-    // Restore the value if the variable is missing, deployed, or empty. Empty values count because no service refers to
-    // them.
+    // Restore the value if the variable is missing, or if its current value has been deployed or is empty. An empty
+    // value needs its own test, because services never refer to empty values, so it may not appear in `deployed`.
     return !current?.spec.data.length || deployed.has(current.id);
   });
   return buildVariablesWrite(view, stack, { values: new Map([...next, ...restored]), importedFiles });
 }
 
 /**
- * Returns the write that restores the variables from the backup of a whole stack (a backup set), because its values
- * match its data. Variables that the backup lacks are kept.
+ * Returns the write that restores the variables from the backup of a whole stack (a backup set), because the backed-up
+ * data needs the values of that time, such as a database's password. Variables that the backup lacks are kept.
  */
 export function buildVariablesRestore(
   view: StoreView,

@@ -32,16 +32,17 @@ const createOutOfDateError = ({ id, version: { index } }: Versioned, version: nu
 
 /**
  * A service remembers the versions that it had before the managers changed its specification, for a scheduled run of a
- * job or for autoscaling. Changes that are based on those versions are still accepted. A user's change resets both
- * lists to this value, so that from then on older versions are refused.
+ * job or for autoscaling. Changes that are based on those versions are still accepted. The lists are
+ * `versions_before_runs` and `versions_before_scaling`. A user's change resets both to this value, so that from then on
+ * older versions are refused.
  */
 export const CLEARED_VERSION_HISTORY = { versions_before_runs: [], versions_before_scaling: [] };
 
 /**
  * Like `assertVersion`, for a service. Two changes that managers make to its specification are not conflicts: a
- * scheduled run, which increments `force_update`, and autoscaling, which changes the number of replicas. The returned
- * `current` function rebases a specification from `version` onto those changes. It throws OUT_OF_DATE if the user has
- * changed the number of replicas too.
+ * scheduled run of a job, which increments `force_update`, and autoscaling, which changes the number of replicas. The
+ * returned `current` function rebases a specification from `version` onto those changes. It throws OUT_OF_DATE if the
+ * user has changed the number of replicas too.
  */
 export function assertServiceVersion(
   stored: Service,

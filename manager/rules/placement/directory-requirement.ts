@@ -33,7 +33,10 @@ import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
 import type { NodeInfo } from './node-info.js';
 
-/** Another workload that holds a directory that the task needs. */
+/**
+ * Another workload that uses a directory that the task needs. In `overlap`, `own` is the task's mount and `other` is
+ * the holder's.
+ */
 interface DirectoryHolder {
   workload: Workload;
   overlap: MountOverlap;
@@ -119,9 +122,9 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   /**
-   * Returns the task's `data_epoch`, the number by which write records are ordered. It is at least the epoch of each of
-   * the service's records that were checked here. So the node only rejects the task for newer records, which the
-   * managers have not seen.
+   * Returns the task's `data_epoch`, the number by which write records are ordered. A node rejects a task if it has a
+   * record with a higher epoch. The result is at least the epoch of each record that was checked here, so only records
+   * that the managers have not seen can cause a rejection.
    */
   computeEpoch(node: Node): number {
     const { service_id, service_name } = this.#task;

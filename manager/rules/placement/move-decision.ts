@@ -1,6 +1,7 @@
 /**
- * Decides whether a volume can move to another node now, and how: by copying it, or by a switchover to the database's
- * standby. The move request, its preview and all advice to move use this file, so that they agree. Pure.
+ * Decides whether a volume can move to another node now, and how: by copying it, or, for a PostgreSQL database, by a
+ * switchover, which promotes its standby server on the other node. The move request, its preview and all advice to move
+ * use this file, so that they agree. Pure.
  */
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';

@@ -12,8 +12,9 @@ import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.js';
 
 /**
- * Returns another member of the tasks' quorum that is unavailable, and will not recover by itself. The "true copy" is
- * the authoritative copy of a volume, and `clusterState` is the cluster store's content with the current time.
+ * Returns a member of the tasks' quorum that is unavailable and will not recover by itself, if stopping the volumes'
+ * tasks would have to wait for it (`awaited`). Only tasks on the authoritative ("true") copy of a volume count.
+ * `clusterState` is the cluster store's content with the current time.
  */
 function findBrokenPeer(clusterState: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
   const { awaited } = decideStop(
@@ -33,9 +34,9 @@ export function findMoveObstacle(clusterState: StoreMoment, volumes: readonly Vo
 }
 
 /**
- * Decides how to move the volume, to the best node if `nodeId` is "". If such a move is refused while a peer is broken,
- * the error gets a warning. The reason: a drain shows this error and then suggests a deadline, which would stop the
- * task and risk the quorum.
+ * Decides how to move the volume to the node `nodeId`, or to the best node if `nodeId` is "". In the latter case, if
+ * the move is refused while a quorum member is broken, a warning is added to the error. A drain shows this error and
+ * then suggests setting a deadline, but a deadline would stop the task without waiting, and risk the quorum.
  */
 export function decideRequestedMove(clusterState: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
   try {

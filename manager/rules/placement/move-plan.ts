@@ -34,7 +34,7 @@ export interface VolumeMovePlan {
 
 interface MovingSlot {
   task: Task;
-  /** Whether the slot has a task now. Otherwise it needs no room. */
+  /** Whether the slot has a task now. Otherwise it needs no free resources on the node. */
   isActive: boolean;
 }
 
@@ -140,8 +140,8 @@ function listMovingSlots(view: StoreView, service: Service, volume: Volume): Mov
   const task = buildNextTask(service, slot);
   if (!listStableVolumeNames(task).includes(volume.name)) return [];
   const active = serviceTasks.filter((each) => isDesiredToRun(each) && !isTerminal(each.status.state));
-  // Count only replicas that have a node. A replica that never found room on the old node must not keep the others from
-  // moving.
+  // Count only replicas that have a node. A replica that never found free resources on the old node must not keep the
+  // others from moving.
   const placed = active.filter((each) => getDataNodeId(each) !== '');
   if (placed.length === 0 || !sharesVolumeName(spec, volume.name, task)) return [{ task, isActive: active.length > 0 }];
   return placed.map((each) => ({ task: { ...task, slot: each.slot }, isActive: true }));
@@ -156,9 +156,10 @@ function checkSource(view: StoreView, volume: Volume): void {
 }
 
 /**
- * Returns why the volume cannot leave its node, or "". `missing` is 'present' while that node has the data. The
- * `survey` asks the nodes which of them have the volume, and is 'after_recovery' if the managers were restored from a
- * backup.
+ * Returns why the volume cannot leave its node, or "" if it can. `volume.missing` is 'present' while that node has the
+ * data. `volume.survey` is the state of the managers' check of which nodes have the volume; it is 'after_recovery' if
+ * the managers were restored from a backup. The stack file key `x-shared` makes all tasks of a service use one copy of
+ * the volume. A standby is a second PostgreSQL server that replicates the data.
  */
 function explainUnmovableSource(view: StoreView, volume: Volume): string {
   const { has_driver, survey, has_data, services, in_use, node_id } = volume;
@@ -176,6 +177,7 @@ function explainUnmovableSource(view: StoreView, volume: Volume): string {
 }
 
 const SURVEY_PENDING = 'the managers are still checking which nodes have it. Try again in a few seconds';
+/** Whether the node's version is too old to move volumes. */
 const isTooOld = ({ description }: Node): boolean => (description?.feature_level ?? 0) < VOLUMES_LEVEL;
 
 /**

@@ -6,8 +6,9 @@ import { TaskCounter } from './task-counter.js';
 
 /**
  * The scheduler's view of a node, and of the resources that its tasks use. The caller adds and removes the tasks one by
- * one. Invariant: `#reserved*`, `#portUseCounts`, `generic`, `activeTasks` and the node's counts in `#taskCounter` are
- * the sums over these tasks.
+ * one. A task is "active" if it is desired to run, and `generic` counts Docker's generic resources, such as GPUs.
+ * Invariant: `#reserved*`, `#portUseCounts`, `generic`, `activeTasks` and the node's counts in `#taskCounter` are the
+ * sums over these tasks.
  */
 export class NodeInfo {
   activeTasks = 0;

@@ -40,9 +40,9 @@ export function findPodRequirement(task: Task, view: StoreView): PodRequirement 
 }
 
 /**
- * Returns the node with the task's data, as long as that node accepts tasks of its service. A volume with `x-on-loss:
- * empty` lets its task start elsewhere without its data. Even such a task does so only if that node cannot run it, and
- * never for the sake of another service of the pod.
+ * Returns the node with the task's data, as long as that node accepts tasks of its service. The pod must run there.
+ * This also applies if the stack file lets the task start elsewhere with an empty volume (`x-on-loss: empty`): the task
+ * gives up its data only if that node cannot run it, never to suit another service of the pod.
  */
 export function findAvailableDataNode(task: Task, view: StoreView): string | undefined {
   const service = view.services.get(task.service_id);

@@ -19,9 +19,9 @@ import { withOperation } from '../volumes/operation.js';
 import { describeNodeProblem } from '../volumes/waits.js';
 
 /**
- * Returns the service of the primary database: the one that has `x-standby` in its stack file. After `x-standby` was
- * removed, the service is still returned as long as the volume records a standby, even if the service has been renamed
- * meanwhile.
+ * Returns the service of the primary database: among the services that the volume ties to its node ("bound"), the one
+ * whose stack file asks for a PostgreSQL standby with `x-standby`. After `x-standby` was removed, the service is still
+ * returned as long as the volume records a standby, even if the service has been renamed meanwhile.
  */
 export function findPrimaryService(view: StoreView, volume: Volume): Service | undefined {
   const services = listBoundServices(view, volume).filter((service) => !isJobService(service));
@@ -58,9 +58,10 @@ export function explainTakeoverObstacle(view: StoreView, volume: Volume, nodeId:
 }
 
 /**
- * Returns the volume with a forced failover operation, which the leader then begins. This is only allowed if the
- * primary's data (the "true copy") is lost, and all nodes have reported which copies of the volume they have (the
- * `survey`). Throws STANDBY_FAILED, and the errors of `ensureVolumeAllows`.
+ * Returns the volume with a forced failover operation, which the leader then begins. `viewAndTime` is a view of the
+ * cluster store with the current time. The failover is only allowed if the primary's data (the "true copy") is lost,
+ * and all nodes have reported which copies of the volume they have (the `survey`). Throws STANDBY_FAILED, and the
+ * errors of `ensureVolumeAllows`.
  */
 export function withForcedFailover(
   viewAndTime: StoreMoment,

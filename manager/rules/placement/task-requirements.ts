@@ -30,6 +30,10 @@ import type { NodeInfo } from './node-info.js';
  * The scheduler's filters, in order of evaluation. Each turns a task into a requirement on its node, or into undefined
  * if the task has no such requirement. The order is that of Docker's swarmkit, except for the filters that swarmkit
  * does not have. A rejected node is counted for the first filter that rejects it.
+ *
+ * `requireOwnerNode` keeps a task on the node of the task whose network namespace it joins. `requireOptIns` needs a
+ * node whose administrator allows the task's privileged options. The "feature level" is a number that says which
+ * options a node's version knows. An "extension" is a network that adds addresses to the ingress network.
  */
 const FILTERS: readonly PlacementFilter[] = [
   requireAvailableNode,
@@ -65,7 +69,9 @@ export class TaskRequirements {
 
   /**
    * Returns all requirements of the task, including those of its mounts and of the cluster's settings. `podRequirement`
-   * adds those of the services that share its network namespace.
+   * adds those of the services that share its network namespace. The "directory requirement" keeps a second server off
+   * the same data directory, and the task off outdated data. The "bridge filter" is the kernel module br_netfilter,
+   * which virtual IPs need.
    */
   static forTask(task: Task, view: StoreView, podRequirement?: PlacementRequirement): TaskRequirements {
     const paths = findHostPathPlacement(task, view);

@@ -3,8 +3,9 @@
  * records of those volumes. Pure.
  *
  * A volume may have copies on several nodes. Its record names the node with the authoritative one, the true copy. Other
- * copies are 'stale' (replaced), 'split' (diverged) or 'copied' (by `volume cp`). While a record has a `hold`, all
- * tasks must stay off the volume. A task with `run` set is a one-off task from `swarm run`.
+ * copies are 'stale' (replaced), 'split' (diverged) or 'copied' (by `volume cp`). While a record has a `hold` (for a
+ * move, backup or restore), all tasks must stay off the volume. A service is "bound" to a volume if its tasks must run
+ * on the node with the true copy. A task with `run` set is a one-off task from `swarm run`.
  */
 import { MARKS_LEVEL } from '../../../model/features/table.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
@@ -84,6 +85,7 @@ export class VolumePlacement {
   readonly #view: StoreView;
   readonly #task: Task;
   readonly #service: Service | undefined;
+  /** The names of the task's local volumes that depend neither on the node nor on the task id. */
   readonly #names: readonly string[];
   readonly #bindings: readonly VolumeBinding[];
 
@@ -102,7 +104,10 @@ export class VolumePlacement {
     this.delay = this.#findDelay(needs);
   }
 
-  /** The record whose hold keeps the task from its data. */
+  /**
+   * Returns the volume record, if any, whose hold keeps the task from its data. A task's `data_node_id` is the node
+   * with the data of its local volumes, or "".
+   */
   get heldVolume(): Volume | undefined {
     const { node_id: assignedNodeId, data_node_id: lastDataNodeId } = this.#task;
     const unbound = this.#names.filter((name) => !this.#bindings.some((binding) => binding.name === name));
@@ -221,9 +226,9 @@ export class VolumePlacement {
   }
 
   /**
-   * Whether the node with the data could run the task, except that it lacks the source of a bind mount. With
-   * `x-on-loss: empty`, a task normally starts elsewhere without its data if that node cannot run it. A missing bind
-   * mount source is not reason enough for that.
+   * Whether the node with the data could run the task, except that it lacks the source of a bind mount. With the volume
+   * option `x-on-loss: empty`, a task normally starts elsewhere without its data if that node cannot run it. A missing
+   * bind mount source is not reason enough for that.
    */
   #lacksBindMountSource({ home = '' }: VolumeBinding): boolean {
     const node = this.#view.nodes.get(home);
@@ -275,8 +280,9 @@ export class VolumePlacement {
     return task.desired_state === 'running' || old.slot !== task.slot;
   }
   /**
-   * Whether the task would start beside the task that it replaces. Only `x-on-loss: empty` allows that, on another
-   * copy. A task with `follows` set waits for its predecessor to end.
+   * Whether the task would start while the task that it replaces still runs. That is allowed only on another copy, and
+   * only with the volume option `x-on-loss: empty` (the task may start without its data). A task with `follows` set
+   * waits for its predecessor to end.
    */
   #startsBesidePredecessor({ volume, name, isStrict }: VolumeBinding): boolean {
     const task = this.#task;

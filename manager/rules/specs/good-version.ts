@@ -78,8 +78,8 @@ function findGoodSpecByTasks(moment: StoreMoment, stored: Service, outcome: Trac
 
 /**
  * Whether the current version has never run, and its first tasks must be monitored as in an update. A failure then
- * brings back an earlier version, which may not understand newer data. So this requires that a user has configured
- * rollbacks, or that an automatic update introduced the version.
+ * brings back an earlier version, which may not understand newer data. So the tasks are monitored only if a user has
+ * configured rollbacks, or an automatic update introduced the version.
  */
 export function needsFirstRunMonitoring(moment: StoreMoment, service: Service): boolean {
   const { id, spec, previous_spec: previous, update_status: status } = service;

@@ -15,8 +15,8 @@ import { hasTerminated, isTaskOutdated } from '../tasks/task.js';
 type RevisionOutcome = ServiceRevision['outcome'];
 
 /**
- * Judges a version that gets no more time, because it is being replaced or its tasks are being stopped. Any running
- * task counts in its favor. `run_skipped` marks a job that had already completed in this version.
+ * Judges a version for the last time, because it is being replaced or its tasks are being stopped. Any running task
+ * counts in its favor. `run_skipped` marks a job that had already completed in this version.
  */
 export function computeFinalOutcome(clusterState: StoreMoment, service: Service): RevisionOutcome {
   if (service.stopped && isUpdating(service)) return 'untried'; // its update was cut short

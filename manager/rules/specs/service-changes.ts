@@ -24,8 +24,8 @@ type SpecChange = Pick<Service, 'spec' | 'previous_spec' | 'update_status'>;
 /**
  * Computes a rollback that a user requested. The orchestrator handles it like a rollback after a failed update
  * (swarmkit, "manually requested rollback"). The two specifications are swapped, so that a second rollback undoes the
- * first. But a failed specification never becomes the rollback target. A scheduled job keeps its current `force_update`
- * counter.
+ * first. But a failed specification never becomes the rollback target. A scheduled job keeps its current
+ * `force_update`, since that field counts the job's runs.
  */
 export function computeRollback(
   viewAndTime: StoreMoment,
@@ -94,8 +94,8 @@ export function computeUpdate(
     const previous_spec = stored.previous_spec && withCurrentPolicies(spec, stored.previous_spec);
     return { spec, previous_spec, update_status: isUpdating(stored) ? stored.update_status : update_status };
   }
-  // The first deploy after an upgrade of swarm-ts records that the user has not chosen between stop-first and
-  // start-first (`order_unset`). That must not replace the rollback target.
+  // `order_unset` records that the user has not chosen between the update orders stop-first and start-first. The first
+  // deploy after an upgrade of swarm-ts may change only this flag, and that must not replace the rollback target.
   if (differsOnlyInOrderUnset(stored.spec, spec))
     return {
       spec,

@@ -34,7 +34,10 @@ export interface ChangeOrigin extends Partial<
   cause: ServiceRevision['cause'];
   /** The caller knows that the version being replaced has failed. */
   hasFailed?: boolean;
-  /** The user accepts that the service starts on older data than it last wrote. */
+  /**
+   * The user accepts that the service starts on older data than it last wrote, as when it goes back to a volume that it
+   * used earlier.
+   */
   acceptsOlderData?: boolean | undefined;
 }
 
@@ -61,8 +64,9 @@ export function buildRevisionedWrites(
     object,
   });
   const isNewVersion = !stored || !isSameVersion(stored.spec, next.spec);
-  // A service that needs no more tasks gets its outcome recorded now: its tasks would be gone before the background
-  // recorder checks them.
+  // If the service needs no more tasks (as when it is stopped or scaled to zero), the outcome of its version is
+  // recorded now, even if the version stays the same. Its tasks would be gone before the background loop that records
+  // outcomes checks them.
   if (!supportsRevisions(snapshot.view) || (!isNewVersion && !shouldHaveNoTasks(next))) return [buildWrite(next)];
   const { cause, author = '', stack_revision = 0, hasFailed = false } = origin;
   const outcomeWrite =

@@ -1,7 +1,8 @@
 /**
  * Pure functions for each way in which a service gets a specification: creation, update and rollback. Each validates
  * the specification against the store, and returns the changes of one transaction. Both users' requests and the
- * leader's stack deploys use them.
+ * leader's stack deploys use them. A `StoreMoment` is a view of the cluster store together with the current time.
+ * `buildRevisionedWrites` also records the change as a revision in the service's history.
  */
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -26,6 +27,7 @@ import { computeAutoUpdateStatus, computeUpdate, computeRollbackTo, computeRollb
 import { buildRevisionedWrites, type ChangeOrigin } from './service-history.js';
 
 const BLANK_SERVICE = makeService({});
+/** The fields of a job or migration that is not run again, because it has already completed in this version. */
 const SKIPPED_RUN = { run_skipped: true, update_status: null };
 
 /**
@@ -144,8 +146,8 @@ const shouldRunAgain = (spec: ServiceSpec, before: ServiceSpec): boolean =>
     : !isSameMessage(normalizeTaskSpec(spec.task_template), normalizeTaskSpec(before.task_template));
 
 /**
- * Increments `force_update` of a service that is not a job. Only jobs number their runs, so a task from before the
- * rollback would otherwise be mistaken for the new run.
+ * Makes a service run again after its run was skipped. A job needs no change, because jobs number their runs. Any other
+ * service gets a higher `force_update`, or its completed task from earlier would be mistaken for the new run.
  */
 function toNewRun(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
   const force_update = Math.max(spec.task_template.force_update, before.task_template.force_update + 1);

@@ -10,8 +10,9 @@ import { isTaskOutdated } from './task.js';
 
 /**
  * Whether the task is left out of its service's virtual IPs, published ports and DNS names. In the phase `switched`,
- * only the canaries get connections. The phase is undefined if no canary release is in progress. `traffic` is the
- * canaries' share of the requests, in percent.
+ * only the canaries get connections. The phase is undefined if no canary release is in progress. A task is outdated if
+ * it was created from an older spec than its service has now. `traffic` is the canaries' share of the requests, in
+ * percent.
  */
 export function isExcludedFromTraffic(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);

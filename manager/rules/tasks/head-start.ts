@@ -20,8 +20,8 @@ export const hasTakenOverSlot = (task: Task): boolean =>
 export const getHeadStart = ({ status }: Task): Millis => nanosToMillis(status.head_start);
 
 /**
- * Returns how long the task's head start delays an update. The result is the maximum while the task is unconfirmed, and
- * shrinks to the actual head start once the engine confirms its health.
+ * Returns how long the task's head start delays a rolling update. While the task is unconfirmed, that is the limit
+ * `head_start_hold_ms_max`. Once the engine confirms its health, it is the actual head start, up to that limit.
  */
 export const computeHeadStartDelay = (task: Task): Millis =>
   Math.min(

@@ -29,7 +29,10 @@ export interface ReconcileContext extends StoreMoment {
  * alone. A new leader receives the last three minutes again.
  */
 export interface CanaryRequestStats {
-  /** Returns the requests to both versions since the service's update began, one entry per period, oldest first. */
+  /**
+   * Returns the requests to both versions since the service's update began, one entry per sampling period, oldest
+   * first.
+   */
   getPeriodsSinceUpdate(service: Service): readonly TalliesByVersion[];
   /** Returns the time up to which the samples of all connected nodes have arrived. */
   getCompleteUntil(): Millis;
@@ -151,8 +154,8 @@ export class ReconcilePlan implements ReconcileContext {
     return (this.#trialPeriod ??= compute());
   }
   /**
-   * Returns how many serving tasks run another version of the service that is better known to work than the current
-   * one. Caches `compute`.
+   * Returns how many serving tasks run a "safer" version of the service: one for which there is more evidence that it
+   * works than for the current version. Caches `compute`.
    */
   countSaferTasks(compute: () => number): number {
     return (this.#saferTaskCount ??= compute());
@@ -204,7 +207,10 @@ export class ReconcilePlan implements ReconcileContext {
     });
     if (!isDesiredToRun({ desired_state: state })) this.stoppingTaskIds.add(task.id);
   }
-  /** Records which member of its quorum group the task's stop waits for. null clears the record. */
+  /**
+   * Records that the task's stop waits for another member of its clustered data store (such as etcd), to keep the
+   * quorum. null clears the record.
+   */
   awaitMember(task: Task, awaited_member: Task['awaited_member']): void {
     if (awaited_member) this.deferredStopTaskIds.add(task.id);
     if (!isSameMessage(awaited_member, task.awaited_member)) this.#update(task, { awaited_member });
@@ -245,8 +251,8 @@ export class ReconcilePlan implements ReconcileContext {
     this.#update(task, { relocation: null });
   }
   /**
-   * Marks a task that stays on a node that is down (`unheard`), with the reason. With `until`, the task waits for the
-   * node only until that time.
+   * Marks a task that stays on a node that is down, with the reason. `status.unheard` means that the status is only the
+   * last known one. With `until`, the task waits for the node only until that time.
    */
   markStranded(task: Task, until?: Millis): void {
     this.isStranded = true;

@@ -18,7 +18,10 @@ const DELAY_DEFAULT_MS = 5_000;
 // --restart).
 const CRASHES_TOLERATED = 3;
 const BACKOFF_MIN_MS = 100;
-/** A task that was lost with its node or engine is replaced at once, whatever its restart policy is. */
+/**
+ * A task that was lost with its node or engine is replaced at once, whatever its restart policy is. `max_attempts: 0`
+ * means no limit.
+ */
 const LOST_TASK_POLICY = { delay: 0, max_attempts: 0 };
 /** A task that fails after running this long has not crashed, so the backoff is reset. */
 export const STABLE_UPTIME_MS = 10_000;
@@ -50,7 +53,7 @@ export const isReplacedAfterDelay = (task: Task): boolean =>
  * created before or after it.
  */
 export function computeRestartTime(task: Task, service: Service, now: Millis): Millis {
-  const hasDelayPassed = isReplacedAfterDelay(task) && !isDesiredToRun(task); // such a task is shut down when its delay ends
+  const hasDelayPassed = isReplacedAfterDelay(task) && !isDesiredToRun(task); // shutdown shows that its delay has ended
   return computeWaitEnd(parseTime(task.updated_at), hasDelayPassed ? 0 : computeRestartDelay(task, service), now);
 }
 
@@ -62,7 +65,7 @@ export function countConsecutiveCrashes(task: Task | undefined, service: Service
 
 /**
  * Whether the task failed before it ran, or soon after. This includes a task that was lost with its node or engine
- * (`status.unheard` marks such an end), since the task may have caused that failure.
+ * (`status.unheard` is then set), since the task may have caused that failure.
  */
 export function hasCrashed(task: Task): boolean {
   const { state, unheard } = task.status;
@@ -86,8 +89,8 @@ export const hasAttemptLimit = (task: Task): boolean =>
   matchesRestartCondition(task) && (task.spec.restart_policy?.max_attempts ?? 0) > 0;
 
 /**
- * Whether the task has used one of the restart attempts of its slot. A failure is `excused` if a service that the task
- * depends on was down.
+ * Whether the task has used one of the restart attempts of its slot. A failure does not count (it is `excused`) if a
+ * service that the task depends on was down.
  */
 export const countsAsRestartAttempt = (task: Task): boolean => exitedOnItsOwn(task) && !task.excused;
 

@@ -36,7 +36,8 @@ type TaskVersionSource = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_p
  * Returns the service in the version that the slot with these tasks should run. Falls back to the current version if
  * the earlier one refers to a removed secret, config or network, or would mount a volume or folder with older data than
  * the service last wrote.
- * `service` must be the stored object, not a result of this function.
+ * `keepsStableVersion` is true while the new version runs only as a canary, or has failed as one. `service` must be the
+ * stored object, not a result of this function.
  */
 export function resolveSlotVersion(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (tasks.at(-1)?.canary) return service;
@@ -125,6 +126,10 @@ function findStableSource(service: Service, view: StoreView): TaskVersionSource 
   );
 }
 
+/**
+ * Returns undefined if that version can no longer run: it refers to a removed object, or would get older data than the
+ * service last wrote.
+ */
 function buildEarlierVersion(source: TaskVersionSource, service: Service, view: StoreView): Service | undefined {
   const { spec, spec_version, ports, confinement } = source;
   if (!areReferencesStored(spec, view) || !mayContinueWith(view, service, { ...service.spec, task_template: spec }))
@@ -162,9 +167,9 @@ function areReferencesStored(task_template: Task['spec'], view: StoreView): bool
 }
 
 /**
- * Returns the running task, or else the most recently updated task that has served. A task with `ran_well` counts too:
- * that flag says that an earlier task of the same version has run stably in the slot, and that task may already be
- * deleted.
+ * Returns the running task, or else the most recently updated task that has served. A task with the flag `ran_well`
+ * counts as having served. The flag says that an earlier task of the same version, which may already be deleted, has
+ * run stably in the slot.
  */
 export function findLastServingTask(tasks: readonly Task[], view: StoreView): Task | undefined {
   const running = tasks.findLast((task) => isRunningAsDesired(task, view));

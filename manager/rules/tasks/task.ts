@@ -75,9 +75,9 @@ export function needsRollingMove(task: Task, service: Service): boolean {
 }
 
 /**
- * Whether the task is on a node where it must not run: the node is removed, down (unless the task is stranded there) or
- * drained, or no longer meets the task's constraints. A task may stay on a drained node while it is being moved, or if
- * its move has failed.
+ * Whether the task is on a node where it must not run: the node is removed, down (unless no other node may run the
+ * task, see `isStranded`) or drained, or no longer meets the task's constraints. A task may stay on a drained node
+ * while it is being moved, or if its move has failed.
  */
 export function isMisplaced(task: Task, service: Service, view: StoreView, isStranded: boolean): boolean {
   if (task.node_id === '') return false;
@@ -159,9 +159,10 @@ export const isTaskOutdated = (task: Task, service: Service, view: StoreView): b
   !isUpToDate(task, service, view.nodes);
 
 /**
- * Creates a task for a slot (replicated) or a node (global). It begins as `new` if it needs addresses from the
- * allocator or a network namespace to join, and otherwise as `pending`. While the service waits for its `depends_on`,
- * the task is stored as `new` in any case (see dependencies.ts).
+ * Creates a task for a slot (replicated) or a node (global). `fields` are copied into the task, and mostly carry over
+ * what is known about the slot's earlier tasks. It begins as `new` if it needs addresses from the allocator or a
+ * network namespace to join, and otherwise as `pending`. While the service waits for its `depends_on`, the task is
+ * stored as `new` in any case (see dependencies.ts).
  */
 export function createTask(
   { view, newId, now }: ReconcileContext,

@@ -1,11 +1,12 @@
 /**
- * The track record of a version of a service, judged by the stored tasks that were created from it: `well` (the version
- * has run stably), `failed` or `untried`. Rollbacks return to the last version that is `well`. A later crash loop does
- * not turn a good version into a bad one.
+ * Judges a version of a service by the stored tasks that were created from it. This "track record" is `well` (the
+ * version has run stably), `failed` or `untried`. Rollbacks return to the last version that is `well`. A later crash
+ * loop does not turn a good version into a bad one.
  *
- * A task inherits `ran_well` and `crashes` from its predecessors in the slot. A new task may get traffic before the
- * engine's first health check has passed. It is then `unconfirmed`, and that time is its "head start". A job's "run" is
- * the tasks of one execution of the job. `StoreMoment` is a view of the cluster store, with the current time.
+ * Old tasks get deleted, so each task carries `ran_well` and `crashes`, which sum up its predecessors in the slot. A
+ * new task may get traffic before the engine's first health check has passed. It is then `unconfirmed`, and that time
+ * is its "head start". A "run" is the tasks of one execution of a job. `StoreMoment` is a view of the cluster store,
+ * with the current time.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -130,7 +131,7 @@ export function buildStatusAfterFailedPull({ auto_update_status: status }: Servi
 /**
  * Returns how long a task of the current version must run before old tasks are stopped and the next batch begins.
  * Returns 0 once any task has run that long, and for a rollback, whose version has run before. A task's head start (the
- * time before the engine confirms its health) does not count.
+ * time before the engine confirms its health) does not count, nor does a task that is `withdrawn` from load balancing.
  */
 export function computeTrialPeriod({ view, now }: StoreMoment, service: Service): Millis {
   if (service.update_status?.state === 'rollback_started') return 0;

@@ -8,7 +8,7 @@ import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { checkCount, fieldError, specError } from './errors.js';
 
-/** Checks the specification alone, without the store. */
+/** Checks the specification alone, without looking at the cluster's stored networks. */
 export function checkNetworkAttachments(spec: ServiceSpec): void {
   const { networks } = spec.task_template;
   checkCount('networks of the service', networks, limits.service_networks_max);

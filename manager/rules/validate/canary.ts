@@ -23,6 +23,10 @@ export function checkCanary(spec: ServiceSpec): void {
   checkCanRunBesideOldTask(spec);
 }
 
+/**
+ * `traffic` is the percentage of HTTP requests that the canaries get. If it is undefined, a canary counts as one task
+ * among the others.
+ */
 function checkTraffic(spec: ServiceSpec, { traffic }: Canary): void {
   if (traffic === undefined) return;
   if (traffic > 99) throw fieldError('canary traffic', `${traffic}%`, '0% to 99%');

@@ -167,7 +167,8 @@ export function checkNetworkFree(
       );
     /**
      * An extension is a network that adds addresses to the ingress network. Its subnet must differ from the ingress
-     * subnets in more than the first byte, since nodes identify each other by the other three bytes.
+     * subnets in more than the first byte, since nodes identify each other by the other three bytes. A subnet that
+     * differs only there is a "lookalike".
      */
     const lookalike = spec.extension
       ? findSubnetOverlap(block, networks.filter((one) => one.spec.ingress).map(computeLookalikeClaim))

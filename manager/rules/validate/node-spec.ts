@@ -1,3 +1,4 @@
+/** Validates the settings that an administrator gives a node. */
 import { nanosToMillis, parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { formatDuration } from '../../../lib/units.js';
@@ -15,6 +16,7 @@ export function validateNodeSpec(spec: NodeSpec): void {
   checkEnumValue('Availability', spec.availability);
   checkLabels(spec.labels, 'node label');
   checkReaderLabel(spec.labels);
+  /** The value of the label that lists the public IP addresses of the node. */
   const addresses = spec.labels[ADDRESS_LABEL] ?? '';
   if (!parseAddresses(addresses))
     throw fieldError('node label', `${ADDRESS_LABEL}=${addresses}`, 'IP addresses with commas between them, or none');

@@ -37,8 +37,9 @@ export function checkNetworkOwner(spec: ServiceSpec): void {
 }
 
 /**
- * Throws if the service would be in a pod in which some service has an option that pods cannot have: a database
- * standby, canaries or autoscaling.
+ * Throws if the service would be in a pod in which some service has an option that pods cannot have: a standby server
+ * for its database (`x-standby` in a stack file), canary tasks that try a new version (`x-canary`), or autoscaling
+ * (`x-autoscale`).
  */
 export function checkPod(view: StoreView, { id, spec }: { id: string; spec: ServiceSpec }): void {
   const peers = listPodPeers({ ...makeService({ id }), spec }, view).map((peer) => peer.spec);

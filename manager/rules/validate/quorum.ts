@@ -3,8 +3,9 @@ import type { ServiceSpec } from '../../../proto/types.js';
 import { fieldError, specError } from './errors.js';
 
 /**
- * Validates a service's `x-quorum` setting. It groups the services that form a clustered data store, such as etcd, so
- * that their tasks are stopped one at a time and the data store keeps its quorum.
+ * Validates a service's `quorum` setting (`x-quorum` in a stack file). The setting groups the services that form a
+ * clustered data store, such as etcd, so that their tasks are stopped one at a time and the data store keeps its
+ * quorum.
  */
 export function checkQuorum({ quorum, mode }: ServiceSpec): void {
   if (!quorum?.group) return;

@@ -33,7 +33,8 @@ export function checkSecurity(container: ContainerSpec): void {
 
 /**
  * Throws for unknown capabilities. Engines would reject them only when they create a container, failing one task after
- * another. Capabilities that the service already has are accepted, since users could not even scale it to 0 otherwise.
+ * another. "RESET" is a keyword of the CLI, not a capability. Capabilities that the service already has are accepted,
+ * since users could not even scale it to 0 otherwise.
  */
 export function checkCapabilityNames(container: ContainerSpec, before?: ContainerSpec): void {
   const existing = new Set([...(before?.capability_add ?? []), ...(before?.capability_drop ?? [])]);

@@ -35,7 +35,13 @@ export function validateServiceSpec(spec: ServiceSpec): void {
   checkReferences(spec.task_template.container_spec);
 }
 
-/** Like `validateServiceSpec`, but skips the references to secrets and configs, which may not be stored yet. */
+/**
+ * Like `validateServiceSpec`, but skips the references to secrets and configs, which may not be stored yet.
+ *
+ * Beyond Docker's settings, it checks canaries (trial tasks of a new version), quorum groups (members of a replicated
+ * database, which stop one at a time), HTTP routes, the service whose network namespace this one shares (its network
+ * owner), and PostgreSQL standbys.
+ */
 export function validateSpecWithoutReferences(spec: ServiceSpec): void {
   checkName(spec.name);
   checkLabels(spec.labels);

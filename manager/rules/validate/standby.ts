@@ -19,6 +19,13 @@ const MANAGERS_MIN = 3;
 
 export const requestsStandby = ({ volumes }: ServiceSpec): boolean => volumes.some(({ standby }) => standby);
 
+/**
+ * Throws if the service cannot have a standby for a volume that asks for one. `isInPod`: its tasks join another
+ * service's network namespace. `otherVolumes`: its other local volumes whose data cannot be recreated.
+ * `untrackedReason`: why the managers do not track which node has the volume. `isShared`: several tasks may use the
+ * volume at once. `mayStartEmpty`: after the loss of its node, the service may start on an empty volume.
+ * `backupMethod`: the way in which the volume is backed up.
+ */
 export function checkStandby(spec: ServiceSpec): void {
   const { mode, autoscale, task_template: task } = spec;
   const { command, args, mounts } = task.container_spec;
@@ -59,9 +66,9 @@ function findHostFolderProblem(spec: ServiceSpec): string | undefined {
 }
 
 /**
- * Called before `exec` is turned off for the cluster. Throws if a volume has a standby, because the managers configure
- * its primary by running commands in the container. Without those commands, a primary would wait forever for a lost
- * standby.
+ * Called before the cluster's setting `exec`, which allows commands in containers, is turned off. Throws if a volume
+ * has a standby, because the managers configure its primary by running commands in the container. Without those
+ * commands, a primary would wait forever for a lost standby.
  */
 export function checkExecForStandby(view: StoreView): void {
   const volume = [...view.volumes.values()].find(

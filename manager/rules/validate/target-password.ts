@@ -23,8 +23,8 @@ import { specError } from './errors.js';
 
 /**
  * Throws if the backup policy of a volume or a stack may not use the target. `findReservingTarget` finds a target that
- * stores the managers' backups under the same password. If services already use the target, deploys continue, and
- * `swarm status` reports the problem instead.
+ * stores the managers' backups under the same password. It does not throw if services already use the target, so that
+ * their deploys still work. `swarm status` then reports the problem.
  */
 export function checkTargetUsableForVolumes(view: StoreView, target: BackupTarget, subject: string): void {
   const managersTarget = findReservingTarget(view, target);
@@ -35,8 +35,9 @@ export function checkTargetUsableForVolumes(view: StoreView, target: BackupTarge
 
 /**
  * Returns a new or changed target, with the record of who knows its password. `isSentToWorker` is true if a worker has
- * just tested the target. A `managers_schedule` means that the target stores the managers' backups. Until all managers
- * support the field (`PASSWORDS_LEVEL`), it stays 'unrecorded'. Throws TARGET_SHARED.
+ * just tested the target. A `managers_schedule` means that the target stores the managers' backups. `password_known_to`
+ * stays 'unrecorded' until all managers run a version that supports it, which the cluster's feature level
+ * (`PASSWORDS_LEVEL`) shows. Throws TARGET_SHARED.
  */
 export function withPasswordChecked(view: StoreView, requested: BackupTarget, isSentToWorker = false): BackupTarget {
   const old = view.backupTargets.get(requested.id);

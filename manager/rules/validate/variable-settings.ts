@@ -32,7 +32,10 @@ const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 /** Django wants 50 characters for its key, Phoenix wants 64, and bcrypt reads 72 at most. */
 const PASSWORD_LENGTH = 64;
 
-/** Validates the settings, and returns them with normalized names. Throws INVALID_FIELD and LIMIT_REACHED. */
+/**
+ * Validates the settings, and returns them with normalized names. `derived_from` names the variables from which a line
+ * of an imported file has computed the value. Throws INVALID_FIELD and LIMIT_REACHED.
+ */
 export function parseVariableSettings(settings: readonly VariableSetting[]): VariableSetting[] {
   checkCount('stored variables', settings, limits.stack_variables_max);
   const limit = limits.variable_bytes_max;
@@ -89,6 +92,10 @@ export function applyVariableSettings(
       values.set(name, createValueSecret(generateId(random), value, storedValues));
   }
   checkCount('stored variables', [...values], limits.stack_variables_max);
+  /**
+   * The variables of imported files that users have removed since the import. They are stored only if the cluster's
+   * feature level (its version) supports that.
+   */
   const removedImportedNames = [...new Set([...(before.removedNames ?? []), ...remove])].filter((name) => {
     const { file } = splitVariableName(name);
     return file !== imported_file && before.importedFiles.includes(file);
@@ -102,8 +109,8 @@ export function applyVariableSettings(
 }
 
 /**
- * Returns the digest of an imported value that is being replaced. A sealed (secret) value gets a constant instead,
- * since its digest would let users who can read it guess the password offline.
+ * Returns the digest that is kept of an imported value when a user replaces that value. A sealed value gets a constant
+ * instead, since anyone who can read a digest could guess the password offline.
  */
 function computeImportDigest({ isPlain, importDigest, data }: VariableValue, staysPlain: boolean): string {
   return isPlain && staysPlain ? importDigest || digestValue(data) : SEALED_IMPORT;

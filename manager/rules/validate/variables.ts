@@ -12,7 +12,10 @@ import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import { specError } from './errors.js';
 
-/** Throws INVALID_SPEC. Secrets and configs that are not stored yet pass. */
+/**
+ * Throws INVALID_SPEC. Secrets and configs that are not stored yet are not checked. "Payload" stands for a secret or a
+ * config.
+ */
 export function checkVariables(view: StoreView, spec: ServiceSpec): void {
   const { variables, secrets, configs } = spec.task_template.container_spec;
   for (const { name, secret_name } of variables) {

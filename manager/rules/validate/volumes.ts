@@ -69,6 +69,10 @@ function resolveTarget({ backupTargets: targets }: StoreView, subject: string, n
   throw specError(`${subject}: there is no backup target ${name}${remedy}`);
 }
 
+/**
+ * Returns why the policy is invalid, or undefined. `source` is the volume's name, and `shared_by_tasks` says that
+ * several tasks use the same copy of the volume.
+ */
 function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | undefined {
   const { source, on_loss, backup } = policy;
   if (!listNamedVolumeSources(spec.task_template).includes(source))
@@ -127,7 +131,8 @@ function findMethodKeysProblem(backup: BackupPolicy): string | undefined {
 
 /**
  * Checks that the commands of a backup or restore can run. They run in a task of `backup.service`, or of this service
- * if that is "".
+ * if that is "". The command `load` restores a database dump, and `ready` tests whether the database is up for that.
+ * With `load_offline`, `load` runs in a container in which the database is not running.
  */
 function findCommandsProblem(spec: ServiceSpec, backup: BackupPolicy): string | undefined {
   const { service, ready } = backup;

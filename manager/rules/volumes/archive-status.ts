@@ -1,7 +1,7 @@
 /**
  * Pure updates of the status of a database's WAL archive, which is part of its volume's record. A "receiver" streams
- * the WAL to another node, from where it is stored in the backup target. A "chain" is one unbroken history of WAL. It
- * can be restored once it has a base backup.
+ * the WAL to another node, from where it is stored in the backup target (S3, SFTP or a folder). A "chain" is one
+ * unbroken history of WAL. It can be restored once it has a base backup.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -32,15 +32,18 @@ export const withDatabaseAccepted = (volume: Volume): Volume =>
   volume.backup_status.archive ? withArchive(volume, { replaced_at: '', replaced_system: '' }) : volume;
 
 /**
- * Returns the volume after a user has put other data into it. Whatever database that is, it starts a new chain, since
- * the recorded `identity` of the database is cleared.
+ * Returns the volume after a user has put other data into it. This clears what is recorded about the database
+ * (`identity` and `facts`), so whatever database the volume has now starts a new chain.
  */
 export const withChainEnded = (volume: Volume, reason: string): Volume =>
   volume.backup_status.archive
     ? withArchive(volume, { identity: '', facts: {}, has_base: false, began_because: reason })
     : volume;
 
-/** Returns the volume after a backup. If that is a base backup of the current chain, the chain becomes restorable. */
+/**
+ * Returns the volume after a backup. If that is a base backup of the current chain, the chain becomes restorable, which
+ * ends any gap in the archive's coverage (`gap_since`).
+ */
 export function withBaseBackup(volume: Volume, base: BaseBackup | undefined): Volume {
   const { chain, restorable_from: from } = getArchiveStatus(volume);
   if (base?.chain !== chain) return volume;
@@ -73,7 +76,8 @@ export const withoutLeftNode = ({ left_nodes }: ArchiveStatus, nodeId: string): 
 
 /**
  * Returns when to attempt the chain's first base backup next. Returns Infinity if the chain has one, or if the volume
- * cannot be backed up now. Unlike a scheduled backup, it is retried indefinitely.
+ * cannot be backed up now. Unlike a scheduled backup, it is retried indefinitely. The first parameter is a view of the
+ * cluster store, with the current time.
  */
 export function computeBaseBackupDueTime({ view, now }: StoreMoment, volume: Volume): Millis {
   const { has_base, began_at } = getArchiveStatus(volume);

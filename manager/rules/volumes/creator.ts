@@ -15,9 +15,11 @@ const listMounts = ({ sample }: VolumeConsumer, name: string): Mount[] =>
   );
 
 /**
- * Returns the stack whose file defines the volume, or "". That stack counts as the creator until a node reports a stack
- * label on the volume, which never happens if Compose or a user has created it. The volume must be named after the
- * stack. Otherwise a restricted user (role `deploy`) could claim a volume that is only shared with their stack.
+ * Returns the stack whose stack file defines the volume, or "". That stack counts as the creator until a node reports a
+ * stack label on the volume. No node ever does if Compose or a user has created the volume.
+ *
+ * The volume's name must begin with the stack's name. Otherwise a restricted user (role `deploy`) could become the
+ * owner of a volume that is only shared with their stack.
  */
 export function findCreatorStack(consumers: readonly VolumeConsumer[], name: string): string {
   const stacks = consumers.flatMap((consumer) => {

@@ -35,7 +35,7 @@ export function findSlotDataNode(tasks: readonly Task[], service: Service, view:
  */
 export function findLastTaskWithData(tasks: readonly Task[], service: Service): Task | undefined {
   const ran = tasks.filter((task) => task.running_since !== '' && usesCurrentVolume(task, service));
-  return ran.findLast((task) => !hasCrashed(task)) ?? ran.at(-1); // a crashed task has left no data
+  return ran.findLast((task) => !hasCrashed(task)) ?? ran.at(-1); // a crashed task is assumed to leave no data
 }
 
 function usesCurrentVolume(task: Task, service: Service): boolean {
@@ -46,7 +46,8 @@ function usesCurrentVolume(task: Task, service: Service): boolean {
 /**
  * Returns until when the slot's next task must wait, or undefined if it need not. It waits if the node with its data is
  * down and will probably return, because on another node it would start with an empty volume. This does not apply if
- * the stored `Volume` objects already decide where the task must run.
+ * the stored `Volume` objects already decide where the task must run, or if the node has left the swarm. `view` is a
+ * view of the cluster store.
  */
 export function computeDataWaitDeadline(
   tasks: readonly Task[],

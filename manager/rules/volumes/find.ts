@@ -13,8 +13,8 @@ import type { StoreView } from '../../store/types.js';
 import { getNodeName, resolveNode } from '../objects/resolve.js';
 
 /**
- * Finds a volume by its name, its id, NODE:NAME, or :ID (see `formatExactVolumeRef`). Throws NOT_FOUND and
- * VOLUME_AMBIGUOUS.
+ * Finds a volume by its name, its id, NODE:NAME, or :ID (see `formatExactVolumeRef`). If several records have the name,
+ * `selectIntendedVolumes` keeps those that a user most likely means. Throws NOT_FOUND and VOLUME_AMBIGUOUS.
  */
 export function resolveVolume(view: StoreView, ref: string): Volume {
   // If a name has several records, one of them has that name as its id. Only the form :ID is sure to find that record.
@@ -43,8 +43,9 @@ export const formatStoredVolumeRef = (view: StoreView, volume: Volume): string =
   formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view));
 
 /**
- * Returns the other record with the same volume name under which this data was last backed up, if any. That happens,
- * for example, after a user has chosen between two copies.
+ * Returns the record under which this data was last backed up (`restored` names that backup), if that is another record
+ * with the same volume name. That happens, for example, after a user has made the data of another record the true copy
+ * of this one.
  */
 export function findFormerRecord(
   view: StoreView,

@@ -1,6 +1,6 @@
 /**
- * Finds the nodes on which services have the data of their bind mounts. `path` is always the source of a bind mount, a
- * path on the host. Pure.
+ * Finds the nodes on which services have the data of their bind mounts. A "path" here is always the source of a bind
+ * mount: a file system path on the host. Pure.
  */
 import { listHostBinds, mustFollowData, type HostBind } from '../../../model/host-paths/binds.js';
 import { findHostPathEntry } from '../../../model/host-paths/entries.js';
@@ -26,8 +26,8 @@ export const findLastWriter = (view: StoreView, service: Service, hostPath: stri
   );
 
 /**
- * Returns the node on which the service currently has a task with the path. A task that a lost node never accepted does
- * not count.
+ * Returns the node on which the service currently has a task with the path. A task does not count if its node was lost
+ * before it accepted the task.
  */
 export function findCurrentNode(view: StoreView, service: Service, hostPath: string): Node | undefined {
   const holdsResources = (task: Task): boolean =>
@@ -49,7 +49,7 @@ export function listPathDataNodes(view: StoreView, service: Service, hostPath: s
   return recorded.length > 0 ? recorded : [findCurrentNode(view, service, hostPath) ?? []].flat();
 }
 
-/** Another service that mounts the same path, and whose tasks are placed where that path's data is. */
+/** Another service that mounts the same host path, and whose tasks must run on the node that has the path's data. */
 export interface PathSharer {
   service: Service;
   /** The task that the service would create now. */

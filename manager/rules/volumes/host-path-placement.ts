@@ -72,7 +72,8 @@ export function hasUncheckedPaths(task: Task, view: StoreView): boolean {
 }
 
 /**
- * Returns the store version of the last change that led to the task: an update of its service, or the drain of a node.
+ * Returns the store version of the last change that led to the task: an update of its service, or the drain of the node
+ * of the task that it `replaces`. A node's report on a host path is outdated if it is from before that version.
  */
 export function getTriggeringVersion({ spec_version, replaces }: Task, view: StoreView): number {
   const vacatedNode = view.nodes.get(view.tasks.get(replaces)?.node_id ?? '');
@@ -103,7 +104,7 @@ export class HostPathPlacement {
     }));
   }
 
-  /** Instances with the same key reject the same nodes, with the same messages. */
+  /** Objects of this class with the same key reject the same nodes, with the same messages. */
   get key(): string {
     const parts = this.requirements.map(({ path, creates, needs, homes }) => [
       path,
@@ -220,16 +221,19 @@ export class HostPathPlacement {
       if (isMissingOrEmpty(pathState) && !pathState.shared && this.#isMountedOnOtherNode(path)) return 'unmounted';
       return isMissing ? 'missing' : undefined;
     }
-    // A task that writes needs only a copy when its constraints exclude the data's nodes, so the user has chosen the
-    // node with the copy. A task that only reads has no such hint. It avoids any folder that a task has written to,
-    // since that may be an outdated leftover.
+    // Decide whether the folder on this node counts as a copy. For a task that writes, any content counts: such a task
+    // needs a copy only when its constraints exclude the data's nodes, so the user has chosen this node. For a task
+    // that only reads, a folder that a task has written to does not count, since it may be an outdated leftover.
     const isLeftover = !writes && (findHostPathEntry(node, path)?.written ?? false);
     const isCopy = needs === 'copy' && !isMissingOrEmpty(pathState) && !isLeftover;
     if (!isCopy && !homes.some((home) => mayReachSameData(getHostPathState(home, path), pathState))) return 'elsewhere';
     return isMissing ? 'missing' : undefined;
   }
 
-  /** After a reboot, a node may have only the empty mount point of a network file system. */
+  /**
+   * Whether some node that suits the service has a network file system with content at the path. An empty folder on
+   * another node is then probably just a mount point that was not mounted after a reboot.
+   */
   #isMountedOnOtherNode(path: string): boolean {
     return [...this.#view.nodes.values()].some((node) => {
       const pathState = getHostPathState(node, path);

@@ -60,7 +60,9 @@ function requiresTrueCopy(
   view: StoreView,
 ): boolean {
   if (volume && (isRelocating(volume) || (isJob(spec) && holdsServiceData(volume, view)))) return true;
-  // A policy that the service has just chosen reaches the record only with the next commit, so consult both.
+  // The service's own policy for the volume. It counts in addition to the policy in the volume's record, since a new
+  // policy reaches the record only with the next commit. `standby` means that the volume has a PostgreSQL standby
+  // server.
   const [requested] = listNamedVolumeSources(spec.task_template)
     .filter((source) => resolveStableVolumeName(source, task) === name)
     .flatMap((source) => getEffectiveVolumePolicy(spec, source) ?? []);
@@ -128,8 +130,8 @@ export const findHeldVolume = (view: StoreView, name: string, nodeId: string): V
   [...view.volumes.byName(name)].find(({ hold, node_id }) => hold && nodeId !== '' && node_id === nodeId);
 
 /**
- * Whether the task runs on a copy that the record has replaced, or does not know. A copy on which a task was allowed to
- * start away from its data (`x-on-loss: empty`) may be used.
+ * Whether the task runs on a copy that has been replaced, or that the volume's record does not list. A task may use a
+ * copy on which it was allowed to start away from its data (the volume option `x-on-loss: empty`).
  */
 export function isOnWrongCopy(task: Task, { volume }: LocatedVolumeNeed): boolean {
   if (task.node_id === '' || task.node_id === volume.node_id) return false;

@@ -47,7 +47,9 @@ interface MountingService extends VolumeConsumer {
   tasks: readonly Task[];
   /** Whether the service's tasks go to a true copy. Otherwise each task uses the copy on its own node. */
   isBound: boolean;
-  /** Whether the service has `x-shared`, which lets several tasks use one true copy at the same time. */
+  /**
+   * Whether the service has `x-shared` in its stack file, which lets several tasks use one true copy at the same time.
+   */
   shares: boolean;
 }
 
@@ -83,7 +85,7 @@ export function reconcileVolumeRecords(view: StoreView, name: string, now: strin
 /**
  * Returns an unused record as if the idle services that mount it were bound to it, with their policy. Records are
  * derived from tasks, so a service that was deployed with 0 replicas is in no record. But a restore needs its image,
- * its `load` command and its constraints.
+ * its `load` command (which reads a dump) and its constraints.
  */
 export function withIdleServices(view: StoreView, volume: Volume): Volume {
   if (volume.in_use) return volume;
@@ -307,7 +309,7 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
     if (!service) return [];
     const serviceTasks = tasks.get(id) ?? [];
     const nextTask = buildMountingTask(service, serviceTasks.at(-1)?.slot ?? 1);
-    // During an update, only old tasks may still have the volume.
+    // A task that shows how the service mounts the volume. During an update, only old tasks may still have the volume.
     const sample = listStableVolumeNames(nextTask).includes(name) ? nextTask : serviceTasks.findLast(isDesiredToRun);
     if (!sample) return [];
     // A copy that has only files uploaded by a deploy can be recreated, so its tasks leave no trace in the records.
@@ -404,8 +406,8 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
 }
 
 /**
- * Returns what the volume is used for (image and mount path). Earlier purposes are kept while there is room, since the
- * services of a stack are removed one by one.
+ * Returns the volume's "purposes": for each use of it, the image and the mount path. Earlier purposes are kept while
+ * there is room, since the services of a stack are removed one by one.
  */
 function computePurposes({ name, purposes }: Volume, mountingServices: readonly MountingService[]): string[] {
   const current = mountingServices.flatMap(({ service: { spec } }) =>

@@ -3,8 +3,8 @@
  * or be kept in a scale-down. The scheduler handles tasks without a node. Pure.
  *
  * A volume may have copies on several nodes. Its record in the cluster store names the node with the authoritative one,
- * the true copy. `listVolumeNeeds` returns the volumes that a task follows, with `isStrict` set if the task must not
- * start without the true copy.
+ * the true copy. `listVolumeNeeds` returns the volumes whose location determines the task's node, with `isStrict` set
+ * if the task must not start without the true copy.
  */
 import { toWorkload, findMountOverlaps, isConflict } from '../../../model/directories/sharing.js';
 import type { DisruptionReason } from '../../../model/disruption/order.js';
@@ -70,7 +70,8 @@ export function isDecidedByRecords(task: Task, nodeId: string, service: Service,
 
 /**
  * Returns the volume or folder that keeps the slot's next task from running beside `old`: both would write to the same
- * copy, or are servers on the same data directory. `x-shared` declares that concurrent writers are safe.
+ * copy, or are servers on the same data directory. A volume `isShared` if its stack file declares that concurrent
+ * writers are safe.
  */
 export function findWriteConflict(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
   if (old.spec.container_spec.mounts.length === 0) return undefined;
@@ -96,8 +97,8 @@ export function rankSlotByData(slot: number, tasks: readonly Task[], service: Se
   if (!task || task.spec.container_spec.mounts.length === 0) return Infinity;
   const { name } = service.spec;
   /**
-   * The records of the service's volumes. `spread_services` lists services that used to follow the true copy, and now
-   * run several tasks.
+   * The records of the service's volumes. A record's `services` are those whose tasks run on the node of the true copy.
+   * Its `spread_services` used to do so, and now run several tasks.
    */
   const records = listStableVolumeNames(task)
     .flatMap((each) => [...view.volumes.byName(each)])
@@ -105,6 +106,7 @@ export function rankSlotByData(slot: number, tasks: readonly Task[], service: Se
   const hasData = ({ node_id, has_data }: Volume): boolean =>
     has_data && node_id === (task.node_id || task.data_node_id);
   const hasVolumePerSlot = listLocalVolumes(task.spec).some((source) => isNamedBySlot(source, task));
+  /** The policy 'empty' lets a task start elsewhere with an empty volume if the volume's node is lost. */
   const waitsForData = (volume: Volume): boolean => resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
   return records.some((volume) => (hasVolumePerSlot ? volume.has_data && waitsForData(volume) : hasData(volume)))
     ? slot
@@ -112,8 +114,8 @@ export function rankSlotByData(slot: number, tasks: readonly Task[], service: Se
 }
 
 /**
- * Whether a volume of the task or of a task that shares its network namespace (its pod) is being moved, or has a
- * standby in sync to switch over to. The task then moves with the volume.
+ * Whether a volume of the task or of a task that shares its network namespace (its pod) is being moved, or belongs to a
+ * PostgreSQL database with an in-sync standby server to switch over to. The task then moves with the volume.
  */
 export const movesWithVolume = (task: Task, view: StoreView): boolean =>
   [task, ...listPodPeerTasks(task, view)]

@@ -26,6 +26,7 @@ export const createHoldWaitError = (volume: Volume): TaskError => ({
   reason_code: 'volume_held',
 });
 
+/** Creates the error for a task that waits while a one-off command (`swarm run`) writes to its volume. */
 export const createRunWaitError = ({ name }: Volume): TaskError => ({
   err: `waiting for the end of a "swarm run" that writes to volume ${name}`,
   reason_code: 'volume_held',
@@ -93,8 +94,9 @@ const describeActivation = (view: StoreView, { node_id }: Volume): string =>
   `use "swarm node update --availability active ${shellQuote(formatNodeName(view, node_id))}"`;
 
 /**
- * Describes the automatic restore from a backup that a volume with `x-on-loss: restore` gets when its node is lost, or
- * why it gets none.
+ * Describes the automatic restore from a backup that a volume gets when its node is lost, if its stack file asks for
+ * that (`x-on-loss: restore`). Or says why it gets none: for example, one member of a clustered data store such as etcd
+ * is never restored alone.
  */
 function describeAutoRestore(view: StoreView, volume: Volume, node: Node | undefined): string {
   const {

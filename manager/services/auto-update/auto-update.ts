@@ -75,13 +75,14 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     if (!service || service.spec.auto_update === '') return;
     const { auto_update: schedule } = service.spec;
     const now = clock.now();
+    /** Undefined if the status has no usable time for this schedule yet. The schedule then counts from now. */
     const checkedUpTo = findSettledTime(service.auto_update_status, schedule, now);
     if (checkedUpTo === undefined) return this.#writeStatus(service, {}, now);
     const { problem = '', retry_at = '' } = service.auto_update_status ?? {};
     const retryTime = retry_at === '' ? Infinity : parseTime(retry_at);
     /**
      * If no check is due yet, `lookAgain` is when to evaluate the schedule again. Otherwise `due` is the check's
-     * scheduled time, or undefined if that was missed.
+     * scheduled time, or undefined if that time was missed.
      */
     const scheduled = computeNextDue(schedule, checkedUpTo, now);
     const next = Math.min(scheduled.lookAgain ?? now, retryTime);

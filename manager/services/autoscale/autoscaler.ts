@@ -60,7 +60,10 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   #measuredAt = -Infinity;
   /** For each service, how many measurements in a row have covered none of its running tasks. */
   readonly #failedMeasurements = new Map<string, number>();
-  /** Each service's load from the last measurement, until `reconcile` has used it. */
+  /**
+   * Each service's load from the last measurement, until `reconcile` has used it. `measured` counts its measured tasks,
+   * and `used` sums their CPU usage in percent.
+   */
   readonly #loads = new Map<string, ServiceCpuLoad>();
 
   override async stop(): Promise<void> {

@@ -80,7 +80,7 @@ export async function backUpStack(execution: StackOperationRun): Promise<string>
 /**
  * Waits until no deploy is in progress and no other operation blocks the volumes, then starts the backups of all
  * volumes in one transaction. 'urgent backup' is the priority with which they compete with other operations on a
- * volume.
+ * volume. With `accept`, the backup counts as good however much the data has shrunk.
  */
 async function startVolumeBackups(execution: StackOperationRun): Promise<void> {
   const { view, stack, record } = execution;
@@ -156,8 +156,8 @@ function findInconsistency(execution: StackOperationRun, [result]: readonly Volu
   const { volumes } = execution.operation;
   const added = listBackupSetVolumes(view, stack).find((volume) => !volumes.some(({ id }) => id === volume.id));
   if (added) return `the volume ${added.name} has got its first data meanwhile`;
-  // Check whether the stack's services were changed after the time that the data represents, so that their code may not
-  // match it. For a database dump, that is when the dump began. Otherwise it is `result.moment`.
+  // Check whether the stack's services were changed after the data was captured, since their code may then not match
+  // the data. The capture time is `result.moment`, or the beginning of the backup if it includes a database dump.
   const hasDump = volumes.some(({ policy }) => policy.backup?.method === 'dump');
   return result && findCodeChange(view, stack, hasDump ? result.requested_at : result.moment);
 }

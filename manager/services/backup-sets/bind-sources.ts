@@ -12,15 +12,18 @@ import { isNodeUp } from '../../data/backups/nodes.js';
 import { findHostPaths } from '../../data/host-paths/find.js';
 
 /**
- * Throws STACK_RESTORE_IMPOSSIBLE if no node that is up has a source. If such a node has not answered, it may have the
- * source, so the restore is allowed.
+ * Throws STACK_RESTORE_IMPOSSIBLE if one of the host paths exists on no node that is up. If a node that is up has not
+ * answered, it may have the path, so the restore is allowed.
  */
 export async function checkBindSources(
   options: Parameters<typeof findHostPaths>[0],
   { stack, services }: { stack: string; services: readonly Service[] },
   signal: AbortSignal,
 ): Promise<void> {
-  /** The bind mounts of the services that will start tasks. A job with `run_skipped` does not run again. */
+  /**
+   * The bind mounts of the services that will start tasks. A run-once service that a rollback has restored
+   * (`run_skipped`) does not run again.
+   */
   const binds = services
     .filter((service) => !shouldHaveNoTasks(service) && !service.run_skipped)
     .flatMap(({ spec }) => listHostBinds(buildFirstSlotTask(spec)));

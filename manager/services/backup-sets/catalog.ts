@@ -1,10 +1,11 @@
 /**
- * Lists backup sets (backups of whole stacks). The cluster does not store them: each set is a restic snapshot in a
- * backup target, and the snapshot's tags describe the set. A target is a place off the nodes (S3, SFTP or a folder),
- * which is read through a call to a node.
+ * Lists backup sets (backups of whole stacks). The cluster does not store them: each backup set is a snapshot of restic
+ * (the backup program) in a backup target, and the snapshot's tags describe it. A target is a place off the nodes (S3,
+ * SFTP or a folder), which is read through a call to a node.
  *
- * In a set, `release` is the name of the stack's revision, and `suspect` means that data had shrunk or was replaced.
- * `ancestors` are the clusters from whose sets the stack was once restored, and `fork_times` the times of those sets.
+ * In a backup set, `release` is the name of the stack's revision, and `suspect` means that data had shrunk or was
+ * replaced. `ancestors` are the clusters from whose backup sets the stack was once restored, and `fork_times` the times
+ * of those backup sets.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';

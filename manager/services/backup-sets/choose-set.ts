@@ -31,7 +31,8 @@ export function chooseBackupSet(
       ({ id, cluster_id }) =>
         id.startsWith(query.set.toLowerCase()) && cluster_id.startsWith(query.cluster_id.toLowerCase()),
     )
-    // Lists show times in whole seconds, and a time that was copied from a list must match its set.
+    // Compare whole seconds: `swarm stack backups` shows times that way, and a time that was copied from there must
+    // match its backup set.
     .filter(({ time }) => at === '' || parseTime(truncateToSecond(time)) <= parseTime(at));
   if (query.set !== '' && matching.length > 1)
     throw swarmError('AMBIGUOUS', { kind: 'backup set', ref: query.set, count: matching.length });
@@ -54,10 +55,10 @@ export function chooseBackupSet(
 }
 
 /**
- * Returns the latest set of each cluster that the user may mean. The newest set is not a safe default: it may come from
- * a drill, or from a stack that somebody has just deployed empty. A cluster supersedes another only if it was restored
- * from that cluster's very last set. `allBackupSets` includes suspect sets and sets after the requested time, since
- * they also prove a fork.
+ * Returns the latest backup set of each cluster that the user may mean. The newest set is not a safe default: it may
+ * come from a drill, or from a stack that somebody has just deployed empty. A cluster supersedes another only if it was
+ * restored from that cluster's very last set. `allBackupSets` includes suspect sets and sets after the requested time,
+ * since they also prove a fork.
  */
 function listCandidateSets(
   usable: readonly BackupSet[],
@@ -85,8 +86,8 @@ function describeChoice(set: BackupSet, ownClusterId: string): string {
 }
 
 /**
- * Warns if the set may come from a drill. That can happen in two ways: the user has picked such a set from a list, or
- * production made no set after the drill, so that the drill looks like a move to a new cluster.
+ * Warns if the backup set may come from a drill. That can happen in two ways: the user has picked such a set from a
+ * list, or production made no set after the drill, so that the drill looks like a move to a new cluster.
  */
 function listOriginWarnings(set: BackupSet, backupSets: readonly BackupSet[], ownClusterId: string): string[] {
   const describeOrigin = (ancestor: string): string =>

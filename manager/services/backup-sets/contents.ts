@@ -22,7 +22,10 @@ import { listStackServices } from '../deploys/stack.js';
 
 const createBackupError = (stack: string, why: string): Error => swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why });
 
-/** Throws NOT_FOUND, STACK_BACKUP_IMPOSSIBLE. */
+/**
+ * Returns the stack's backup settings, which come from the key `x-backup` at the top of its stack file. Throws
+ * NOT_FOUND, STACK_BACKUP_IMPOSSIBLE.
+ */
 export function requireStackPolicy(view: StoreView, stack: string): StackBackupPolicy {
   const services = listStackServices(view, stack);
   if (services.length === 0) throw swarmError('NOT_FOUND', { kind: 'stack', ref: stack });
@@ -37,7 +40,7 @@ export const listBackupSetVolumes = (view: StoreView, stack: string): Volume[] =
     ({ stacks, has_data, has_driver }) => stacks.includes(stack) && has_data && !has_driver,
   );
 
-/** Returns the volume's entry in a set. Its backup is filled in later. */
+/** Returns the volume's entry in a backup set. Its backup is filled in later. */
 export const toBackupSetVolume = (view: StoreView, { id, name, services, policy, node_id }: Volume): SetVolume => ({
   ...{ id, name, services, policy },
   node: formatNodeName(view, node_id),
@@ -81,7 +84,10 @@ export function findCodeChange(view: StoreView, stack: string, since: string): s
   return folder && `the project's files in ${folder.volume} have changed meanwhile`;
 }
 
-/** Returns the services with the networks, secrets, configs and variables that they refer to. */
+/**
+ * Returns the services with the networks, secrets and configs that they refer to, and the variables (as in a .env file)
+ * that the cluster stores for the stack.
+ */
 export function collectObjects(
   view: StoreView,
   stack: string,

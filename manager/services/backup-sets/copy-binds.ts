@@ -6,7 +6,10 @@ import { isUserPath, isWithin } from '../../../model/host-paths/binds.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Mount, Service, ServiceSpec } from '../../../proto/types.js';
 
-/** What the nodes have at a path, the most dangerous kind first. A `folder` currently contains no socket. */
+/**
+ * What the nodes have at a bind mount's host path, the most dangerous kind first. A `folder` currently contains no
+ * socket.
+ */
 export const BIND_KINDS = ['socket', 'unknown', 'folder', 'file', 'missing'] as const;
 export type BindKind = (typeof BIND_KINDS)[number];
 

@@ -30,7 +30,7 @@ type Labels = Record<string, string>;
 
 /** These labels are dropped, or a user's own reverse proxy would send the original's traffic to the copy. */
 const PROXY_LABEL = /^(traefik\.|caddy(_\d+)?($|\.))/i;
-/** Labels whose values are names of objects, and must be renamed too. */
+/** Labels whose values are names of objects in the stack, and must be renamed too. */
 const NAME_VALUED_LABELS = [PRE_DEPLOY_LABEL, BASE_LABEL];
 /** The network for services that had no network, or only a network of their host. */
 const FALLBACK_NETWORK = 'isolated';
@@ -155,8 +155,9 @@ class ManifestCopier {
   }
 
   /**
-   * `network_owner` is the service whose network namespace the task joins. The readiness check (`ready`) gets its port
-   * explicitly, since the default comes from the ports and routes that the copy loses.
+   * `network_owner` is the service whose network namespace the task joins. `project_mounts` mount local files that were
+   * uploaded with the stack. The readiness check (`ready`) gets its port explicitly, since the default comes from the
+   * ports and routes that the copy loses.
    */
   #copyTask(spec: ServiceSpec): TaskSpec {
     const { container_spec: container, ready, network_owner } = spec.task_template;
@@ -224,7 +225,10 @@ class ManifestCopier {
     return { ...volume, id: name, name, services: volume.services.map(this.#rename), policy: { ...policy, backup } };
   }
 
-  /** The source of the volume's mount may be a template, which is renamed and then expanded again. */
+  /**
+   * The source of the volume's mount may be a template that contains the slot number. This finds the template and slot
+   * that produce `name`, renames the template, and expands it again.
+   */
   #renameVolume(name: string): string {
     for (const { spec } of this.#original.services)
       for (const source of listNamedVolumeSources(spec.task_template)) {

@@ -1,7 +1,8 @@
 /**
  * Deletes the backup sets (backups of the whole stack) of a removed stack, and the backups of its volumes. The sets and
- * each volume have their own restic repository in a backup target, and a PostgreSQL volume may also have a WAL archive.
- * No progress is stored: after an interruption, a repeated request finds what is left.
+ * each volume have their own restic repository in a backup target (a storage location, such as an S3 bucket), and a
+ * PostgreSQL volume may also have a WAL archive. No progress is stored: after an interruption, a repeated request finds
+ * what is left.
  */
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -82,8 +83,9 @@ export async function deleteStackBackups(
 }
 
 /**
- * Returns the stack's repositories in one target (`found`), and notes about repositories that may be the stack's but
- * are not deleted (`kept`).
+ * Returns the stack's repositories in one backup target (`found`), and notes about repositories that may be the stack's
+ * but are not deleted (`kept`). `decideOwnership` says whether a volume's repository is the stack's `own` or `foreign`.
+ * In case of doubt, it returns the reason to keep the repository, in `staysSince`.
  */
 async function searchTarget(
   view: StoreView,
@@ -136,8 +138,9 @@ async function searchTarget(
 const createInUseError = (stack: string, why: string): Error => swarmError('BACKUPS_IN_USE', { stack, why });
 
 /**
- * Throws if the stack or its volumes are still in use. A running backup, restore or move blocks this deletion whenever
- * it would block deleting the volume's data, so this asks about that action ('removal of the true copy').
+ * Throws if the stack or its volumes are still in use. A running backup, restore or move must block this deletion
+ * whenever it would block deleting the volume's data. So this asks whether that is allowed ('removal of the true copy',
+ * which is the authoritative copy of a volume).
  */
 function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[]): void {
   if (hasStack(view, stack))
@@ -153,7 +156,8 @@ function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[
 
 /**
  * Returns a node that may still archive the volume's write-ahead log (WAL), or undefined. Archiving continues for some
- * seconds after the database has stopped.
+ * seconds after the database has stopped. `left_nodes` are the nodes that still have the volume in which they have
+ * received that WAL earlier.
  */
 function findReceiverNode(volume: Volume | undefined): string | undefined {
   const { node_id = '', left_nodes = [] } = volume?.backup_status.archive ?? {};

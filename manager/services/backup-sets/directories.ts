@@ -44,7 +44,7 @@ export async function checkRestoreDirectories(
     findSwitchToOlderData(viewAfterRestore, view.services.byName(spec.name), spec),
   );
   // A user who restores a backup set accepts the older data in it. Older data in a directory that the backup set does
-  // not contain needs a separate confirmation.
+  // not contain needs a separate confirmation (consent).
   const needingConfirmation = olderData.filter(
     (dataSwitch) =>
       needsConsent(view, dataSwitch) && !volumes.some(({ record }) => record.name === dataSwitch.directory.volume),

@@ -1,7 +1,8 @@
 /**
  * Runs an operation on a whole stack (a backup, a restore or a restore test) from its stored phase to its end. A
- * restore test restores a temporary copy of the stack, and removes it in the phase `removing`. `run` is this attempt at
- * the operation, and `run.advance` commits one transaction that updates the stored operation.
+ * restore test restores a temporary copy of the stack, and removes it in the phase `removing`. A `StackOperationRun` is
+ * one attempt at the operation, and its `advance` commits one transaction that updates the stored operation.
+ * `withResticPool` lets the attempt's calls to a node share one container of the backup tool restic.
  */
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';

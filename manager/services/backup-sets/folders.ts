@@ -1,8 +1,9 @@
 /**
- * Handles project folders in the backup and restore of a whole stack (a "backup set"). A project folder is a volume
- * that a deploy fills with files from the user's Compose project. Until a task writes to it, the managers have no
- * record of the volume, and a backup set contains only those files. The managers learn of a first write with a delay,
- * so a backup or restore first asks the nodes.
+ * Handles project folders in the backup and restore of a whole stack. Such a backup is a "backup set". A project folder
+ * is a volume that a deploy fills with local files from the folder of the stack file (the "project").
+ *
+ * Until a task writes to a project folder, the managers have no record of the volume, and a backup set contains only
+ * the uploaded files. The managers learn of a first write with a delay, so a backup or restore first asks the nodes.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -30,8 +31,8 @@ import type { StackOperationRun } from './stack-run.js';
 type PlacedVolume = Omit<RestoredVolumePlacement, 'source'>;
 
 /**
- * Returns the names of the writable project folders that the services' backup sets cover. They may still have only the
- * project's files.
+ * Returns the names of the services' writable project folders, except those that are excluded from backups.
+ * `isReproducibleVolume` selects the volumes that can be recreated from the uploaded files until a task writes to them.
  */
 function listWritableFolders(services: readonly Service[]): string[] {
   const names = services.flatMap(({ spec }) =>
@@ -116,7 +117,8 @@ export function planFolderResets(
    * that one replica has on its node.
    */
   const boundToServices = writtenFolders.filter(({ services: users }) => users.length > 0);
-  // A service needs all its volumes on one node.
+  // Returns the node to which another volume of the same services is restored, since a service needs all its volumes on
+  // one node.
   const findSiblingNode = ({ services: users }: Volume): string | undefined =>
     restored.find(({ record }) => record.services.some((name) => users.includes(name)))?.nodeId;
   const { placed } = placeRestoredVolumes(view, stack, {

@@ -10,6 +10,7 @@ import type { VolumeProgress } from '../../../proto/types.js';
 import type { StackOperationRun } from './stack-run.js';
 
 export class BackupImageProgress {
+  /** The running backup operation. Its method `advance` updates the operation's record in the cluster store. */
   readonly #operationRun: StackOperationRun;
   /** False for a scheduled backup, which nobody watches. */
   #shouldStore: boolean;

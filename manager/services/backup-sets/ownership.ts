@@ -16,8 +16,8 @@ export interface OwnershipEvidence {
 }
 
 /**
- * `own` backups are deleted, and `foreign` ones are ignored. Doubtful ones are kept, and `staysSince` is the reason (a
- * text, not a time).
+ * `own` backups are deleted, and `foreign` ones (those of other stacks) are ignored. If the owner is unclear, the
+ * backups stay, and `staysSince` says why ("since" as in "because": it is a text, not a time).
  */
 export type BackupOwnership = 'own' | 'foreign' | { staysSince: string };
 

@@ -1,7 +1,8 @@
 /**
  * Plans the networks, secrets, configs and variables that the services of a backup set (the backup of a whole stack)
  * need when it is restored in this cluster. Matching objects are reused and missing ones are created; an existing
- * object is never changed. Each value of a stack's variable is stored as a secret. Pure.
+ * object is never changed. Variables are the values, as in a .env file, that the cluster keeps for a stack, and each is
+ * stored as a secret. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -36,7 +37,7 @@ type SecretOrConfig = Secret | Config;
 export class RestoreObjectPlan {
   readonly creations: StoreChange[] = [];
   readonly steps: RestoreStep[] = [];
-  /** The store as it will be after `creations`. */
+  /** The cluster store as it will be after `creations`. */
   readonly view: StoreView;
   /** The backup's variables, with the ids that their values have in this cluster. */
   readonly variables: SetManifest['variables'];
@@ -114,6 +115,10 @@ export class RestoreObjectPlan {
     );
   }
 
+  /**
+   * Returns the existing network with this name, or a new one. `COPY_LABEL` marks a network of a stack that is restored
+   * under another name.
+   */
   #planNetwork({ spec }: Network): Network {
     const { view } = this;
     const stack = this.#stack;
@@ -136,7 +141,7 @@ export class RestoreObjectPlan {
 
   /**
    * Returns the secret or config to use. If its name now has other content, the backup's content becomes a new version
-   * that belongs to the stack, with a name such as `shop_key.v2`.
+   * that belongs to the stack, with a name such as `shop_key.v2`. Its "base name" is the name without that suffix.
    */
   #planSecretOrConfig(kind: PayloadObjectKind, { spec }: SecretOrConfig): SecretOrConfig {
     const stack = this.#stack;

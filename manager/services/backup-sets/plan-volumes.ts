@@ -37,7 +37,8 @@ const getPodName = ({ spec }: Service): string => spec.task_template.network_own
 
 /**
  * Volumes that must be on the same node, and the slots that mount them together. Each slot is written as its number, a
- * space, and the name of its pod. For a replica's private copy, the name of its old node replaces the number.
+ * space, and the name of its pod. For a replica's private copy, the name of its old node replaces the number. For
+ * example: "1 db" or "host-2 db".
  */
 interface VolumeGroup {
   volumes: SetVolume[];
@@ -55,6 +56,7 @@ export function placeRestoredVolumes(
 ): { placed: RestoredVolumePlacement[]; unplaced: SetVolume[] } {
   const placed: RestoredVolumePlacement[] = [];
   const unplaced: SetVolume[] = [];
+  /** The nodes that can take tasks, and whose version (feature level) supports stack backups. */
   const nodes = [...view.nodes.values()].filter(
     (node) => isSchedulable(node) && getNodeLevel(node) >= BACKUP_SETS_LEVEL,
   );

@@ -1,8 +1,8 @@
 /**
  * Begins and ends operations (backup, restore, restore test) in a stack's `StackBackup` record, and in the records of
- * its volumes. A backup stores a set, which is the backup of the whole stack. A restore test restores a set as a
- * temporary copy of the stack. Pure: the functions return the changes to commit. A `StoreMoment` is a view of the
- * cluster store together with the current time.
+ * its volumes. A backup stores a backup set (`set`), which is the backup of the whole stack. A restore test restores a
+ * backup set as a temporary copy of the stack. Pure: the functions return the changes to commit. A `StoreMoment` is a
+ * view of the cluster store together with the current time.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -20,7 +20,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 
 export type StackOperationResult = Pick<StackOperation, 'state' | 'message'>;
 
-/** The id is short, since a backup's id becomes the id of its set, which users type. */
+/** The id is short, since a backup's id becomes the id of its backup set, which users type. */
 export const generateOperationId = (random: Random): string => generateBase36(random, 10);
 
 export const getStackRecord = (view: StoreView, stack: string): StackBackup =>
@@ -42,8 +42,8 @@ export const withBackupStatus = (record: StackBackup, status: Partial<BackupStat
 });
 
 /**
- * Begins an operation, and ends the operation that it preempts, if any. `request` is the kind of request, which decides
- * whether it may preempt. Throws the errors of `ensureStackAllows`.
+ * Begins an operation, and ends the one that is running, if any. `ensureStackAllows` throws if this kind of `request`
+ * may not preempt the running operation.
  */
 export function beginStackOperation(
   viewAndTime: StoreMoment,

@@ -27,7 +27,8 @@ export async function removeTestCopy(run: StackOperationRun): Promise<void> {
     [...table.values()].filter(
       ({ spec: { name, labels } }) => name !== '' && labels[STACK_LABEL] === stack && COPY_LABEL in labels,
     );
-  // Stop the services first: a node that is still preparing a task would create its volumes again.
+  // Stop the services first: a node that is still preparing a task would create its volumes again. `stopStackServices`
+  // stops the whole stack, so call it only if all of the stack's services belong to the test copy.
   if (listCopyObjects(view.services).length === listStackServices(view, stack).length) await stopStackServices(run);
   const { services, volumes } = run.operation;
   const names = [
@@ -36,8 +37,8 @@ export async function removeTestCopy(run: StackOperationRun): Promise<void> {
   const listTaskLocations = () =>
     names.flatMap((name) => [...view.tasks.byVolume(name)].map(({ node_id: nodeId }) => ({ name, nodeId })));
   const listRecords = () => names.flatMap((name) => [...view.volumes.byName(name)]);
-  // Finds the volumes' nodes from the tasks as well as from the volume records. A volume that holds only files uploaded
-  // by a deploy, and that no task has written to, has no record.
+  // Finds the volumes' nodes from the tasks as well as from the volume records in the cluster store. A volume that
+  // holds only files uploaded by a deploy, and that no task has written to, has no record.
   const locations = [...listTaskLocations(), ...listRecords().flatMap(listKnownCopies)].filter(
     ({ nodeId }) => nodeId !== '',
   );

@@ -53,9 +53,9 @@ type RequestContext = Pick<ClusterCall, 'author' | 'signal'>;
 
 /**
  * Serves the users' requests to create, list, restore and delete backup sets (backups of whole stacks). A backup or
- * restore is only stored as an operation here; the leader's loop runs it. The sets are in a backup target (S3, SFTP or
- * a folder). A restore can also write an isolated copy of the stack under another name; a restore test (rehearsal)
- * makes such a copy and removes it again.
+ * restore is only stored as an operation here; the leader's loop runs it. The backup sets are stored in a backup target
+ * (S3, SFTP or a folder). A restore can also write an isolated copy of the stack under another name; a restore test
+ * (rehearsal) makes such a copy and removes it again.
  */
 export class BackupSetApi {
   readonly #options: Options;
@@ -82,7 +82,10 @@ export class BackupSetApi {
     );
   }
 
-  /** With `accept`, the backup counts as good however much the data has shrunk. */
+  /**
+   * Starts a backup. Normally, a backup whose data is empty or much smaller than before does not count as good. With
+   * `accept`, it does.
+   */
   async backUp({ stack, accept }: BackupStackRequest, { author = '' }: RequestContext): Promise<StackBackup> {
     const { store, clock, random } = this.#options;
     const input = { id: generateOperationId(random), kind: 'backup', accept, author } as const;
@@ -101,8 +104,9 @@ export class BackupSetApi {
   }
 
   /**
-   * Returns the plan, and starts the restore unless it is a dry run, or it `replaces` existing services or data
-   * although the user has not agreed to that (`request.replace`).
+   * Returns the plan of a restore, and starts the restore. It is not started in a dry run, or if it `replaces` existing
+   * services or data although the user has not agreed to that (`request.replace`). `set` is the backup set to restore.
+   * `allow_egress` lets a copy make outgoing connections.
    */
   async restore(request: RestoreStackRequest, { author = '', signal }: RequestContext): Promise<RestoreStackResponse> {
     const { store, clock, random } = this.#options;
@@ -160,6 +164,10 @@ export class BackupSetApi {
     const { steps, replaces, ...plan } = planStackRestore(context, manifest, { ...request, stack }, binds);
     await checkBindSources(this.#options, { stack, services: plan.services }, caller.signal);
     const directoryWarnings = await checkRestoreDirectories(this.#options, request, { stack, ...plan }, caller.signal);
+    /**
+     * Warns if another, lost cluster has archived PostgreSQL WAL after the backup set was made, since the restore does
+     * not replay that WAL.
+     */
     const walWarnings = stack === set.stack ? await listLaterWalWarnings(view, caller, plan.volumes) : [];
     return {
       set,
@@ -181,8 +189,9 @@ export class BackupSetApi {
       sets,
       warnings: [readWarning],
     } = await listBackupSets(view, caller, request);
-    // If some backup sets could not be read, fail unless the user has explicitly chosen a readable one. The unreadable
-    // ones may be those with the data.
+    // If some backup sets could not be read, fail unless the user has explicitly chosen a readable one. The user
+    // chooses by cluster id or by backup set id. Otherwise the wrong one might be restored, since the unreadable ones
+    // may be those with the data.
     if (
       readWarning !== undefined &&
       !sets.some(
@@ -223,7 +232,8 @@ export class BackupSetApi {
 
 function ensureBackupPossible(view: StoreView, stack: string): void {
   requireStackPolicy(view, stack);
-  // Check only the volumes of lost nodes. Other obstacles may clear while the leader waits.
+  // Refuse at once only for volumes whose node is lost. Other obstacles may go away while the leader waits to start the
+  // backup.
   const lostVolumes = listBackupSetVolumes(view, stack).filter(({ node_id }) => isNodeGone(view, node_id));
   checkBackupSetVolumes(view, stack, lostVolumes);
 }

@@ -1,7 +1,9 @@
 /**
  * Plans everything that the restore of a backup set (the backup of a whole stack) does. Both the plan that the user
- * sees and the leader's procedure come from here. The set's manifest lists its services, volumes and images. A restore
- * test (rehearsal) restores an isolated copy under a reserved name, and then removes it. Pure.
+ * sees and the leader's procedure come from here. The set's manifest lists its services, volumes and images, and a
+ * backup target is the storage that holds it. A restore test (rehearsal) restores an isolated copy under a reserved
+ * name, and then removes it. A step that "resets" a volume puts the files that a deploy has uploaded back into it.
+ * Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';
@@ -53,7 +55,8 @@ const createRestoreError = (stack: string, why: string): Error =>
   swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
 
 /**
- * Throws STACK_RESTORE_IMPOSSIBLE, VOLUME_BUSY, and every error that would reject the deploy at the end of the restore.
+ * `bindMountKinds` says what the nodes have at each bind-mounted host path, such as a socket or a folder. Throws
+ * STACK_RESTORE_IMPOSSIBLE, VOLUME_BUSY, and every error that would reject the deploy at the end of the restore.
  */
 export function planStackRestore(
   context: ReconcileContext,
@@ -223,6 +226,10 @@ function checkServices({ view: stored, now }: ReconcileContext, stack: string, s
   }
 }
 
+/**
+ * Throws if the volume cannot be restored. A restore test removes its volumes at the end, so it refuses a volume that
+ * has data which no restore has put there.
+ */
 function checkVolume(view: StoreView, stack: string, { source, record }: RestoredVolumePlacement): void {
   resolveBackupTarget(view, source.backup.target);
   if (record.has_driver) throw createRestoreError(stack, `the volume ${record.name} exists with a driver or options`);
@@ -278,7 +285,10 @@ function listServiceSteps(liveServices: readonly Service[], services: readonly S
   ].map((step) => ({ ...step, kind: 'service' }));
 }
 
-/** Returns warnings about the volumes, host paths and images that the services need but the set lacks. */
+/**
+ * Returns warnings about the volumes, host paths and images that the services need but the set lacks. An "unpulled"
+ * image is one that nodes never pull from a registry (`--pull never`).
+ */
 function describeMissingContents(manifest: SetManifest): string[] {
   const { services, images } = manifest;
   const volumes = services.flatMap(({ spec }) => listMissingVolumes(spec, manifest));

@@ -1,8 +1,10 @@
 /**
- * Restores a backup set (the backup of a whole stack). The stored operation goes through the phases `preparing`,
- * `copying` (the data is staged beside the volumes), `replacing` and `starting`. No service stops before all data is
- * staged, and none starts before all data is in place. A restore test does the same with a temporary copy of the stack.
- * `run` is the current execution of that operation, and `run.advance` commits one transaction that updates it.
+ * Restores a backup set (the backup of a whole stack). A restore test does the same with a temporary copy of the stack.
+ *
+ * The stored operation goes through the phases `preparing`, `copying` (the data is staged beside the volumes),
+ * `replacing` and `starting`. No service stops before all data is staged, and none starts before all data is in place.
+ * `operation.set` identifies the backup set. `run` is the current execution of the operation, and `run.advance` commits
+ * one transaction that updates it.
  */
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -49,6 +51,10 @@ export async function restoreStack(run: StackOperationRun): Promise<string> {
     : message;
 }
 
+/**
+ * Reads the backup set, makes its files and images available, creates the objects that the stack needs, and begins to
+ * restore the volumes. `recordFirstWrites` is explained in `startFolderResets`.
+ */
 async function prepareRestore(run: StackOperationRun): Promise<void> {
   const { view, stack, operation } = run;
   /**
@@ -67,7 +73,7 @@ async function prepareRestore(run: StackOperationRun): Promise<void> {
   });
   const binds = await classifyBindSources(run.options, manifest, stack, run.signal);
   const plan = (): StackRestorePlan => planStackRestore(run.context, manifest, planOptions, binds);
-  await recordFirstWrites(run, plan().services); // so that an error comes before any service stops
+  await recordFirstWrites(run, plan().services); // now, so that it fails before any service stops
   const warnings = await loadImages(
     run,
     manifest.images,
@@ -100,8 +106,8 @@ async function findLatestBackupSet({ view, caller }: StackOperationRun, location
 }
 
 /**
- * Begins a restore operation on each volume. The volume's record lists the services that are tied to it. Those in
- * `spread_services` now run several tasks at a time, so they are left out.
+ * Begins a restore operation on each volume. The volume's record lists the `services` that must run on its node. Those
+ * in `spread_services` now run several tasks at a time, and are no longer tied to one node, so they are left out.
  */
 function startVolumeRestores(
   { view, stack, operation: { id }, context }: StackOperationRun,
@@ -165,8 +171,9 @@ async function keepStopped(run: StackOperationRun): Promise<VolumeOperation[]> {
 }
 
 /**
- * Resets the volumes that a deploy fills with uploaded files ("project folders"), if tasks have written to them since
- * the backup set was made. Runs after the services have stopped, so that no task can write to a further such volume.
+ * A deploy fills some volumes with uploaded files ("project folders"). This resets them to those files, if tasks have
+ * first written to them after the backup set was made. Runs after the services have stopped, so that no task can write
+ * to a further such volume.
  */
 async function startFolderResets(run: StackOperationRun): Promise<void> {
   const { view, stack } = run;
@@ -191,6 +198,10 @@ async function startFolderResets(run: StackOperationRun): Promise<void> {
   });
 }
 
+/**
+ * Stops the services, waits until the volumes have their restored data, and deploys the services of the backup set.
+ * `computeLineage` records which backup set the stack's data now comes from.
+ */
 async function replaceData(run: StackOperationRun): Promise<void> {
   const { view, stack } = run;
   const { set } = run.operation;

@@ -26,6 +26,10 @@ export interface BackupScheduleDecision {
   wait?: Millis | undefined;
 }
 
+/**
+ * Once a stack has no backup policy any more, its record is deleted, but only after the result of its last operation
+ * has been kept for a while. `stackAllows` says whether the stack's current operation, if any, lets the new one begin.
+ */
 export function decideSchedules(context: ReconcileContext, stack: string): BackupScheduleDecision {
   const { view, now } = context;
   const services = [...view.services.byStack(stack)];
@@ -76,6 +80,10 @@ function decideTest(
   if (runAt > now) return { wait: computeWaitDuration(runAt, now) };
   const copyRecord = getStackRecord(view, formatRehearsalStackName(record.id));
   if (!stackAllows(copyRecord, 'scheduled test')) return { wait: BLOCKED_POLL_INTERVAL };
+  /**
+   * Identifies the stack's backups that the test restores from: a "set" is one backup of a whole stack, and `target`
+   * names the backup storage.
+   */
   const set = { stack: record.id, target: policy.target, cluster_id: getClusterId(view) };
   const withTurnRecorded = withBackupStatus(record, {
     test_turn: formatRfc3339(now),

@@ -22,7 +22,10 @@ const deriveKey = (recoveryKey: string, salt: Uint8Array): Promise<Buffer> =>
     scrypt(recoveryKey, salt, SEAL_KEY_BYTES, SCRYPT_COST, (error, key) => (error ? reject(error) : resolve(key))),
   );
 
-/** Binds the manifest to the set's identity, so that forged restic tags cannot pass one set off as another. */
+/**
+ * Returns the associated data of the encryption; the 1 is the version of the format. It binds the manifest to the
+ * backup set's identity, so that forged restic tags cannot pass one backup set off as another.
+ */
 const formatAssociatedData = ({ cluster_id, stack, id, time }: BackupSet): string =>
   `backup set 1 ${cluster_id} ${stack} ${id} ${time}`;
 

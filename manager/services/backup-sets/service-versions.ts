@@ -116,6 +116,7 @@ function chooseVersion(context: SelectionContext, service: Service): VersionChoi
   return isIdle ? { service, kind: 'present' } : { service, kind: 'unproven', why: NEVER_STABLE_REASON };
 }
 
+/** Whether the service is a job or a database migration, which runs to completion once for each version. */
 const runsOnce = ({ view, specs }: SelectionContext, spec: ServiceSpec): boolean =>
   isJob(spec) || canSkipOnRollback(specs, spec, getClusterLevel(view));
 
@@ -155,7 +156,10 @@ function hasJobCompleted({ view, specs }: SelectionContext, service: Service): b
     : [...view.tasks.byService(service.id)].some((task) => isFinished(task) && !isTaskOutdated(task, service, view));
 }
 
-/** Returns the names of the volumes whose dump or base backup is restored by a container of this service. */
+/**
+ * Returns the names of the volumes whose backup is restored by a container of this service. That applies to the backup
+ * methods 'dump' (a database dump) and 'postgres' (a base backup with its WAL).
+ */
 const findVolumesLoadedBy = ({ volumes }: SelectionContext, { name }: ServiceSpec): string[] =>
   volumes
     .filter(({ policy: { backup } }) => backup?.service === name && ['dump', 'postgres'].includes(backup.method))
@@ -163,6 +167,10 @@ const findVolumesLoadedBy = ({ volumes }: SelectionContext, { name }: ServiceSpe
 
 const listVolumes = (spec: ServiceSpec): string[] => listMountedVolumes(spec).map(([name]) => name);
 
+/**
+ * Returns why the `earlier` version could not be restored in place of the `current` one, or undefined if it could. A
+ * "payload" is a secret or a config.
+ */
 function findRestoreObstacle(
   context: SelectionContext,
   current: ServiceSpec,
@@ -220,9 +228,9 @@ function buildService(context: SelectionContext, choice: VersionChoice): Service
 }
 
 /**
- * Chooses the version of each project folder: a volume that deploys fill with files from the user's Compose project. A
- * deploy's new files may still be waiting to be applied (`is_due` is false). The backup set then stores the folder's
- * former files, if it stores an earlier version of a service that mounts the folder.
+ * Chooses the version of each project folder: a volume that deploys fill with files from the user's Compose project.
+ * Normally that is the current version. The former files are chosen instead if a deploy's new files are still waiting
+ * to be applied (`is_due` is false), and the backup set has an earlier version of a service that mounts the folder.
  */
 function chooseFolders(view: StoreView, stack: string, choices: readonly VersionChoice[]): FolderVersion[] {
   const isMountedByEarlierVersion = ({ volume }: FolderVersion): boolean =>

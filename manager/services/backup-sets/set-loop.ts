@@ -3,7 +3,8 @@
  * runs each operation (backup, restore, test) as a background job.
  *
  * - Owns: the `StackBackup` records.
- * - Watches: these records; services whose stack file has a top-level `x-backup`.
+ * - Watches: these records; services whose stack file has a top-level `x-backup`, the backup policy for the whole
+ *   stack.
  * - Writes: the operations of volumes. For a restore also networks, secrets, configs, the `stopped` flag of services,
  *   and a revision of the stack.
  * - Never: sets a timer or imports the code of the operations while no stack uses `x-backup`.

@@ -34,7 +34,10 @@ export interface StackOperationJob {
   signal: AbortSignal;
 }
 
-/** The writes of one transaction. */
+/**
+ * The writes of one transaction: changed fields of the operation, changed fields of the stack's backup record, and any
+ * other changes.
+ */
 interface OperationUpdate {
   operation?: Partial<StackOperation>;
   record?: Partial<StackBackup>;

@@ -2,7 +2,8 @@
  * The network remover: deletes networks that a user removed while tasks were still in them.
  *
  * - Owns: nothing. It completes removals that NetworkApi has begun.
- * - Watches: networks with `pending_delete`, and the services, tasks and containers that leave them.
+ * - Watches: networks with `pending_delete`, and the services, tasks and standalone containers (a node's `attached`)
+ *   that leave them.
  * - Writes: removals of networks.
  * - Never: removes a network that a task, a service or a container uses.
  */

@@ -1,8 +1,8 @@
 /**
  * The leader's loop that finishes the removal of secrets and configs ("payloads"). If a user removes one while tasks
- * still use it, or a rollback could still need it, PayloadApi only takes away its name. This loop deletes it once no
- * service or task uses it. If a service rolls back to it instead, the loop gives it its name back, unless another
- * payload has taken the name.
+ * still use it, or a rollback could still need it, the API only clears its name, which marks it as removed. This loop
+ * deletes it once no service or task uses it. If a service rolls back to it instead, the loop gives it its name back,
+ * unless another payload has taken the name.
  */
 import { listSecretRefs, type SecretUser } from '../../../model/route/secrets.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -39,7 +39,8 @@ export class PayloadRemover extends KeyedLoop {
       if (isPayloadRemoved(payload)) this.enqueue(payload.id);
   }
   protected readonly watches: Watches = {
-    // Check a payload as soon as it is removed, since its last user may have gone at the same time.
+    // Check a payload as soon as it is removed, since the last service or task that used it may have gone at the same
+    // time.
     secret: ({ object }) => isPayloadRemoved(object) && this.enqueue(object.id),
     config: ({ object }) => isPayloadRemoved(object) && this.enqueue(object.id),
     task: (event) =>

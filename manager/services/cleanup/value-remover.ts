@@ -36,7 +36,7 @@ export class VariableValueRemover extends KeyedLoop {
   protected readonly watches: Watches = {
     variable_set: ({ object }) => this.enqueue(object.id),
     stack_backup: ({ action, object }) => (action === 'remove' || !getStackActivity(object)) && this.enqueue(object.id),
-    // The last transaction may not have had room for all unused values.
+    // Run again after a removal: one transaction may not have had room for all unused values.
     secret: ({ action, object }) => action === 'remove' && this.#enqueueOwningStack(object.spec.name),
     stack_revision: ({ action, object }) =>
       action === 'remove' && listNeededValueIds(object).length > 0 && this.enqueue(object.stack),

@@ -27,6 +27,10 @@ const listFolderUsers = (view: StoreView, revision: StackRevision): Service[] =>
     getConvertedFolders(revision).some((folder) => mountsOriginal(spec, folder)),
   );
 
+/**
+ * A conversion's phase is 'copying' while the services still run, 'pausing' for the last pass, and 'copied' when the
+ * volumes are complete.
+ */
 export const isAwaitingFolderCopy = ({ state, conversion }: StackRevision): boolean =>
   state === 'applying' && conversion !== null && conversion.phase !== 'copied';
 
@@ -88,8 +92,8 @@ export function pauseFolderUsers(view: StoreView, revision: StackRevision): Stor
 }
 
 /**
- * Starts the paused services again, whatever the deploy's result. If a service has not been switched to its new volume,
- * the scheduler holds back its tasks.
+ * Starts the paused services again once the deploy has ended, whatever its result, or when the conversion is back in
+ * the phase 'copying'. If a service has not been switched to its new volume, the scheduler holds back its tasks.
  */
 export function resumeFolderUsers(view: StoreView, revision: StackRevision): StoreChange[] {
   const { state, stack, conversion } = revision;

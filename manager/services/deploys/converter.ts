@@ -4,8 +4,8 @@
  * for the last pass. The staging volume then becomes the real one. A deploy is stored as a revision of its stack. A new
  * leader starts over.
  *
- * - Writes: the phase of the conversion, its pause, and the failure of the revision.
- * - Never: switches a service to its new volumes, which the deploy's steps do.
+ * This class stores the phase of the conversion, its pause, and the failure of the revision.
+ * It never switches a service to its new volumes: the deploy's later steps do that.
  */
 import { sleep } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -36,10 +36,10 @@ import {
 import { endRevision, writeRevision } from './revision.js';
 
 /**
- * Nodes normally fill a new volume with the files that the deploy has uploaded, and note that in a "seed" record. This
- * record says that the volume is already filled, with no files. It is for data folders (`is_data`), whose content only
- * tasks write. Without it, the node would change the owner of an empty folder, or put outdated files into a folder that
- * tasks have emptied.
+ * A "seed" record that says that a volume is already filled, with no files. Nodes normally fill a new volume with the
+ * files that the deploy has uploaded, and then write such a record. This one is for data folders (`is_data`), whose
+ * content only tasks write. Without it, the node would change the owner of an empty folder, or put outdated files into
+ * a folder that tasks have emptied.
  */
 const NO_PROJECT_FILES: MovedSeed = {
   digest: 'none',
@@ -97,6 +97,7 @@ export class FolderConverter {
     await this.#copyPass(false, signal);
     if (clock.monotonic() - startedAt > limits.move_short_pass_ms) await this.#copyPass(false, signal);
     await this.#write(pauseFolderUsers);
+    /** Whether a service that mounts one of the folders is not stopped, although the copy needs it paused. */
     const isBroken = (): boolean => isPauseBroken(store.view, this.#revision);
     const gracePeriods = [...store.view.services.byStack(this.#revision.stack)].map(({ spec }) =>
       getMaxStopGracePeriod([spec.task_template]),
@@ -167,6 +168,7 @@ export class FolderConverter {
     }
   }
 
+  /** Returns the mount of uploaded files (from the Compose project) that uses this volume. */
   #findProjectMount(name: string): ProjectMount | undefined {
     return this.#revision.services
       .flatMap(({ task_template }) => task_template.container_spec.project_mounts)

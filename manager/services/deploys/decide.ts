@@ -1,9 +1,9 @@
 /**
- * Decides the next write to the store by the deployer, the leader's loop that carries out a stack's deploys. A deploy
- * is a stored revision that goes from `applying` (its steps are being written) through `converging` (its tasks are
- * starting) to an end state. Between deploys, this also prunes the history, and watches the last deployed version (the
- * release) for "faults": crashes, or more HTTP errors on the services' routes than before the deploy (the baseline).
- * Pure.
+ * Decides the next write to the cluster store by the deployer, the leader's loop that carries out a stack's deploys. A
+ * deploy is a stored revision that goes from `applying` (its steps are being written) through `converging` (its tasks
+ * are starting) to an end state. Between deploys, this also prunes the history, and watches the last deployed version
+ * (the release) for "faults": crashes, or more HTTP errors on the services' routes than before the deploy (the
+ * baseline). Pure.
  */
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -41,7 +41,11 @@ export interface DeployDecision {
   revisionToConvert?: StackRevision;
 }
 
-/** `observation` describes the stack's last revision, if that is in progress. */
+/**
+ * `context` has the stored state, the current time, and the services' HTTP metrics (the "evidence" about a release).
+ * `observation` describes the stack's last revision, if that is in progress: its result (`end`), whether it only waits
+ * for a user to promote canary tasks (`isOnHold`), and the services whose update has not finished (`unsettled`).
+ */
 export function decideDeploy(
   context: StepContext & ReleaseEvidence,
   stack: string,
@@ -54,15 +58,20 @@ export function decideDeploy(
     .map((revision) => resumeFolderUsers(context.view, revision))
     .find(({ length }) => length > 0);
   if (resumeWrites) return { changes: resumeWrites };
+  /** The revision that records the stack's removal, if its services are gone and no request has recorded that. */
   const removalRecord = recordMissedRemoval(context, stack);
   if (removalRecord.length > 0) return { changes: removalRecord };
   const { surplus: revisionsToPrune, again } = findSurplusRevisions(context, history);
   if (revisionsToPrune.length > 0)
     return { changes: revisionsToPrune.map((revision) => writeRevision('remove', revision)) };
   if (!last) return { changes: [] };
-  /** Switches the HTTP routes that have waited for the new tasks. */
+  /**
+   * While a deploy changes HTTP routes, the former routes are served until the new tasks run. This switches to the new
+   * routes, or back after a failed update.
+   */
   const routeWrites = planRouteMoves(context.view, last);
   if (routeWrites.length > 0) return { changes: [...routeWrites], again: context.now };
+  /** Marks a revision as failed that had already succeeded, if it has turned out to be faulty since. */
   const lateFailureWrite = recordLateFailure(context.view, history);
   if (lateFailureWrite) return { changes: [lateFailureWrite] };
   if (!isRevisionInProgress(last)) {

@@ -163,6 +163,10 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     for (const { stack } of [...stackRevisions.values(), ...removedObjects.values()]) this.enqueue(stack);
   }
 
+  /**
+   * What triggers a reconciliation. A `removed_object` is an object of a stack that a user has removed, and that a
+   * rollback may need. A service revision's outcome is 'untried' until its version has failed or become stable.
+   */
   protected readonly watches: Watches = {
     stack_revision: ({ object }) => this.enqueue(object.stack),
     removed_object: ({ object }) => this.enqueue(object.stack),

@@ -90,8 +90,9 @@ export function withErrorBaseline(evidence: ReleaseEvidence, revision: StackRevi
 }
 
 /**
- * Judges the responses at the end of a deploy. Returns null if there is no fault, and `open` if later samples may still
- * show one.
+ * Judges the responses at the end of a deploy. Returns null if there is no fault, and 'open' (undecided) if later
+ * samples may still show one. A service's verdict is 'doubtful' if its latest responses are bad, but more are needed to
+ * decide.
  */
 export function judgeFirstResponses(evidence: ReleaseEvidence, revision: StackRevision): ReleaseFault | 'open' | null {
   const { answers } = evidence;
@@ -160,7 +161,8 @@ export function hasRecovered(evidence: ReleaseEvidence, revision: StackRevision,
 
 /**
  * Returns the stack's active services with routes. Includes services that the deploy has not changed, since a change of
- * any service may break those with routes.
+ * any service may break those with routes. Returns none while the cluster's feature level (the version number of its
+ * features) is too low to record faults.
  */
 function listRoutedServices({ view }: StoreMoment, { stack }: StackRevision): Service[] {
   if (getClusterLevel(view) < FAULTS_LEVEL) return [];
@@ -225,7 +227,10 @@ function findBaseline(
     : undefined;
 }
 
-/** Only the verdicts that are faults have `figures`, the counts as text. */
+/**
+ * Returns the worst fault among the verdicts. Only the verdicts that are faults have `figures`, the counts as text.
+ * 'answers_worse' means that the service returns more errors than its baseline.
+ */
 function findWorstFault({ now }: StoreMoment, verdicts: readonly ServiceVerdict[]): ReleaseFault | undefined {
   const faulty = verdicts.filter((verdict) => 'figures' in verdict);
   const worst = faulty.find(({ kind }) => kind === 'answers_worse') ?? faulty[0];
@@ -264,7 +269,7 @@ function findCrashFault(
 const hasCrashed = (task: Task): boolean =>
   hasFailed(task) && task.status.state !== 'rejected' && getTaskReason(task.status) !== 'start_failed';
 
-/** Whether the restart policy has given up on the slot. */
+/** Whether the restart policy has given up on the slot: its last failed task has got no successor in time. */
 const isAbandoned = (last: Task, slot: readonly Task[], now: Millis): boolean =>
   last.desired_state !== 'remove' &&
   now >= parseTime(last.updated_at) + RESTART_GRACE_MS &&

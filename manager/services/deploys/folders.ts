@@ -38,7 +38,10 @@ interface FolderOrigin {
   lost?: readonly string[];
 }
 
-/** Returns a new revision with the versions of its folders filled in. */
+/**
+ * Returns a new revision with the versions of its folders filled in. Each of a revision's `steps` changes or removes
+ * one service. A folder version with `is_first` has no earlier version.
+ */
 export function withFolders(
   { view, now }: StoreMoment,
   revision: StackRevision,

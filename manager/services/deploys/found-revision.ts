@@ -27,8 +27,8 @@ export const FAILURE_FREE_MS = 300_000;
 
 /**
  * Returns the content of a `found` revision for the live services, or undefined if the history already covers their
- * state. Registry logins are removed from the specifications. `confinements` are the restrictions on services that
- * users with a limited role have deployed.
+ * state. `viewAndTime` is a view of the cluster store, with the current time. Registry logins are removed from the
+ * specifications. `confinements` are the restrictions on services that users with a limited role have deployed.
  */
 export function captureFoundState(
   viewAndTime: StoreMoment,
@@ -49,8 +49,8 @@ export function captureFoundState(
   const [firstUnproven] = unproven;
   if (last && isSameStack(last.services, services)) {
     // The last revision already has this state. Another one is needed only if that revision's deploy was abandoned, and
-    // the services have become stable after all. A revision with a `fault` (something went wrong after all its tasks
-    // had started) does not get one.
+    // the services have become stable after all. No new revision is stored either if the last one has a `fault`, which
+    // means that something went wrong after all its tasks had started.
     if (isRevisionInProgress(last) || firstUnproven || last.fault) return undefined;
   } else if (lastGood && isMixOfRevisions(history.slice(history.indexOf(lastGood)), services)) return undefined;
   return {
@@ -76,8 +76,8 @@ function isMixOfRevisions(revisions: readonly StackRevision[], specs: readonly S
 }
 
 /**
- * Whether the service has converged, and none of its current tasks has failed recently. A stopped service is stable if
- * its version has run well before.
+ * Whether the service has converged, and none of its current tasks has failed recently. A job with a schedule always
+ * counts as stable. A stopped service is stable if its version has run well before.
  */
 export function isServiceStable({ view, now }: StoreMoment, { id, spec, stopped }: Service): boolean {
   if (spec.schedule !== '') return true;

@@ -14,8 +14,9 @@ import { writeRevision } from './revision.js';
 import { findStackService } from './stack.js';
 
 /**
- * Returns the write that marks a succeeded revision as failed. Handles one revision per call, since revisions are
- * large, and a transaction's size is limited.
+ * Returns the write that marks a succeeded revision as failed, or undefined if there is none to mark. `history` has the
+ * stack's revisions, oldest first. Handles one revision per call, since revisions are large, and a transaction's size
+ * is limited.
  */
 export function recordLateFailure(view: StoreView, history: readonly StackRevision[]): StoreChange | undefined {
   const last = history.at(-1);
@@ -37,8 +38,8 @@ export function recordLateFailure(view: StoreView, history: readonly StackRevisi
 function describeUpdateFailure(view: StoreView, revision: StackRevision, name: string): string | undefined {
   const service = findStackService(view, revision.stack, name);
   if (!service) return undefined;
-  // The service's version at the end of the deploy. Once its update has completed, its outcome stays `well` (it ran
-  // stably). So `failed` means that this update has failed.
+  // The service's version at the end of the deploy. A version whose update has completed keeps the outcome `well` (it
+  // ran stably) even if its tasks fail later. So `failed` means that the update itself has failed.
   const version = view.serviceRevisions
     .byService(service.id)
     .findLast((candidate) => candidate.created_at <= revision.ended_at);
@@ -51,7 +52,7 @@ function describeUpdateFailure(view: StoreView, revision: StackRevision, name: s
 /**
  * Returns the earlier revision whose monitoring must end before the latest deploy may begin. Otherwise, the latest
  * deploy's new tasks would cut that monitoring short. A bad deploy would then never be marked as failed, and would
- * remain the target for rollbacks. A rollback never waits.
+ * remain the target for rollbacks. Only a deploy that has not begun its steps waits; a rollback never does.
  */
 export function findMonitoredRevisionToAwait(
   { view, now }: StoreMoment,

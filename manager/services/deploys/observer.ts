@@ -27,7 +27,7 @@ import { getStepSpec } from './steps.js';
 export interface DeployObservation {
   /** The result, once the deploy has ended. */
   end?: DeployEnd;
-  /** Whether the deploy only waits for a user to promote canaries. */
+  /** Whether the deploy only waits for a user to promote canaries (trial tasks of the new version). */
   isOnHold?: boolean;
   /** The names of the services whose update has not finished. */
   unsettled?: ReadonlySet<string>;
@@ -76,6 +76,10 @@ export class DeployObserver {
     if (task.status.state === 'failed') this.#removedFailures.push(task);
   }
 
+  /**
+   * Call it after each change of the services or their tasks. A revision is in the state 'converging' once all of its
+   * steps are applied. The result 'superseded' means that a user's change has overtaken the deploy.
+   */
   observe(view: StoreView, revision: StackRevision): DeployObservation {
     const message = findUserInterference(view, revision);
     if (message !== undefined) return { end: { state: 'superseded', message } };
@@ -191,7 +195,7 @@ function findFailure(serviceVerdictPairs: readonly ServiceVerdict[], revision: S
 }
 
 /**
- * Describes a failure by the most specific cause: a restart loop (`loop`), a missing source of a bind mount
+ * Describes a failure by the most specific cause: a crash loop (`loop`), a missing source of a bind mount
  * (`pathWaitError`), or else the verdict's message. Omits the verdict's advice, which would soon be outdated.
  */
 function describeCause({ service, verdict }: ServiceVerdict, revision: StackRevision): string {

@@ -14,6 +14,7 @@ export type LatestRequestCounts = ReadonlyMap<string, RequestTally>;
 /** Rejects if a node does not respond. Returns undefined if there are too many nodes to query. */
 export type QueryProxies = (serviceIds: string[], signal: AbortSignal) => Promise<LatestRequestCounts | undefined>;
 
+/** The node call 'route-answers' returns a proxy's counts, in the order of `serviceIds`. */
 export function createProxyQuery(view: StoreView, callNode: CallNode): QueryProxies {
   return async (serviceIds, signal) => {
     const nodes = [...view.nodes.values()].filter((node) => runsProxy(node) && node.status.state !== 'down');

@@ -18,8 +18,9 @@ import { createRollbackRevision } from './rollback.js';
 type History = readonly StackRevision[];
 
 /**
- * Returns the changes to store. `history` must have no revision in progress. If `again` is set, call this again at that
- * time. Does nothing until the cluster's feature level (version) supports recording faults.
+ * Returns the changes to store. `evidence` has the cluster's state and what is known about the release's failures.
+ * `history` lists the stack's revisions, oldest first, and must have none in progress. If `again` is set, call this
+ * again at that time. Does nothing until the cluster's feature level (version) supports recording faults.
  */
 export function watchRelease(evidence: ReleaseEvidence, history: History): { changes: StoreChange[]; again?: Millis } {
   const { view, now } = evidence;
@@ -44,9 +45,9 @@ export function watchRelease(evidence: ReleaseEvidence, history: History): { cha
 }
 
 /**
- * Whether the fault causes an automatic rollback. The rollback must lead to the last good release, since only that was
- * authorized for the role of the user who deployed. So a stack's first release is never rolled back here. A fault of
- * the kind `still_fails` causes no rollback either: most requests fail, but a rollback is not known to help.
+ * Whether the fault causes an automatic rollback. The rollback must lead to the last good release, because the deploy's
+ * permission check has covered only a rollback to that release. So a stack's first release is never rolled back here. A
+ * fault of the kind `still_fails` causes no rollback either: most requests fail, but a rollback is not known to help.
  */
 function shouldRollBack(
   history: History,
@@ -63,7 +64,10 @@ function shouldRollBack(
   );
 }
 
-/** Deletes the registry logins that were saved for a rollback which can no longer happen. */
+/**
+ * Deletes `former_logins`: the registry credentials from before a deploy, which were saved for a rollback that can no
+ * longer happen.
+ */
 const clearFormerLogins = (revisions: History): StoreChange[] =>
   revisions
     .filter(({ former_logins }) => Object.keys(former_logins).length > 0)

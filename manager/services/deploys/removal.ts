@@ -1,7 +1,10 @@
 /**
- * Records the removal of a stack as a revision without services, so that a rollback can undo it. Clients remove a stack
- * service by service, so each removed service is kept as a `RemovedObject`, and the last removal writes the revision.
- * Revisions are the stack's history of deploys. One with the cause `found` records a state that no deploy has made.
+ * Records the removal of a stack, so that a rollback can undo it. A stack's history is a list of revisions, normally
+ * one for each deploy, and its removal is a revision without services. Clients remove a stack service by service. Each
+ * removed service is therefore kept as a tombstone (`RemovedObject`), and the removal of the last one writes the
+ * revision.
+ *
+ * A revision with the cause `found` records a state that no deploy has made, such as after manual changes.
  * `viewAndTime` is the cluster store's state together with the current time. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
@@ -35,11 +38,14 @@ export function planServiceRemoval(viewAndTime: StoreMoment, object: Service, au
   const stack = spec.labels[STACK_LABEL] ?? '';
   const removal: StoreChange = { action: 'remove', kind: 'service', object };
   if (stack === '' || getClusterLevel(view) < REMOVALS_LEVEL) return [removal];
-  // The leader may autoscale a service or start a scheduled run while its stack is being removed, which must not count
-  // as a user's change.
+  // The leader changes autoscaled and scheduled services by itself, even while their stack is being removed. That must
+  // not count as a user's change, so such a service keeps the `spec_version` of its last stored revision.
   const isChangedByLeader = spec.autoscale !== null || spec.schedule !== '';
   const { spec_version } = isChangedByLeader ? (view.serviceRevisions.byService(id).at(-1) ?? object) : object;
-  /** What is kept of the service. `ran_well` says whether it was running stably. */
+  /**
+   * What is kept of the service. `ran_well` says whether it was running stably, and `confinement` has the restrictions
+   * for a service that a non-admin user has deployed.
+   */
   const content = {
     service: makeService({ id, spec, spec_version, stopped, confinement }),
     ran_well: isServiceStable(viewAndTime, object),
@@ -87,7 +93,10 @@ function recordStackRemoval(
   const foundStateRevisions = foundState ? [createStackRevision(stack, nextNumber, foundState)] : [];
   /** The last deploy has only stopped services (`untried`), and none was started since. */
   const awaitsStart = last?.state === 'untried' && services.every(({ stopped }) => stopped);
-  /** The revision to which an undo of the removal returns. */
+  /**
+   * The revision to which an undo of the removal returns. A successful revision with a `fault` (a problem that appeared
+   * after its deploy) qualifies only if it is the last one.
+   */
   const target =
     foundStateRevisions[0] ??
     (awaitsStart ? last : undefined) ??
@@ -136,7 +145,8 @@ export function withRemovalUndone(history: readonly StackRevision[], rollback: S
     rollback,
     removedSpecs.map((spec) => ({ spec: withLogin(spec, removalRevision.logins[spec.name] ?? '') })),
   );
-  // Stopped services come last, since a new service is created stopped if all others in its stack are.
+  // A step without a `service_id` creates its service. The steps of stopped services come last, because a new service
+  // is created stopped if all other services of its stack are stopped.
   const steps = rollback.steps
     .map((step) => ({ ...step, stopped: step.service_id === '' && removal.stopped.includes(step.service) }))
     .sort((a, b) => Number(a.stopped) - Number(b.stopped));

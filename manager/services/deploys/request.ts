@@ -1,7 +1,9 @@
 /**
  * Turns a deploy request into a revision of the stack, the stored record that the leader then carries out. In the
  * request, `restores` is the number of the revision to which a rollback returns, or 0. `follows` is the id of the last
- * request that the client's plan has seen. Pure.
+ * request that the client's plan has seen. `rollback_within` is how long after a successful deploy a failure still
+ * causes a rollback. With `accept_older_data`, the user accepts that a service gets older data than it has last
+ * written. Pure.
  */
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -86,8 +88,8 @@ export function acceptDeploy(
     snapshot.now,
   );
   /**
-   * Changes that were made outside of a deploy get a revision of their own first, so that a rollback can return to
-   * them.
+   * Changes that were made outside of a deploy (the "found state") get a revision of their own first, so that a
+   * rollback can return to them.
    */
   const foundState = captureFoundState(snapshot, listRevisionsSinceRemoval(history), liveServices);
   const nextNumber = (stored.at(-1)?.number ?? 0) + 1;
@@ -111,8 +113,8 @@ export function acceptDeploy(
   /**
    * `sources` are the files that the deploy has read, and `deployed_values` the variables' values. `routes_await` names
    * the services that must run before HTTP routes switch. `conversion` is set if the deploy copies host folders into
-   * volumes. `logins` are registry credentials. A field stays empty while the cluster's feature level is too low for
-   * it.
+   * volumes. `logins` are registry credentials. A field stays empty while the cluster's feature level (the version that
+   * all managers support) is below the field's `…_LEVEL` constant.
    */
   const drafted = createStackRevision(stack, nextNumber + foundStateRevisions.length, {
     ...content,
@@ -249,8 +251,8 @@ function planWork(
 }
 
 /**
- * Whether the request needs a new revision. Even if it changes no service, it may change what happens to the last
- * deploy.
+ * Whether the request needs a new revision. Even a request that changes no service may need one: to retry a failed
+ * deploy, or to give a running deploy stricter rollback rules or another timeout. A `timeout` of 0 means no limit.
  */
 function isNeeded(snapshot: StoreMoment, requested: StackRevision, last: StackRevision | undefined): boolean {
   if (requested.steps.some((step) => isChangingStep(snapshot, requested, step))) return true;

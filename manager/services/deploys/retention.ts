@@ -24,8 +24,9 @@ type History = readonly StackRevision[];
 const RESULT_RETENTION_MS = 60_000;
 
 /**
- * Returns the revisions of a stack that was removed without a removal record, which happens while some managers run an
- * older version of swarm-ts (below feature level 17), and for the temporary stack of a restore test.
+ * Returns the revisions of a stack that is gone, although no revision records its removal. That happens while some
+ * managers run a version of swarm-ts that does not record removals, and for the temporary stack in which a backup is
+ * test-restored.
  */
 export const listOrphanedRevisions = (view: StoreView, history: History): History =>
   isRemovedWithoutRecord(view, history) ? history.slice(history.findLastIndex(isRemoval) + 1) : [];
@@ -41,7 +42,10 @@ function isRemovedWithoutRecord(view: StoreView, history: History): boolean {
   return last.services.some(({ name }) => !neverCreated.has(name));
 }
 
-/** Returns the revisions to delete. If `again` is set, there may be more at that time, even if no event occurs. */
+/**
+ * Returns the revisions to delete, given the stored state and the current time (`StoreMoment`). If `again` is set,
+ * there may be more at that time, even if no event occurs.
+ */
 export function findSurplusRevisions(
   { view, now }: StoreMoment,
   history: History,
@@ -53,12 +57,15 @@ export function findSurplusRevisions(
   // Keep the first and the last removal: a script that deploys and removes in a loop must neither push out the original
   // stack, nor fill the store.
   const removals = [history.find(isRemoval), history.findLast(isRemoval)].filter((removal) => removal !== undefined);
-  // A revision that is still watched for crashes and HTTP errors may yet fail, so the good revision before it is kept.
+  // For a while after its deploy, the last revision is monitored for crashes and HTTP errors (until `getWatchEnd`). It
+  // may yet fail then, so the good revision before it is kept.
   const lastGood = findLastGoodStackRevision(now < getWatchEnd(last) ? history.slice(0, -1) : history);
-  // A later deploy that converted host folders to volumes forbids a rollback to the good revision. The revision with
-  // that conversion is kept, so that such a rollback is still refused.
+  // A deploy can move a service's data from host folders into volumes (a "conversion"). A rollback to the good revision
+  // before it would use the outdated host folders, and must be refused. The converting revision is kept, since the
+  // refusal depends on it.
   const blocksRollback = (revision: StackRevision): boolean =>
     lastGood !== undefined && revision.number > lastGood.number && listConvertedFolders(revision).length > 0;
+  /** `last.restores` is the number of the revision to which a rollback returns. */
   const isNeeded = (revision: StackRevision): boolean =>
     removals.some((removal) => removal === revision || removal.removal?.target === revision.number) ||
     revision === lastGood ||

@@ -31,6 +31,7 @@ export function buildRevisionContent(
   /**
    * `forces` restarts the tasks even without a change. `keeps_replicas` leaves their number to the autoscaler.
    * `dependents` are removed services whose tasks must stop first. `run_skipped` keeps a job from running again.
+   * `replicas` is the scale that a removed service had.
    */
   const stepDefaults = {
     removes: false,
@@ -55,8 +56,8 @@ export function buildRevisionContent(
       dependents: dependents.map((dependent) => dependent.id),
     };
   });
-  // `port_givers` are services that give up a port to this service, and keep it while their update may be rolled back.
-  // A rollback is never rolled back, so it has none.
+  // For each service, its `port_givers`: the other services that give up a published port to it, but keep that port
+  // while their own update may be rolled back. A rollback is never rolled back, so its steps have no such services.
   const givers = computePortWaits(cause === 'deployed' ? changed : []);
   const changes = changed.map(
     ({ current, spec: { name }, keeps_replicas = false, forces = false, run_skipped = false }): RevisionStep => ({
@@ -76,7 +77,10 @@ export function buildRevisionContent(
   return { cause, state: 'applying', services, steps, confinements: collectConfinements(untouched) };
 }
 
-/** Returns, by service name, the restrictions under which a user with the role `deploy` has deployed each service. */
+/**
+ * Returns, by service name, each service's `confinement`: the restrictions under which a user with the limited role
+ * `deploy` has deployed it.
+ */
 export const collectConfinements = (services: readonly Service[]): StackRevision['confinements'] =>
   Object.fromEntries(services.flatMap(({ spec, confinement }) => (confinement ? [[spec.name, confinement]] : [])));
 

@@ -23,8 +23,10 @@ import { findRestoredValues } from './variables.js';
 
 /**
  * `failed` is the stack's last revision, which still has the registry logins from before its deploy (`former_logins`).
- * Services keep their current number of replicas. If the rollback is impossible, the returned revision has already
- * failed.
+ * Services keep their current number of replicas. If the rollback is impossible, for example because a service would
+ * get older data than it last wrote, the returned revision has already failed. `deployed_values` are the values of the
+ * stack's variables that deploys have set. `withFolders` records which version of its files each folder gets that
+ * deploys upload into a volume.
  */
 export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRevision): StackRevision {
   const { stack } = failed;
@@ -91,8 +93,8 @@ export function checkObjectsExist(viewAndTime: StoreMoment, revision: StackRevis
 }
 
 /**
- * Returns the registry logins of `liveServices` that apply to the images of `target`. They are saved because a deploy
- * may remove or replace them.
+ * Returns the registry logins of `liveServices` that apply to the images of `target`. The caller saves them for a
+ * rollback to `target`, because a deploy may remove or replace them.
  */
 export function collectLogins(
   target: StackRevision | undefined,

@@ -71,6 +71,8 @@ export function computeFormerRoutes(
 
 /**
  * Returns the writes that switch to the new routes, switch back after a failed update, or discard the former routes.
+ * `last` is the stack's latest revision. `are_served` is true while a service serves its former routes instead of its
+ * new ones.
  */
 export function planRouteMoves(view: StoreView, last: StackRevision): readonly StoreChange[] {
   const services = listStackServices(view, last.stack);

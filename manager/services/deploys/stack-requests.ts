@@ -38,7 +38,7 @@ export class StackApi {
 
   /**
    * Returns the revision that implements the request, without its specifications, or null if there is nothing to do. A
-   * repeated request is recognized by its id. `holder` is the user's name, role and allowed stacks.
+   * repeated request is recognized by its id. `user` has the caller's name, role and allowed stacks.
    */
   async deploy(request: DeployStackRequest, author = '', holder?: GrantHolder): Promise<StackRevision | null> {
     const getHistory = (): StackRevision[] => getStackHistory(this.#store.view, request.stack);
@@ -69,7 +69,9 @@ export class StackApi {
    * - `confinements`: the restrictions on services that a user with the limited role `deploy` has deployed;
    * - `accept_older_data`: the user allows a service to switch to a directory with older data;
    * - an administrator's approval of the host names that only such a limited user had asked for (`unapproved_hosts`).
-   * The client's plan shows none of these, so only the managers can tell whether they have changed.
+   *
+   * The list of changes that the client computes before a deploy (its plan) shows none of these, so only the managers
+   * can tell whether they have changed.
    */
   async #storeUnplannedChanges(requested: StackRevision): Promise<void> {
     const mayHaveChanged = ({ service }: RevisionStep): boolean => {

@@ -40,9 +40,12 @@ export interface StepContext extends StoreMoment {
 
 /**
  * Returns the next transaction for a revision in the state `applying`, or in `again` the time at which to call again.
- * The transaction also writes the revision, so it is rejected if another deploy has superseded this one. A step that
- * takes over a published port waits as long as the update of a service that gives the port up (one of its
- * `port_givers`) may still be rolled back. `unsettledServices` names such services. Throws if a service is invalid.
+ * After the last step, the revision becomes `converging`: it waits for its tasks. Throws if a service is invalid.
+ *
+ * The transaction also writes the revision, so it is rejected if another deploy has superseded this one.
+ *
+ * A step that takes over a published port lists the services that give up the port in `port_givers`. It waits while one
+ * of them is in `unsettledServices`, since that service's update may still be rolled back.
  */
 export function planNextSteps(
   context: StepContext,
@@ -54,7 +57,11 @@ export function planNextSteps(
   const waitUntil = pendingSteps[0] && findDependentsDeadline(context, revision, pendingSteps[0]);
   if (waitUntil !== undefined) return { changes: [], again: waitUntil };
   const draft = createStoreDraft(context.view);
-  /** The changes of each step. A step that may have to wait always begins a new transaction. */
+  /**
+   * The changes of each step. A step that may have to wait always begins a new transaction. The first group also
+   * records the volumes into which the deploy has copied host folders (`commitConversion`), and restores the stack's
+   * stored variables if this is a rollback.
+   */
   const groups: StoreChange[][] = [];
   for (const step of pendingSteps.slice(0, limits.transaction_changes_max)) {
     if (groups.length > 0 && step.port_givers.length + step.dependents.length > 0) break;
@@ -123,6 +130,11 @@ export function applyStep(context: StepContext, revision: StackRevision, step: R
   return isSameMessage(live, object) ? [] : [{ action: 'update', kind: 'service', object }];
 }
 
+/**
+ * Returns the writes that create, restore or update the step's service. `run_skipped` marks a job or a schema migration
+ * that gets its specification without running again. `accept_older_data` is the user's consent that a service may find
+ * older data in a volume than it last wrote.
+ */
 function planServiceWrites(
   context: StepContext,
   revision: StackRevision,
@@ -188,8 +200,8 @@ function needsRestoring(live: Service, spec: ServiceSpec): boolean {
 
 /**
  * Returns `spec`, but keeps the values that the managers may have changed since the deploy was planned: `force_update`,
- * in which they count the runs of a scheduled job, and the number of replicas, which autoscaling sets. Returns the
- * object `live.spec` itself if that is equivalent.
+ * in which they count the runs of a scheduled job, and the number of replicas, which autoscaling sets. A step that
+ * `forces` restarts the tasks even if the version stays. Returns the object `live.spec` itself if that is equivalent.
  */
 function computeDesiredSpec(live: Service, spec: ServiceSpec, { keeps_replicas, forces }: RevisionStep): ServiceSpec {
   const { mode, task_template: task } = live.spec;

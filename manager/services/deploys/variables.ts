@@ -47,7 +47,10 @@ export function planVariableUpdate(
   };
 }
 
-/** Points the specification's references at the new values, which had no ids yet when the plan was made. */
+/**
+ * Points a service's references to variables at the secrets with the new values. Those secrets had no ids yet when the
+ * client planned the deploy.
+ */
 export function withUpdatedReferences(spec: ServiceSpec, update: VariableUpdate | undefined): ServiceSpec {
   if (!update) return spec;
   const { container_spec: container } = spec.task_template;
@@ -70,8 +73,8 @@ const findLastValues = (history: History): DeployedValue[] =>
   dropUntilEmpty(history).findLast(({ deployed_values }) => deployed_values.length > 0)?.deployed_values ?? [];
 
 /**
- * Returns `deployed_values` for a rollback to the revision `target`. If that is missing or has no services, this undoes
- * all deploys since the stack last had no services.
+ * Returns `deployed_values` for a rollback to the revision `target`. If `target` is missing or has no services, the
+ * rollback undoes all deploys since the stack last had no services.
  */
 export function findRestoredValues(history: History, target: StackRevision | undefined): DeployedValue[] {
   const [kept, undone] =

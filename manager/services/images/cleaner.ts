@@ -2,7 +2,7 @@
  * The leader's loop that tells each node which of the images that deploys have built (`--build`) are still needed, so
  * that the node removes the others (agent/disk/built-images.ts). The loop's keys are node ids.
  *
- * - Watches: services, revisions and tasks with such images.
+ * - Watches: services, revisions (stored versions of services and stacks) and tasks with such images.
  * - Writes: nothing.
  */
 import type { Millis } from '../../../lib/clock.js';
@@ -74,8 +74,8 @@ export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }
   }
 
   /**
-   * Skips a node whose version (`getNodeLevel`) is too old. The node's reply says when it wants the next call
-   * (`again`).
+   * Skips a node whose version (`getNodeLevel`) is too old. The node's reply says in how many milliseconds it wants the
+   * next call (`again`).
    */
   protected async reconcile(id: string): Promise<void> {
     const { store, callNode, log } = this.options;

@@ -1,7 +1,8 @@
 /**
  * The leader's loop that copies images which are never pulled from a registry (`--pull never`) to the nodes that need
  * them. It asks the nodes which of these images they have, and stores the result in `Node.images`, which tells the
- * scheduler where tasks may run. decide.ts has the rules.
+ * scheduler where tasks may run. Each record there has the image's `presence`, such as `unobtainable` if no trusted
+ * node can provide it, and the `obstacle`, if any, that keeps its tasks off the node. decide.ts has the rules.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -48,7 +49,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   /** The nodes whose findings may be out of date. */
   readonly #staleNodes = new Set<string>();
   /**
-   * The nodes that lack an image which is waited for. They are queried every RECHECK_INTERVAL, most recently at
+   * The nodes that lack an image for which a task waits. They are queried every RECHECK_INTERVAL, most recently at
    * `#recheckedAt`.
    */
   #nodesToRecheck: readonly string[] = [];
@@ -124,8 +125,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
       ]),
     );
     const nodeDecisions = [...decisions.values()].flatMap((byNode) => [...byNode]);
-    // If no task waits, rechecking one node is enough. A user who follows the advice for a missing image also sends the
-    // image to the managers, and each recheck queries the managers too.
+    // If no task waits, it is enough to recheck one of the nodes that cannot get an image. The user is advised to push
+    // a missing image, which also sends it to the managers, and each recheck queries the managers too.
     const firstUnobtainable = nodeDecisions.filter(([, { presence }]) => presence === 'unobtainable').slice(0, 1);
     this.#nodesToRecheck = (
       isAwaited ? nodeDecisions.filter(([, { shouldRecheck }]) => shouldRecheck) : firstUnobtainable
@@ -212,8 +213,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   }
 
   /**
-   * Does nothing if too many copies are in progress, or if a copy to that node has just ended. The end of each copy
-   * triggers the loop.
+   * Does nothing if too many copies are in progress, or if the node must first be queried again, as after the end of a
+   * copy to it. The end of each copy triggers the loop.
    */
   #startCopy(copy: ImageCopy): void {
     if (this.#staleNodes.has(copy.to) || this.jobs.has(copy.to) || this.jobs.size >= limits.image_copies_max) return;

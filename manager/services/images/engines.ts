@@ -35,7 +35,8 @@ export function createImageEngines(cache: ImageCache, onCopied: TaskContainerAcc
     const name = withTag(image);
     if (kind === 'cache') return layerTransfer.load(to, cache.get(name, build), signal);
     await layerTransfer.withNode(from, signal, async (source) => {
-      // A worker's archive is never forwarded as it is, since it could set any tag.
+      // A worker's archive is never forwarded as it is, since a worker is not trusted, and its archive could set any
+      // tag on the receiving node.
       if (kind === 'worker') return layerTransfer.load(to, await cache.fetchFromWorker(source, name, build), signal);
       const layered = await cache.fetchFromManager(source, name, signal).catch((error: unknown) => {
         if (!requiresWholeCopy(error)) throw error;

@@ -1,7 +1,7 @@
 /**
  * Creates the components that handle container images. They run on every manager, whether it is the leader or not: the
- * image cache, the loop that fills it (`ImageKeeper`), and lookups in registries. The cache consists of a store of
- * layers and a catalog of image configurations; `LayerSupply` transfers layers between it and the nodes.
+ * image cache, the loop that fills it (`ImageKeeper`), and lookups of tags in registries. The cache consists of a store
+ * of layers and a catalog of image configurations; `LayerSupply` transfers layers between it and the nodes.
  */
 import { fetchHubDigest } from './docker-hub.js';
 import { RegistryLookup } from './lookup.js';

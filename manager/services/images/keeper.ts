@@ -1,11 +1,11 @@
 /**
  * The loop that keeps images which no registry has (`--pull never`) in this manager's cache, so that they survive a
- * prune of all engines. It covers all services, and the earlier versions ("revisions") that are kept for rollbacks. It
- * runs on every manager, since any of them may become the leader. If the leader finds no source for an image, this loop
- * loads it from the cache into this manager's engine.
+ * `docker image prune` on all nodes. It covers all services, and the earlier versions ("revisions") that are kept for
+ * rollbacks. It runs on every manager, since any of them may become the leader. An image is "lost" if the leader finds
+ * no node that has it. This loop then loads it from the cache into this manager's engine.
  *
  * The cache consists of a catalog of image configurations and a store of layers. `cache.supply` transfers images
- * between it and the engines.
+ * between the cache and the engines. A `build` is an image's variant for one platform.
  */
 import { choosePlatformImage, listPlatformImages, getHostPlatform } from '../../../engine/images/platforms.js';
 import { computeBackoffDelay } from '../../../lib/backoff.js';
@@ -30,7 +30,8 @@ const DEBOUNCE: Millis = 10_000;
 export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> {
   readonly name = 'image-keeper';
   /**
-   * The backoff for reading each image. In a cache that is too small, images would otherwise evict each other all day.
+   * The backoff for reading each image from the engine into the cache. Without it, images would evict each other all
+   * day in a cache that is too small.
    */
   readonly #readAttempts = new Map<string, { id: string; count: number; againAt: Millis }>();
 

@@ -41,7 +41,7 @@ export interface LayerStoreOptions {
 
 /**
  * The eviction priority of a layer, by what needs it. The layers of services are evicted last, after those that only a
- * revision (kept for rollbacks) needs.
+ * revision (an earlier version of a stack or service, kept for rollbacks) needs.
  */
 export const LAYER_RANKS = { nothing: 0, revision: 1, service: 2 } as const;
 
@@ -247,7 +247,7 @@ export class LayerStore {
     });
   }
 
-  /** The store is only a cache, so a disk error must not stop the manager. */
+  /** The stored layers are only a cache, so a disk error must not stop the manager. */
   #runOrWarn(work: () => void): void {
     try {
       work();

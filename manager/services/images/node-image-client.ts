@@ -14,6 +14,10 @@ import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { createNodeEngineClient, pingNode } from '../../access/tunnels/node-engine.js';
 import type { TransferPacer } from '../../access/tunnels/pacer.js';
 
+/**
+ * `dial` opens a tunnel, `callNode` makes a remote call to a node's agent, and `pacer` slows uploads down so that they
+ * delay no raft messages or heartbeats.
+ */
 export interface NodeAccess {
   dial: TaskContainerAccess['dial'];
   callNode: CallNode;

@@ -1,9 +1,11 @@
 /**
  * The leader's loop that copies the images of retained revisions (earlier versions of stacks and services) to a new or
  * returning manager, so that a rollback still works after all managers were replaced. It also recovers from workers the
- * images that no manager has. This concerns only images that were sent to the cluster, and are never pulled from a
- * registry. No deploy waits for this loop. Another loop, the distributor, copies the images that services need now. An
- * image is "cached" if the leader's own image cache has it for some platform (a build).
+ * images that no manager has.
+ *
+ * This concerns only images that were sent to the cluster, and are never pulled from a registry. No deploy waits for
+ * this loop. Another loop, the distributor, copies the images that services need now. An image is "cached" if the
+ * leader's own image cache has it for at least one platform (`builds`).
  *
  * - Watches: managers, and services with images that are never pulled.
  * - Writes: `Cluster.lost_images`.
@@ -38,7 +40,7 @@ const RECHECK_INTERVAL: Millis = 600_000;
 /** Says that no service needs the image. `decideImageDistribution` then copies it only to managers. */
 const NEEDED_BY_NO_SERVICE: ImageNeed = { services: new Set(), isAwaited: false };
 
-/** An older agent without `tunnels` gives managers no access to its images. */
+/** An older agent does not open `tunnels`: the connections through which managers reach a node's images. */
 const isReachable = (node: Node): boolean => node.status.state === 'ready' && node.description?.tunnels === true;
 /** A "trusted" manager is one that is not being demoted. */
 const isReachableManager = (node: Node): boolean => isTrustedManager(node) && isReachable(node);
@@ -55,8 +57,8 @@ interface Options extends LoopOptions {
 export class RevisionImageCopier extends KeyedLoop<Options> {
   readonly name = 'revision-copier';
   /**
-   * Whether the next run copies the images to all managers. Otherwise one source is enough, so that engines keep the
-   * space that a prune has freed.
+   * Whether the next reconciliation copies the images to all managers. Otherwise it is enough that one manager has each
+   * image, so that engines keep the disk space that an image prune has freed.
    */
   #shouldCopyToAll = false;
 
@@ -148,7 +150,7 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
     });
   }
 
-  /** If the work fails, removes the node from `nodes`, so that it is skipped until the next run. */
+  /** If the work fails, removes the node from `nodes`, so that it is skipped until the next reconciliation. */
   async #tryOnNode(node: Node, nodes: Set<Node>, work: () => Promise<void>): Promise<void> {
     try {
       await work();

@@ -125,7 +125,8 @@ export class LayerSupply {
   /**
    * Builds the image from stored layers, and adds it to the catalog. The name of an image that a deploy has built
    * contains a digest of its content, so the names are verified against digests that this manager has computed itself.
-   * Throws ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
+   * For a multi-platform image, `variants` has the image names of its single platforms. Throws ARCHIVE_UNREADABLE,
+   * LAYER_MISSING, IMAGE_NOT_AS_NAMED.
    */
   assemble(names: readonly ImageName[], config: string, { isTrusted }: { isTrusted: boolean }): StoredImage {
     const layers = this.requireLayers(getImageStack(names[0]?.name ?? ''), config);

@@ -1,7 +1,8 @@
 /**
  * Serves uploads of images to this manager (the protocol is in model/image/layers.ts). A client asks which layers are
- * missing, sends them, and then has the image loaded on the nodes. Layers are stored per stack, so a user who is
- * restricted to some stacks cannot use the layers of others.
+ * missing, sends them, and then has the image loaded on the nodes. An image that a deploy has built belongs to a stack,
+ * which follows from its name. Layers are stored per stack, so a user who is restricted to some stacks cannot use the
+ * layers of others.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';

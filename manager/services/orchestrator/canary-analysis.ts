@@ -1,7 +1,7 @@
 /**
- * Canary analysis: compares the HTTP responses (`answers`) of a service's canaries with those of its stable tasks, to
- * allow a promotion or abort the update. The counts come from the nodes' reverse proxies in periodic reports (samples),
- * so only services with routes have them. Pure, apart from reading those samples.
+ * Canary analysis: compares the HTTP responses (`answers`) of a service's canaries (trial tasks of a new version) with
+ * those of its stable tasks, to allow a promotion or abort the update. The counts come from the nodes' reverse proxies
+ * in periodic reports (samples), so only services with routes have them. Pure, apart from reading those samples.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { listRoutePorts } from '../../../model/route/ports.js';
@@ -13,7 +13,7 @@ import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import { stopTask } from './slot.js';
 import { pauseOrRollBack } from './update-status.js';
 
-/** Samples do not pass through the store, so no event triggers the next decision. */
+/** Samples do not pass through the cluster store, so no event triggers the next decision. */
 const RECHECK_INTERVAL: Millis = 2_000;
 
 /** `knownUntil` is the time up to which samples have arrived. */

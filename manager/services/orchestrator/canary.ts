@@ -122,7 +122,8 @@ export function promoteOrStopCanaryTasks(plan: ReconcilePlan, service: Service):
 
 /**
  * Takes the next step of the canary phase. Call it only when the stable slots need no changes. `analyzeCanaries`
- * compares how well the canaries and the old tasks answer HTTP requests.
+ * compares how well the canaries and the old tasks answer HTTP requests; its result is 'too_few' without enough
+ * requests. `plan.watchesOwnTasks` asks for another reconciliation whenever one of the service's tasks changes.
  */
 export function reconcileCanaries(plan: ReconcilePlan, service: Service, stable: readonly TaskSlot[]): void {
   const { canary: config } = service.spec;
@@ -150,7 +151,10 @@ export function reconcileCanaries(plan: ReconcilePlan, service: Service, stable:
     return stopOldVersionTasks(plan, canaryUpdate);
   for (const slot of canaryUpdate.canaries) if (!plan.isFull) reconcileCanarySlot(plan, service, slot);
   if (plan.changes.length > 0) return;
-  /** The slots that count against the parallelism of updates and moves. */
+  /**
+   * Counts the slots with a task that is starting or not ready. They count against the parallelism of updates and of
+   * moves to other nodes.
+   */
   const countBusySlots = (): number =>
     countTurnsTaken(plan, findStableVersion(service, plan.view) ?? service, stable) +
     countTurnsTaken(plan, service, canaryUpdate.canaries);

@@ -56,6 +56,7 @@ const MESSAGE_PERIOD_MS: Millis = 1_000;
 export function findDependencyBlocker(moment: StoreMoment, service: Service): StartBlocker | undefined {
   const { depends_on } = service.spec;
   if (depends_on.length === 0 || hasPassedDependencies(service, moment.view)) return undefined;
+  /** A new version also waits for the migrations on which it depends indirectly, through its dependencies. */
   const migrations = hasStartedBefore(service, moment.view) ? [] : listInheritedMigrations(service, moment.view);
   const unmet = [...depends_on, ...migrations].flatMap((dependency) => {
     const unmetDependency = findUnmetDependency(dependency, service, moment);
@@ -202,9 +203,10 @@ function findUnmetDependency(
 }
 
 /**
- * Whether the dependency was rolled back to before a version that the dependent's current version needs. New code
- * always needs its migration. For a long-running dependency, the dependent is assumed to need a particular version only
- * if one deploy brought the versions of both services.
+ * Whether the dependency was rolled back, and is now older than the dependent's current version needs. New code always
+ * needs its migration. For a long-running dependency, the dependent is assumed to need a particular version only if one
+ * deploy brought the versions of both services. A `stack_revision` of 0 means that the version came from no stack
+ * deploy.
  */
 function needsRolledBackVersion(
   dependent: Service,
@@ -225,7 +227,8 @@ function needsRolledBackVersion(
 
 /**
  * The check of `needsRolledBackVersion` for a dependent that a rollback of its stack has created again. The new service
- * has no history of its own, so the stack's revisions are used.
+ * has no history of its own, so the stack's revisions are used. `restores` is the number of the revision to which the
+ * rollback has returned.
  */
 function isRecreatedAheadOfDependency(
   { spec, stack_revision }: ServiceRevision,

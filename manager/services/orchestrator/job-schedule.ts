@@ -22,14 +22,15 @@ const NAMED_NODES_MAX = 10;
 /**
  * Starts or skips a run that is due. Returns true if it changes the job; later reconciliations then create the tasks.
  * One write both marks a scheduled time as handled and starts its run, so that each time counts once. Of several missed
- * times, only the last counts.
+ * times, only the last counts, and it is skipped if it is over an hour ago (`due` is then undefined). If no run is due
+ * yet, `lookAgain` says when to check again.
  */
 export function applySchedule(plan: ReconcilePlan, job: Service): boolean {
   const { now } = plan;
   const { schedule } = job.spec;
   /**
-   * Undefined if no leader has handled this schedule yet, or only one whose clock was far ahead. It then counts from
-   * now.
+   * Undefined if no leader has handled this schedule yet, or only one whose clock was far ahead. The schedule then
+   * counts from now.
    */
   const handledUpTo = findSettledTime(job.schedule_status, schedule, now);
   if (handledUpTo === undefined) {

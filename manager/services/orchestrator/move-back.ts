@@ -1,8 +1,10 @@
 /**
- * Undoes the move of a task to another node when the old task has already stopped, as with stop-first or the move of a
- * volume. If the replacements cannot run, the slot gets a task on the old node again, even if that node is drained.
- * That task has the reason in `move_failure`. A task moves because its node is drained, or because it has a request to
- * move (`relocation`). `plan` collects the writes of one transaction. Pure.
+ * Undoes a failed move of a task to another node. A task moves because its node is drained, or because it has a request
+ * to move (`relocation`). With stop-first, or when a volume moves too, the old task stops before its replacement runs.
+ * If the replacement then cannot run, the slot gets a task on the old node again, even if that node is drained. That
+ * task has the reason in `move_failure`.
+ *
+ * `plan` collects the writes of one transaction. Pure.
  */
 import { describeTaskFailure, CRASH_LOOP_MIN } from '../../../model/health/tasks.js';
 import { getDrainDeadline } from '../../../model/node/drain.js';
@@ -29,8 +31,9 @@ import { computeExtraStartTime } from './extra-start-time.js';
 import { chooseQuickChecks } from './quick-checks.js';
 
 /**
- * Returns whether it changed the slot. While the replacement has not run yet, `watchesOwnTasks` asks for another
- * reconciliation when the service's tasks change.
+ * Moves the slot's task back if its move has failed. Returns whether it changed the slot. Setting
+ * `plan.watchesOwnTasks` asks for another reconciliation when the service's tasks change. After a drain's deadline, no
+ * task may return to the node.
  */
 export function moveBack(plan: ReconcilePlan, service: Service, { place, tasks }: TaskSlot): boolean {
   const { view, now } = plan;
@@ -44,8 +47,8 @@ export function moveBack(plan: ReconcilePlan, service: Service, { place, tasks }
   const move_failure = findMoveFailure(plan, movedTask, replacement, tasks);
   if (move_failure === undefined) return false;
   /**
-   * `ran_well` says that this version has worked in the slot. Quick checks are health checks ahead of their interval,
-   * and `false` says that no old task has to stop first.
+   * `ran_well` says that this version has worked in the slot. Quick checks are health checks ahead of their interval;
+   * the argument `false` says that no old task has to stop first.
    */
   const task = createTask(
     plan,
@@ -83,9 +86,10 @@ export function findMoveOrigin(tasks: readonly Task[], service: Service, view: S
 }
 
 /**
- * Returns why the move has failed, if it has. A single crash does not count, since a database that the task needs may
- * be moving too. A replacement that finds no node counts only if an earlier one had a node, or if the old task was
- * stopped for a volume's move (`volume_held`) or to free its resources (`stopped_first`).
+ * Returns why the move has failed, if it has: the replacement takes too long to open its port, keeps crashing, or finds
+ * no node. A single crash does not count, since a database that the task needs may be moving too. A replacement that
+ * finds no node counts only if an earlier one had a node, or if the old task was stopped for a volume's move
+ * (`volume_held`) or to free its resources (`stopped_first`).
  */
 function findMoveFailure(
   { view, now }: ReconcilePlan,

@@ -1,8 +1,8 @@
 /**
  * The orchestrator: the leader's loop that creates the tasks that services and jobs need, and stops those that are no
  * longer wanted. `reconcileServiceById` makes all decisions, as a pure function of the stored state, the time and the
- * HTTP response counts of canaries (`answers`). This file enqueues the services that an event concerns, commits the
- * decisions, and repeats them until no change is left.
+ * HTTP response counts (`answers`) of canaries, which are trial tasks of a new version. This file enqueues the services
+ * that an event concerns, commits the decisions, and repeats them until no change is left.
  *
  * - Of tasks, it writes: new tasks (`pending`, or `new` while they wait for addresses or other services), the step from
  *   `new` to `pending` (unless a task waits only for addresses), and `desired_state`. It ends tasks whose node has left
@@ -36,7 +36,11 @@ export const DEBOUNCE_MS = 10;
  */
 const CONCURRENT_SERVICES = 64;
 
-/** The flags in a task's status that say whether it is healthy and gets traffic. */
+/**
+ * The flags in a task's status that say whether it is healthy and gets traffic. `withdrawn`: it must get no new
+ * connections. The last two concern "quick checks", the health checks that a node runs on a new task ahead of the
+ * normal interval. `unconfirmed`: such a check has passed, but the engine has not called the task healthy yet.
+ */
 const HEALTH_FIELDS = ['not_ready', 'withdrawn', 'unconfirmed', 'passed_quick_checks'] as const;
 
 export type OrchestratorOptions = LoopOptions & Pick<ReconcileContext, 'answers'>;
@@ -46,7 +50,8 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   protected override readonly minInterval = DEBOUNCE_MS;
   /**
    * A reconciliation changes only its own service and that service's tasks. The exception is the stop of a member of a
-   * quorum group, which also writes other tasks unchanged as locks (`StopDecision.locks`).
+   * quorum group. It also rewrites other tasks unchanged, so that a concurrent stop of another member conflicts with it
+   * (`StopDecision.locks`).
    */
   protected override readonly concurrency = CONCURRENT_SERVICES;
   /** The services whose last reconciliation waits for a state change of one of their own tasks. */
@@ -130,7 +135,10 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
         for (const { name } of this.options.store.view.volumes.values()) this.#enqueueVolumeUsers(name);
     },
   };
-  /** Whether the event may change a decision. Most status reports of a task do not. */
+  /**
+   * Whether the event may change a decision. Most status reports of a task do not. `relocation` is a request to move
+   * the task to another node. A port is overdue if the task has taken too long to open it.
+   */
   #isRelevant(event: EventOf<'task'>): boolean {
     if (event.action !== 'update') return event.action === 'remove' && isDesiredToRun(event.object);
     const { old, object: task } = event;
@@ -214,8 +222,8 @@ function affectsPlacement(old: Node, node: Node): boolean {
 }
 
 /**
- * An index of which services wait for which other services. Each task event causes a lookup, so a lookup costs only as
- * much as it finds.
+ * An index of which services wait for which other services. Each task event causes a lookup, so lookups must not scan
+ * all services.
  */
 class ServiceWaitIndex {
   /** The names of the awaited services, by the id of the waiting service. */

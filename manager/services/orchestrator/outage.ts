@@ -15,7 +15,9 @@ import type { StoreView } from '../../store/types.js';
 /**
  * Returns the dependencies that the replacement of a terminated task must wait for. A service that may run out of
  * restart attempts, or that is starting after a stop, waits as long as a dependency is down. Any other service waits
- * only for a dependency that is starting: it may be useful without the dependency, and loses nothing by trying.
+ * only for a dependency that is starting: it may be useful without the dependency, and loses nothing by trying. A
+ * rollback does not wait. A dependency's task whose container runs, but does not listen on its port yet
+ * (`isWaitingForPort`), counts as up.
  */
 export function findDependencyOutage(service: Service, view: StoreView): StartBlocker | undefined {
   const isStartingAgain = isResuming(service, view);
@@ -107,8 +109,8 @@ function listRunningDependencies(dependencies: readonly ServiceDependency[], vie
 }
 
 /**
- * Whether a service that is meant to exit, such as one that prepares a volume, has completed successfully. A task with
- * `unheard` does not count, since it ended only because its node or engine stopped.
+ * Whether a service that is meant to exit, such as one that prepares a volume, has completed successfully. A task whose
+ * status has `unheard` does not count: that flag means that the task ended only because its node or engine stopped.
  */
 function hasCompletedWork(tasks: readonly Task[]): boolean {
   const last = tasks.at(-1);

@@ -78,8 +78,8 @@ export function findPodStopReason(plan: ReconcilePlan, task: Task): TaskError | 
 
 /**
  * Whether the leader must stop a member's task because its owner's task is gone. If the owner's task is only being
- * stopped, and its node is reachable, the leader does nothing: that node stops the member itself, after the member's
- * last request and before the owner.
+ * stopped, and its node is reachable, the leader does nothing. That node then waits for the member's open requests,
+ * stops the member, and stops the owner last.
  */
 function hasLostOwner(task: Task, ownerId: string, view: StoreView): boolean {
   const owner = view.tasks.get(ownerId);

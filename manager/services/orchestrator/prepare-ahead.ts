@@ -45,7 +45,10 @@ function mayPrepareAhead(service: Service, view: StoreView): boolean {
   return !claimsResources(service.spec) && !isInPod(service, view) && !findQuorumGroup(service.spec, view.cluster());
 }
 
-/** Whether a task holds something scarce from the moment of its placement: room on its node, a port, or data. */
+/**
+ * Whether a task holds something scarce from the moment of its placement: room on its node, a host port, or data.
+ * `project_mounts` are mounts of files that a deploy has uploaded.
+ */
 function claimsResources(spec: ServiceSpec): boolean {
   const { resources, placement, container_spec: container } = spec.task_template;
   const { nano_cpus = 0, memory_bytes = 0, generic_resources = [] } = resources?.reservations ?? {};
@@ -88,7 +91,8 @@ export function prepareNextBatch(plan: ReconcilePlan, service: Service, waiting:
   // Wait until one task of the new version runs, since many bad versions never start. A rollback need not wait: its
   // version has run before.
   if (!isRollingBack(service) && !updated.some(isRunningAndReady)) return;
-  // The current batch must not compete with the next batch for addresses, registries or engines.
+  // Wait until the current batch is prepared, so that the next batch does not compete with it for addresses, registries
+  // or engines. `watchesOwnTasks` asks for another reconciliation when these tasks change.
   if (!updated.every(({ status }) => isAtLeast(status.state, 'ready'))) {
     plan.watchesOwnTasks = true;
     return;

@@ -1,8 +1,10 @@
 /**
- * Decides which quick checks a new task gets: health checks that its node runs ahead of their interval
- * (agent/ready/quick-checks.ts). With `from_start`, the task may get traffic before its engine's first health check.
- * That is not allowed if a version that has not proven itself would take traffic from older tasks. Such a task gets
- * `after_trial`: a single check after it has run for a few seconds. Pure.
+ * Decides which "quick checks" a new task gets: health checks that its node runs early, without waiting for their
+ * interval (agent/ready/quick-checks.ts). Pure.
+ * - `from_start`: the checks begin at once, so the task may get traffic before its engine's first health check.
+ * - `after_trial`: a single check after the task has run for a few seconds. It is chosen if a version that has not
+ *   proven itself would otherwise take traffic from older tasks.
+ * - `never`: no quick checks.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -31,14 +33,15 @@ export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFi
   /** A slot may be restarted in an earlier version, which has run before. */
   const isEarlier = service.spec_version.index !== view.services.get(service.id)?.spec_version.index;
   if (isEarlier || isRollingBack(service)) return 'from_start';
+  /** How many old tasks the update stops before their replacements start. The new task takes no traffic from those. */
   const stopFirstCount = stopsFirst ? getUpdateRules(service).parallelism : 0;
   return plan.countSaferTasks(() => countProvenOldTasks(plan, service)) > stopFirstCount ? 'after_trial' : 'from_start';
 }
 
 /**
  * Returns how many tasks of other versions are serving, or 0 once a task of the current version has run long enough. A
- * task is `unconfirmed` until it passes its engine's health check. That time (its head start) does not count, since
- * only quick checks vouched for the task.
+ * task is `unconfirmed` until it passes its engine's health check. The time that it has run while unconfirmed (its
+ * "head start") does not count, since only quick checks had found it healthy.
  */
 function countProvenOldTasks({ view, now }: StoreMoment, service: Service): number {
   const serving = [...view.tasks.byService(service.id)].filter(

@@ -30,8 +30,8 @@ export function toSlotRef(task: Task): SlotRef {
 export const toSlotKey = ({ service_id, slot, node_id }: SlotRef): string => `${service_id}/${slot}/${node_id}`;
 
 /**
- * Returns the tasks of a slot to delete. Tasks that an update has created before reaching the slot (`prepared_ahead`)
- * do not count as history.
+ * Returns the tasks of a slot to delete. A rolling update may create a slot's next task before it is that slot's turn
+ * (`prepared_ahead`). Such tasks do not count as history.
  */
 export function findTasksToReap(view: StoreView, ref: SlotRef): Task[] {
   const all = listSlotTasks(view, ref);
@@ -53,7 +53,8 @@ export function findTasksToReap(view: StoreView, ref: SlotRef): Task[] {
 /**
  * Returns the tasks that later decisions about restarts, updates and moves need. Those decisions look separately at a
  * slot's canaries (tasks that try a new version beside the old one) and at its other tasks. These two groups are the
- * slot's "sides".
+ * slot's "sides". The "update evidence" is the old tasks from which a rolling update judges whether the new version
+ * works. `keepsStableVersion` means that the new version has only run as a canary so far.
  */
 function listNeededTasks(
   service: Service,

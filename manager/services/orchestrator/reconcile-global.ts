@@ -35,6 +35,7 @@ export function reconcileGlobal(plan: ReconcilePlan, service: Service): TaskSlot
     else if (acceptsTasks) fillSlot(plan, service, slot);
   }
   if (plan.isFull) return updatableSlots;
+  /** The tasks on nodes that are drained, removed, or no longer meet the constraints. */
   const misplaced = [...tasksByNode.values()].flat();
   for (const task of misplaced) if (isDesiredToRun(task) && !plan.isFull) stopTask(plan, task);
   return updatableSlots;

@@ -38,8 +38,8 @@ export function endTasksOfRemovedNodes(plan: ReconcilePlan, job: Service): void 
 }
 
 /**
- * Fills empty slots up to `max_concurrent`, and closes the finished and surplus ones. The argument `true` lets
- * `reconcileSlot` replace the tasks of the active slots.
+ * Fills empty slots up to `max_concurrent`, stops the remaining tasks of finished slots, and removes those of slots
+ * beyond `total_completions`. The argument `true` lets `reconcileSlot` replace the tasks of the active slots.
  */
 export function reconcileReplicatedJob(plan: ReconcilePlan, job: Service): void {
   const { concurrent, completions } = getJobSize(job.spec);
@@ -69,8 +69,8 @@ export function reconcileReplicatedJob(plan: ReconcilePlan, job: Service): void 
 }
 
 /**
- * Returns the slots to keep, and closes the others if more are active than allowed. Prefers running slots, then low
- * numbers.
+ * Returns the slots to keep, and stops the tasks of the others if more are active than allowed. Prefers running slots,
+ * then low numbers.
  */
 function limitActiveSlots(plan: ReconcilePlan, active: readonly NumberedSlot[], concurrent: number): NumberedSlot[] {
   if (active.length <= concurrent) return [...active];
@@ -110,8 +110,8 @@ function countStoppingTasks(plan: ReconcilePlan, job: Service): number {
 }
 
 /**
- * Returns until when a task of an earlier run may still be running. A node that is down has not received the stop order
- * yet.
+ * Returns until when a task of an earlier run may still be running. A node that is down has not been told to stop the
+ * task yet, so its task counts for as long as the node is expected back.
  */
 function mayRunUntil(task: Task, { view, now }: StoreMoment): Millis {
   if (mayHaveContainer(task, view)) return computeStopDeadline(task, now);

@@ -31,7 +31,7 @@ export function reconcileReplicated(plan: ReconcilePlan, service: Service, repli
   return kept;
 }
 
-/** A slot with a number, of a replicated service or job. */
+/** A slot of a replicated service or job, with its tasks. `place.slot` is the slot's number. */
 export interface NumberedSlot extends TaskSlot {
   place: { slot: number };
 }
@@ -112,9 +112,9 @@ function removeSlot(plan: ReconcilePlan, service: Service, { place, tasks }: Num
 
 /**
  * Removes the tasks of a slot, but keeps the last one that had local data: it records the node with that data, in case
- * the service is scaled up again. That task is not kept if it could be misread later. One that exited on its own would
- * mean that the slot has finished. One that was stopped to make room for its successor (`stopped_first`) would mean
- * that a successor is about to start.
+ * the service is scaled up again. That task is removed too if the orchestrator would later draw a wrong conclusion from
+ * it. A task that exited on its own would suggest that the slot has finished. A task that was stopped to make room for
+ * its successor (`stopped_first`) would suggest that a successor is about to start.
  */
 export function clearSlot(plan: ReconcilePlan, service: Service, tasks: readonly Task[]): void {
   const last = findLastTaskWithData(tasks, service);

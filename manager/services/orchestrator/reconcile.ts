@@ -7,7 +7,7 @@
  * - slot-version.ts: which version a slot runs while an update waits or is paused
  * - relocate.ts: moves to other nodes
  * - pods.ts: services that share a network namespace
- * - canary.ts: a new version beside the stable one
+ * - canary.ts: canaries, which are tasks of a new version that run beside those of the old ("stable") version
  * - update.ts, update-progress.ts and update-status.ts: rolling updates
  * - prepare-ahead.ts: the next batch of an update
  * - voluntary-stop.ts: when a member of a quorum group (such as etcd) may stop
@@ -101,6 +101,11 @@ function reconcileJob(plan: ReconcilePlan, job: Service): void {
   if (isScheduled && plan.changes.length === 0) endScheduledRun(plan, job);
 }
 
+/**
+ * Reconciles a service that is not a job. The first steps return true if they have planned a change or must wait, which
+ * ends this round. `countTurnsTaken` counts the slots whose task is starting or not ready, to limit how many move at
+ * once.
+ */
 function reconcileLongRunning(plan: ReconcilePlan, service: Service): void {
   if (setUpdateStartTime(plan, service) || forgetPreviousSpec(plan, service) || syncRoutePorts(plan, service)) return;
   if (waitsForDependents(plan, service)) return;
@@ -138,12 +143,14 @@ function syncRoutePorts(plan: ReconcilePlan, service: Service): boolean {
 }
 
 /**
- * Records that the update waits for dependencies, if an earlier version is running. That version continues until they
- * are met (slot-version.ts), and then the update begins as usual. Returns whether it changed the service.
+ * Records that the update waits for dependencies, if an earlier version is running. That version keeps running until
+ * the dependencies are ready (slot-version.ts), and then the update begins as usual. Returns whether it changed the
+ * service.
  */
 function deferUpdate(plan: ReconcilePlan, service: Service, blocker: StartBlocker): boolean {
   const { view } = plan;
-  // A task of the stable version may be `new` too, while its restart waits for a dependency.
+  // A task of the stable (old) version also counts while it is in the state `new`, which happens when its restart waits
+  // for a dependency.
   const isStableVersion = (task: Task): boolean =>
     !isTaskOutdated(task, findStableVersion(service, view) ?? service, view);
   const isEarlier = (task: Task): boolean =>

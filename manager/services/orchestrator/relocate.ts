@@ -11,8 +11,9 @@
  * tasks that have not moved yet. A drained task whose volume is being moved runs until that move stops it, or until the
  * deadline.
  *
- * `plan` collects the writes of one transaction. `stopVoluntarily` stops a task unless its quorum group (a clustered
- * store such as etcd) cannot spare it. A task's port is overdue if the port for its HTTP routes has not opened in time.
+ * `plan` collects the writes of one transaction. With `plan.watchesOwnTasks` set, changes of the service's tasks
+ * trigger another reconciliation. `stopVoluntarily` stops a task unless its quorum group (a clustered database such as
+ * etcd) cannot spare it. A task's port is overdue if the port for its HTTP routes has not opened in time.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

@@ -4,8 +4,9 @@
  * `running` once the old task has stopped. With start-first, both run for a while.
  *
  * `plan` collects the writes of one transaction, and `plan.waits` is set while new tasks must wait for `depends_on`. A
- * task that `follows` another starts after that one has stopped. `stopVoluntarily` stops a task unless its quorum group
- * (such as etcd) cannot spare it. A pod is a set of services that share a network namespace.
+ * task that `follows` another starts after that one has stopped. `stopVoluntarily` stops a task unless it is a member
+ * of a clustered store (such as etcd) that cannot spare it. A task is "stranded" if it stays assigned to a node that is
+ * down. A pod is a set of services that share a network namespace.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
@@ -135,7 +136,11 @@ function createSlotTask(
     (isCurrentVersion ? plan.waits : undefined) ??
     (isRestart ? plan.findDependencyOutage(() => findDependencyOutage(service, view)) : undefined);
   const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
-  /** Quick checks are health checks ahead of their interval. `data_node_id` is the node with the slot's volume data. */
+  /**
+   * Quick checks are health checks ahead of their interval. A canary (a trial task of a new version) gets none.
+   * `extra_start_time` gives a slow starter longer to become healthy. `data_node_id` is the node with the slot's volume
+   * data.
+   */
   const settings = {
     desired_state: startAfter !== undefined || old ? 'ready' : 'running',
     start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
@@ -151,7 +156,8 @@ function createSlotTask(
 
 /**
  * Reconciles an occupied slot: replaces tasks that have terminated or are on a wrong node, reduces several tasks to
- * one, and starts a successor when it may start. `mayReplace` says whether the slot may get new tasks now.
+ * one, and starts a successor when it may start. `mayReplace` says whether the slot may get new tasks now. A task that
+ * is moving to another node is left to `continueMove`, or to `moveBack` if its replacement cannot run.
  */
 export function reconcileSlot(plan: ReconcilePlan, storedService: Service, slot: TaskSlot, mayReplace: boolean): void {
   const { view } = plan;
@@ -208,6 +214,10 @@ function findStrandedTasks(
   return stranded;
 }
 
+/**
+ * Returns undefined if the task should be replaced on another node. A task also stays while one of its volumes has no
+ * stored record yet, since that record decides whether the task must wait for its node.
+ */
 function findStrandReason(
   { view, now }: ReconcilePlan,
   task: Task,
@@ -252,6 +262,7 @@ function replaceTasks(
     !obsolete.includes(task) &&
     (!isTaskOutdated(task, service, view) || obsolete.some(({ replaces }) => replaces === task.id));
   const needsSuccessor = mayReplace && (!hasFailed || restarts) && !slot.tasks.some(isSuccessor);
+  /** The successor waits until then if the node with the slot's data is down and will probably return. */
   const dataWaitEnd =
     needsSuccessor && obsolete.every(hasTerminated) ? computeDataWaitDeadline(slot.tasks, service, plan) : undefined;
   if (dataWaitEnd !== undefined) return plan.scheduleWakeup(dataWaitEnd);
@@ -322,9 +333,10 @@ function replaceStartFirst(plan: ReconcilePlan, service: Service, old: Task, suc
 }
 
 /**
- * Whether the task is running and ready, and its version has run long enough to show that it does not exit right after
- * its start. A `withdrawn` task is unhealthy. If an early check let the task serve before the engine's first successful
- * health check (a "head start"), that time adds to the wait. If only time is missing, schedules a reconciliation.
+ * Whether the task is running and ready, and its version has run long enough (the trial period) to show that it does
+ * not exit right after its start. A `withdrawn` task is unhealthy. A quick check may have let the task serve before the
+ * engine's first successful health check. That "head start" is added to the wait. If only time is missing, schedules a
+ * reconciliation.
  */
 function hasRunLongEnough(plan: ReconcilePlan, service: Service, task: Task): boolean {
   if (!isRunningAndReady(task) || task.status.withdrawn) return false;

@@ -1,8 +1,10 @@
 /**
- * Falls back to stop-first when a start-first update has no room for both the old task and its successor. Otherwise the
- * update would wait forever. `plan` collects the writes of one transaction. A successor in the state `new` has no
- * network addresses yet, and one that `follows` a task starts after that task has stopped. A task that is
- * `prepared_ahead` was created before its slot's turn in the update.
+ * In a start-first rolling update, the new task (the "successor") starts before the old task stops. If there is no room
+ * for both, the update would wait forever, so this file falls back to stopping the old task first.
+ *
+ * `plan` collects the writes of one transaction. A successor in the state `new` has no network addresses yet. A task
+ * that `follows` another one starts after that one has stopped. A task that is `prepared_ahead` was created before its
+ * slot's turn in the update.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { getTaskReason } from '../../../model/reasons.js';

@@ -25,8 +25,8 @@ export function reconcileStopped(plan: ReconcilePlan, service: Service): void {
 }
 
 /**
- * Clears the slots that the restart policy has given up on, so that they run again when the service is started. A slot
- * that has completed its work does not run again.
+ * Discards the task history of the slots that the restart policy has given up on (slot state 'finished'), so that these
+ * slots run again when the service is started. A slot that has completed its work does not run again.
  */
 function clearFailedSlots(plan: ReconcilePlan, service: Service, tasks: readonly Task[]): void {
   const nonCanaryTasks = tasks.filter(({ canary }) => !canary);

@@ -33,7 +33,11 @@ export function isStuckStarting(task: Task, service: Service, view: StoreView): 
   return !isBoundToNode && !task.spec.container_spec.mounts.some(writesSharedData);
 }
 
-/** Returns the stuck tasks that fit on another node. The other stuck tasks stay where they are. */
+/**
+ * Returns the stuck tasks that fit on another node. The other stuck tasks stay where they are, and `plan`, the
+ * orchestrator's current pass over the service, is told to check them again later. `desired` are the tasks that should
+ * run.
+ */
 export function findTasksToReschedule(plan: ReconcilePlan, service: Service, desired: readonly Task[]): Task[] {
   const { view, now } = plan;
   const stuck = desired.filter((task) => isStuckStarting(task, service, view));
@@ -42,6 +46,7 @@ export function findTasksToReschedule(plan: ReconcilePlan, service: Service, des
   return movable;
 }
 
+/** Whether some node can run the task, and its local volumes allow it to run there. */
 function fitsElsewhere(task: Task, view: StoreView): boolean {
   const volumePlacement = new VolumePlacement(view, task);
   return [...view.nodes.values()].some(({ id }) => volumePlacement.allows(id) && fitsOnNode(view, task, id));

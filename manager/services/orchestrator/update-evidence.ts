@@ -17,7 +17,11 @@ export function isUpdateUnfinished({ update_status: status }: Service): boolean 
   return state !== 'none' && state !== 'completed' && state !== 'rollback_completed';
 }
 
-/** `tasks` are the tasks of one slot, oldest first. Returns only a few of them, however often the slot has failed. */
+/**
+ * `tasks` are the tasks of one slot, oldest first. Returns only a few of them, however often the slot has failed: the
+ * last task of the previous version that ran, the update's first task and its predecessor, the update's first task that
+ * started or failed, the last task that served, and the last task that exited by itself.
+ */
 export function findUpdateEvidence(tasks: readonly Task[], service: Service, view: StoreView): Set<Task> {
   const newest = tasks.at(-1);
   const isUpdateDue = newest !== undefined && !isJobService(service) && isTaskOutdated(newest, service, view);

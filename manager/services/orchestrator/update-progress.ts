@@ -129,8 +129,9 @@ function isFailing(moment: StoreMoment, { service, rules }: RollingUpdate, slot:
 }
 
 /**
- * Returns how many slots have a task that is starting or not ready. Slots whose task is moving to another node, and
- * slots that are new or wait for resources on a node do not count.
+ * Returns how many slots have a task that is starting or not ready. A slot does not count if its task is moving to
+ * another node, if it is new, or if it waits for resources on a node. `plan` is only read, for the store's state and
+ * the time.
  */
 export function countTurnsTaken(plan: ReconcilePlan, service: Service, slots: readonly TaskSlot[]): number {
   const update = toRollingUpdate(service, plan.now);
@@ -141,7 +142,10 @@ export function countTurnsTaken(plan: ReconcilePlan, service: Service, slots: re
   }).length;
 }
 
-/** Whether no task of the slot has run yet, as after scaling up. Starting such a slot interrupts nothing. */
+/**
+ * Whether no task of the slot has run yet, as after scaling up. Starting such a slot interrupts nothing. `ran_well` is
+ * set if an earlier task of the same version has worked in the slot.
+ */
 const hasNeverRun = ({ tasks }: TaskSlot): boolean =>
   tasks.every((task) => task.running_since === '' && !task.ran_well);
 
@@ -153,7 +157,10 @@ export function belongsToUpdate(task: Task, service: Service, since: string, vie
   return task.created_at >= since && !isTaskOutdated(task, service, view);
 }
 
-/** Returns when the task began to run, or failed before it ran. Returns undefined if neither has happened yet. */
+/**
+ * Returns when the task began to run, or failed before it ran. It also counts as a failure if a port for HTTP routes
+ * has not opened in time (`isPortOverdue`). Returns undefined if neither has happened yet.
+ */
 export function findSettleTime(task: Task): Millis | undefined {
   if (task.running_since !== '') return parseTime(task.running_since);
   return exitedOnItsOwn(task) || isPortOverdue(task) ? parseTime(task.updated_at) : undefined;

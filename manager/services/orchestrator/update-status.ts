@@ -37,6 +37,10 @@ export function toUpdateFailure(culprit: Task): UpdateFailure {
   return { culprit, reason_code: 'task_failed', because };
 }
 
+/**
+ * Handles a failed update. Rolls it back if its failure action says so, and otherwise pauses it. It also pauses if the
+ * previous version has failed too, or would get older data than the service has last written.
+ */
 export function pauseOrRollBack(
   plan: ReconcilePlan,
   service: Service,

@@ -1,7 +1,9 @@
 /**
  * Reconciles a service's rolling update: decides which slots (replica positions) get a task of the current spec next,
  * and when the update is complete, paused or rolled back. At most `parallelism` slots are updated at once; each holds
- * one "turn" until its new task has run or failed, and the update's delay has passed.
+ * one "turn" until its new task has run or failed, and the update's delay has passed. `plan` collects the writes of one
+ * transaction. In a slot's progress, `first` is the update's first task there, `settledAt` is when that task began to
+ * run or exited, and `isNew` marks a slot that a scale-up has added since.
  *
  * All input is stored, so a new leader continues where the last one stopped. If a command changes the spec during an
  * update, it clears `update_status` (manager/control), and a new update begins. A change that creates no new version,
@@ -72,7 +74,7 @@ export function setUpdateStartTime(plan: ReconcilePlan, service: Service): boole
 
 /**
  * Drops the spec to which a failure would roll back, if another service got its published port before the update began.
- * While both services claim the port, neither can be changed, and this one cannot be rolled back. Returns whether it
+ * While both services reserve the port, neither can be changed, and this one cannot be rolled back. Returns whether it
  * changed the service.
  */
 export function forgetPreviousSpec(plan: ReconcilePlan, service: Service): boolean {
@@ -140,10 +142,14 @@ function updateNextSlots(
    */
   const isQuorumMember = findQuorumGroup(service.spec, view.cluster()) !== undefined;
   let freeTurns = isQuorumMember ? 1 : rules.parallelism;
+  /** An extra wait between two batches, for updates that create the containers of the next batch ahead of its turn. */
   const preparedBatchDelay = getBatchMargin(service, view);
+  /**
+   * How long a new task must have run before its slot gives up its turn, since even a crashing task runs for a moment.
+   */
   const minRunTime = computeTrialPeriod({ view, now: now - preparedBatchDelay }, service);
-  // Behind Traefik, old tasks keep serving beside the new ones. Without a limit, a large service would need twice the
-  // resources.
+  // If Traefik (an external reverse proxy) routes to the tasks, old tasks keep serving beside the new ones. Without a
+  // limit, a large service would need twice the resources.
   const limitsOverlap = rules.isStartFirst && isTraefikRoutingToTasks(service.spec.labels);
   let overlapLeft = limitsOverlap ? Math.max(rules.parallelism, Math.ceil(slotProgress.length / 2)) : Infinity;
   const isStopping = (task: Task): boolean =>
@@ -221,8 +227,9 @@ function completeAfterMonitoring(
   const failureNote = failed.length === 0 ? '' : `, but ${failed.length} of ${firstTasks.length} tasks failed`;
   const { update_status: status } = service;
   const isRollback = status?.state === 'rollback_started';
-  // If the update was rolled back for HTTP errors or a closed port, no task has failed. A waiting command would then
-  // have no cause to show, so the new message repeats the cause.
+  // If the update was rolled back for more HTTP errors (`answered_worse`) or for a port that did not open in time
+  // (`port_overdue`), no task has failed. A waiting command would then have no cause to show, so the new message
+  // repeats the cause.
   const reason = getUpdateReason(status);
   const cause = status && (reason === 'answered_worse' || reason === 'port_overdue') ? `; ${status.message}` : '';
   setUpdateStatus(plan, service, {
@@ -243,7 +250,8 @@ function isMonitoringOver(
   if (firstTasks.some((task) => findSettleTime(task) === undefined)) return false;
   if (slotProgress.some(({ slot, first }) => first && isAwaitingReadiness(plan, slot))) return false;
   // An unhealthy (`withdrawn`) task counts as failed only when it has terminated, which may take its whole grace
-  // period. So wait for it.
+  // period. So wait for it. Also wait for an `unconfirmed` task, which has passed an early health check by its node,
+  // but which the engine has not called healthy yet.
   if (firstTasks.some((task) => (task.status.withdrawn || task.status.unconfirmed) && isRunningAsDesired(task, view)))
     return false;
   const times = [parseTime(since), ...slotProgress.flatMap((progress) => progress.settledAt ?? [])];

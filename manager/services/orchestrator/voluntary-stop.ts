@@ -55,6 +55,9 @@ function decideTaskStop(plan: ReconcilePlan, task: Task): StopDecision {
   return decideStop(plan, isForced ? [] : [task], plan.stoppingTaskIds);
 }
 
+/**
+ * Records the wait in the task. Skips that write if the managers' version (feature level) is too old to know the field.
+ */
 function recordWait(plan: ReconcilePlan, task: Task, { name, service, state, availableAt }: UnavailableMember): void {
   plan.watchedServices.push(service.spec.name);
   if (availableAt !== undefined) plan.scheduleWakeup(availableAt);

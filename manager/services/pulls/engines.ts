@@ -43,7 +43,10 @@ export interface PullCopy {
   image: string;
   from: ImageOnNode;
   build: PlatformImage;
-  /** The digests of the configurations that the source may send. `any` is only for a manager, which is trusted. */
+  /**
+   * The digests of the image configurations that the source node may send. 'any' is used only if the source node is a
+   * manager, which is trusted.
+   */
   accepted: readonly string[] | 'any';
   to: string;
 }
@@ -86,6 +89,10 @@ export function createPullEngines(supply: LayerSupply, onCopied: TaskContainerAc
     return { names: [name], config, layers: supply.requireLayers(stack, config) };
   }
 
+  /**
+   * Sends the image through the cache. If the cache cannot be used for this image and the source node is trusted,
+   * streams the whole archive from the source to the destination instead.
+   */
   async function send(source: NodeImageClient, copy: PullCopy, signal: AbortSignal): Promise<void> {
     const { image, from, build, accepted, to } = copy;
     const stored = await read(source, copy).catch((error: unknown) => {

@@ -27,6 +27,7 @@ import type { StoreChange } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { queryRegistry, type ImageRegistry } from '../images/digests.js';
 
+/** Returns the task's credentials ("login") for the registry of its image. */
 export const getTaskLogin = ({ container_spec }: TaskSpec): string =>
   selectRegistryLogin(container_spec.image, container_spec);
 const getPullKey = ({ spec: { task_template } }: Service): string =>

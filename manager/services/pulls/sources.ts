@@ -34,7 +34,10 @@ interface Options extends Pick<LoopOptions, 'store' | 'clock' | 'log'> {
  */
 const FAILED_COPIES_MAX = 3;
 
-/** Identifies a version of a service, as a task does. The task of a `swarm run` names its service in `run`. */
+/**
+ * Identifies a version of a service, as a task does. A one-off task that `swarm run` has started from a service's
+ * specification names that service in `run`.
+ */
 type ServiceVersion = Pick<Task, 'service_id' | 'spec' | 'run'>;
 
 interface RequestedImage {
@@ -42,8 +45,8 @@ interface RequestedImage {
   image: string;
   login: string;
   /**
-   * The digests of the image's known configurations (`PulledImage.configs`). A copy from a worker must match one of
-   * them, so without any, only managers are sources.
+   * The digests of the OCI image configurations that are known to be genuine (`PulledImage.configs`). Workers are not
+   * trusted, so a copy from a worker must match one of them. If the list is empty, only managers are sources.
    */
   configs: readonly string[];
   /** Undefined for a system image. */
@@ -125,8 +128,8 @@ export class ImageSources {
   }
 
   /**
-   * `image` is the name from the settings. Returns the name under which the node has the image afterwards, or undefined
-   * if the node must try to pull it itself.
+   * Gets a system image onto a node. `image` is its name in the cluster's settings. Returns the name under which the
+   * node has the image afterwards, or undefined if the node must try to pull it itself.
    */
   async supplySystemImage(
     image: string,

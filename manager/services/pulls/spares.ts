@@ -1,6 +1,6 @@
 /**
- * The leader's loop that keeps each private image on two nodes, so that tasks can start when the registry is down or
- * its credentials have expired. The loop's queue keys are service ids.
+ * The leader's loop that keeps each private image (one that needs a registry login) on two nodes, so that tasks can
+ * start when the registry is down or its credentials have expired. The loop's queue keys are service ids.
  *
  * Nodes can copy images from each other, and a copy from a worker must be verified. So the loop also asks a manager
  * that has the image for the digests of its configuration blobs. It stores them in the service's pull record: the
@@ -50,6 +50,7 @@ interface Options extends LoopOptions {
 const hasPrivateImage = ({ spec }: Service): boolean => hasLoginSecret(getTaskLogin(spec.task_template));
 const findCurrentPullRecord = (service: Service | undefined) =>
   service && findPullRecord(service, service.spec.task_template);
+/** Returns a text that changes when the service's image or registry login changes. */
 const getPullKey = (service: Service): string =>
   `${findCurrentPullRecord(service)?.name} ${getTaskLogin(service.spec.task_template)}`;
 
@@ -220,7 +221,10 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
   }
 }
 
-/** A worker that may not run the service gets neither its credentials nor its image. */
+/**
+ * Whether a node may get a spare copy. Its version of swarm-ts must support that (PULLS_LEVEL), and the image must have
+ * a build for its platform. A worker that may not run the service gets neither its credentials nor its image.
+ */
 const mayHoldImage = (node: Node, service: Service, { builds }: ImageOnNode): boolean =>
   getNodeLevel(node) >= PULLS_LEVEL &&
   choosePlatformImage(builds, getHostPlatform(node.description))?.runs === 'natively' &&

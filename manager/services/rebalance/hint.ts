@@ -13,7 +13,10 @@ import { sortServicesByName } from './rebalance.js';
 
 const LISTED_SERVICES_MAX = 5;
 
-/** Returns a note about the services with all replicas on one node, if a rebalance would spread them. */
+/**
+ * Returns a note about the services with all replicas on one node, if a rebalance would spread them. This is a
+ * generator, so that the caller can pause the work.
+ */
 export function* findSpreadHints(view: StoreView): PausableWork<string[]> {
   const servicesOnOneNode = yield* mapInSteps(view.services.values(), (service) =>
     isOnOneNode(service, view) ? [service] : [],

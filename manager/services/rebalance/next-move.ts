@@ -1,6 +1,6 @@
 /**
- * Finds the next task move that improves a service's spread. The nodes form a tree with one level for each spread
- * preference; a branch is the set of nodes that share a label value.
+ * Finds the next task move that spreads a service's tasks more evenly over the nodes. The nodes form a tree with one
+ * level for each spread preference; a branch is the set of nodes that share a label value.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';

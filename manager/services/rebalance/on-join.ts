@@ -52,7 +52,10 @@ export class RebalanceOnJoin extends KeyedLoop {
       this.enqueue(ONLY_KEY);
     });
   }
-  /** Moves tasks of one service that needs it, unless moves are in progress. */
+  /**
+   * Moves tasks of one service that needs it, unless moves are in progress. `runInSlices` spreads the planning over
+   * several turns of the event loop.
+   */
   protected async reconcile(): Promise<void> {
     const { store, clock, log } = this.options;
     while (this.#dueServiceIds.length > 0 && !isAnyMoving(store.view)) {

@@ -46,7 +46,10 @@ export function computeRebootProgress(view: StoreView, node: Node, reboot: Reboo
 const formatServiceNames = (tasks: readonly Task[]): string =>
   formatShortList([...new Set(tasks.map(({ service_name }) => service_name))].sort());
 
-/** Decides whether the node's members of quorum groups (clustered stores such as etcd) may stop with the node. */
+/**
+ * Decides whether the node's tasks may stop with the node. A member of a quorum group (a replicated data store such as
+ * etcd) may have to wait for another member, which the result names in `awaited`.
+ */
 export const decideNodeStop = (view: StoreView, node: Node, now: Millis): StopDecision =>
   decideStop({ view, now }, [...view.tasks.byNode(node.id)]);
 
@@ -63,7 +66,8 @@ function findWorkBlocker(view: StoreView, node: Node): string | undefined {
   const tasks = [...view.tasks.byNode(node.id)].filter((task) => mayHaveContainer(task, view));
   const leaving = tasks.filter((task) => task.relocation !== null || !isDesiredToRun(task));
   if (leaving.length > 0) return `tasks of ${formatServiceNames(leaving)} move to other nodes`;
-  // The reboot's preview has promised that these services keep serving.
+  // Wait for services that run only on this node, but could move. The reboot's preview has promised the user that they
+  // keep serving.
   const stuck = listServicesOnlyOnNode(view, node).find((onlyHere) =>
     onlyHere.tasks.some((task) => canMoveElsewhere(view, task)),
   );
@@ -79,9 +83,9 @@ function findWorkBlocker(view: StoreView, node: Node): string | undefined {
 }
 
 /**
- * Returns the volumes of running databases that have their primary or standby on the node, or a copy that a switchover
- * may have left there. A volume's `node_id` is the node of the primary, which has the authoritative data (the true
- * copy).
+ * Returns the volumes of running databases that have their primary or standby server on the node, or a copy that a
+ * switchover may have left there. A volume's `node_id` is the node of the primary, which has the authoritative data
+ * (the true copy).
  */
 const listDatabasesOnNode = (view: StoreView, { id }: Node): Volume[] =>
   [...view.volumes.values()].filter(
@@ -129,7 +133,10 @@ function findReplacementBlocker(view: StoreView, node: Node, { services }: Reboo
   return notYetStable && `${notYetStable.spec.name} has yet to run well on another node`;
 }
 
-/** Returns what has not yet recovered to its state before the reboot. */
+/**
+ * Returns what has not yet recovered to its state before the reboot. `had_proxy` says whether the node's reverse proxy
+ * was serving then.
+ */
 function findRecoveryBlocker(view: StoreView, node: Node, { services, had_proxy }: Reboot): string | undefined {
   if (node.status.state !== 'ready') return `the node is ${node.status.state}`;
   if (node.manager_status?.reachability === 'unreachable') return 'the other managers do not reach its manager';

@@ -1,6 +1,7 @@
 /**
  * Serves Control.PlanReboot, which previews, begins or cancels the planned reboot of a node. The leader's loop then
- * prepares the node.
+ * prepares the node. A preview lists the services that the reboot would interrupt (`downtimes`), and warns of its
+ * effects on standby databases and DNS records. `time` is how long the reboot may take.
  */
 import { nanosToMillis, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -24,7 +24,7 @@ import { needsRollingMove } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 import { sortServicesByName } from '../rebalance/rebalance.js';
 
-/** Returns the services that have a serving task on the node, except jobs. */
+/** Returns the services that have a task on the node that gets client connections ("serving"), except jobs. */
 export function listServicesOnNode(view: StoreView, node: Node): Service[] {
   const tasks = [...view.tasks.byNode(node.id)].filter((task) => isServingClients(task, view));
   const services = new Set(tasks.flatMap(({ service_id }) => view.services.get(service_id) ?? []));
@@ -56,13 +56,16 @@ export function canMoveElsewhere(view: StoreView, task: Task): boolean {
   return false;
 }
 
-/** Returns the task's volume, if the database in it switches over to its standby before a reboot. */
+/**
+ * Returns the task's volume if it holds a PostgreSQL database with a standby server on another node. Such a database
+ * switches over to its standby before a reboot.
+ */
 const findVolumeWithStandby = (view: StoreView, task: Task): Volume | undefined =>
   listVolumesUsedByTask(task, view).find((volume) => isStandbyInSync(volume) || isAwaitingStandbySync(volume));
 
 /**
  * Returns the services that the reboot would make unavailable, including those that share a network namespace (a pod)
- * with them.
+ * with them. If both staying and moving tasks cause a downtime, only the first is reported.
  */
 export function predictRebootDowntimes(view: StoreView, node: Node, isForced: boolean): ServiceDowntime[] {
   const tasks = [...view.tasks.byNode(node.id)].filter(

@@ -67,6 +67,10 @@ class PayloadApi<T extends Secret | Config> {
     return this.#type.redact(this.#resolve(ref));
   }
 
+  /**
+   * Leaves out objects that users do not see: removed ones that old tasks still need, and the internal secrets that
+   * hold a stack's variables.
+   */
   list(request: ListRequest): Iterable<T> {
     const { view } = this.#store;
     const payloads = getPayloadTable(view, this.#type.kind).values() as Iterable<T>;
@@ -108,8 +112,9 @@ class PayloadApi<T extends Secret | Config> {
   }
 
   /**
-   * Throws IN_USE. With `when_unused`, there is an exception for an object that only old tasks or a possible rollback
-   * still need: it loses its name now, and PayloadRemover deletes it later.
+   * Throws IN_USE if the object is still used. With `when_unused`, an object that only old tasks or a possible rollback
+   * still need is accepted too. It loses its name now, and another loop of the leader (PayloadRemover) deletes it
+   * later.
    */
   async remove({ ref, when_unused }: RemoveSecretRequest): Promise<void> {
     const { kind } = this.#type;

@@ -70,9 +70,9 @@ export class ServiceApi {
 
   /**
    * Replaces the whole specification, which must be based on `request.version`. If it equals the stored one, nothing
-   * changes, so that a stack file can be deployed repeatedly. But a paused update is resumed. A request with `rollback`
-   * or `ignore_quorum` needs no specification. With `accept_older_data`, the service may switch to a directory whose
-   * data is older than its current data.
+   * changes, so that a stack file can be deployed repeatedly. Only a paused update is resumed in that case. A request
+   * with `rollback` or `ignore_quorum` needs no specification. With `accept_older_data`, the service may switch to a
+   * directory whose data is older than its current data.
    */
   async update(request: UpdateServiceRequest, author = ''): Promise<Service> {
     const requested = request.rollback || request.ignore_quorum ? undefined : toValidatedSpec(request.spec);
@@ -96,7 +96,7 @@ export class ServiceApi {
     return this.get(id);
   }
 
-  /** Promotes the canary tasks of services, so that their updates continue. */
+  /** Promotes the canary tasks (trial tasks of a new version) of services, so that their updates continue. */
   async promote({ promotions }: PromoteRequest): Promise<void> {
     await this.#store.update((view) =>
       promotions.map((requested) => planPromotion({ view, now: this.#clock.now() }, requested)),

@@ -95,7 +95,7 @@ function listNewestTasks(tasks: Iterable<Task>): Iterable<Task> {
 
 /**
  * Higher is more urgent: first tasks that should run but do not, then tasks that exited without a successor, then
- * running tasks.
+ * running tasks, and last all others.
  */
 function rankUrgency(task: Task): number {
   const { state } = task.status;

@@ -1,8 +1,9 @@
 /**
- * For a "run", a one-off task that `swarm run` starts with a service's settings, finds the node with its service's
- * data, and who else may write to that data. A local volume may have copies on several nodes. Its record names the node
- * with the authoritative one, and other copies may be `stale`. A `hold` stops the volume's tasks for a move, backup or
- * restore. A `mark` is a random id stored beside the files, by which a node recognizes the right copy. Pure.
+ * `swarm run` starts a one-off task (a "run") with a service's settings. This file finds the node that has the
+ * service's data, and who else may write to that data. Pure.
+ *
+ * A local volume may have copies on several nodes. The managers' record of the volume names the node with the
+ * authoritative copy, and an outdated copy is `stale`.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { isJobService } from '../../../model/service/job-runs.js';
@@ -28,7 +29,10 @@ import type { StoreView } from '../../store/types.js';
 /** Whether the mount's data outlives the container. */
 export const isPersistentMount = ({ type, source }: Mount): boolean => type !== 'tmpfs' && source !== '';
 
-/** The node rejects the task if one of `expected_volumes` is missing there, or lacks its mark in `volume_marks`. */
+/**
+ * Where a run must be placed. The node rejects the task if one of `expected_volumes` is missing there, or lacks its
+ * mark in `volume_marks`. A mark is a random id stored beside the files, by which a node recognizes the right copy.
+ */
 export type RunPlacement = Pick<Task, 'slot' | 'node_id' | 'expected_volumes' | 'volume_marks'>;
 
 export const ANY_NODE: RunPlacement = { slot: 1, node_id: '', expected_volumes: [], volume_marks: {} };
@@ -36,7 +40,8 @@ export const ANY_NODE: RunPlacement = { slot: 1, node_id: '', expected_volumes: 
 /**
  * Returns where a run finds the service's data: on the node with the authoritative copies of its volumes, or else where
  * one of its tasks has run. `task` is the task whose data the user wants to work on, if the user has named one. Throws
- * RUN_WITHOUT_DATA if the run would get an empty volume, or one whose state is uncertain.
+ * RUN_WITHOUT_DATA if the run would get an empty volume, or one whose state is uncertain, or one whose tasks are
+ * stopped for a move, backup or restore (`hold`).
  */
 export function findRunPlacement({ service, task }: RunOrigin, view: StoreView): RunPlacement {
   const { name, task_template: template } = service.spec;
@@ -47,6 +52,7 @@ export function findRunPlacement({ service, task }: RunOrigin, view: StoreView):
     ...buildFirstSlotTask(service.spec, service.id),
     slot: referenceTask?.slot ?? 1,
   };
+  /** The records of the volumes that tie the task to a node. */
   const boundVolumes = listVolumeBindings(mountingTask, service.spec, view).flatMap(({ volume }) => volume ?? []);
   const node_id = boundVolumes[0]?.node_id ?? referenceTask?.node_id ?? '';
   if (node_id === '' && listLocalVolumes(template).length > 0)

@@ -48,8 +48,8 @@ function findEndReason(task: Task, view: StoreView): string | undefined {
     const volume = records.find(({ node_id }) => node_id === node.id);
     if (!volume && Object.hasOwn(task.volume_marks, name)) return createReplacedCopyError({ name }).err;
     if (!volume?.hold || staysDuringHold(task, volume)) continue;
-    // A hold stops the tasks of a volume, for a move, backup or restore. But if the run is its only writer
-    // (`exclusive`), a backup can wait for the run, as it does for a job.
+    // A `hold` stops the tasks of a volume, for a move, backup or restore, and normally ends the run. The exception is
+    // a run that is the volume's only writer (`exclusive`): a backup can wait for such a run, as it does for a job.
     if (!volumeAllows(view, volume, 'run') || !task.run?.exclusive) return createHoldStopError(volume).err;
   }
   return undefined;

@@ -27,7 +27,8 @@ interface Options {
 
 /**
  * Creates the run's task with the desired state `ready`, so that the client can attach before it starts. Throws
- * NOT_FOUND, MISSING_FIELD, RUN_CLOSED, RUN_WITHOUT_DATA, LIMIT_REACHED, FEATURE_UNAVAILABLE.
+ * NOT_FOUND, MISSING_FIELD, RUN_CLOSED (access to the service's containers is turned off), RUN_WITHOUT_DATA,
+ * LIMIT_REACHED, FEATURE_UNAVAILABLE.
  */
 export async function prepareRun({ store, clock, random }: Options, request: PrepareRunRequest): Promise<NewRun> {
   if (request.args.length === 0) throw swarmError('MISSING_FIELD', { field: 'args', expected: 'a command' });

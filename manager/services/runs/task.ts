@@ -26,11 +26,14 @@ export interface NewRun {
   read_only: string[];
   /** The services and runs that may write to those mounts. */
   writers: string[];
-  /** Whether the run has an earlier version of the service, because the latest one does not serve. */
+  /** Whether the run has an earlier version of the service, because the latest version has no serving task. */
   is_earlier_version: boolean;
 }
 
-/** Throws RUN_WITHOUT_DATA and RUN_WITHOUT_NETWORK. */
+/**
+ * `origin` is the service whose settings the run uses, and optionally the task whose volumes it works on. Throws
+ * RUN_WITHOUT_DATA and RUN_WITHOUT_NETWORK.
+ */
 export function createOneOffTask(context: ReconcileContext, origin: RunOrigin, request: PrepareRunRequest): NewRun {
   const { view, now } = context;
   const service = resolveServingVersion(

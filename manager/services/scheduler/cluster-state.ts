@@ -144,8 +144,8 @@ export class ClusterState {
   /** The ids of nodes on which tasks have terminated or become inactive. */
   readonly freedNodes = new Set<string>();
   /**
-   * The ids of nodes on which a pass has reserved room for tasks that wait for a hold (a pause of their volume for a
-   * move, backup or restore).
+   * The ids of nodes on which a pass has reserved room for tasks that wait for the end of a "hold": a pause of their
+   * volume's tasks for a move, backup or restore.
    */
   readonly nodesWithHeldRoom = new Set<string>();
   /**
@@ -219,9 +219,9 @@ export class ClusterState {
     }
   }
   /**
-   * An update may create the tasks of its next batch early (`prepared_ahead`). In services where such a task is still
-   * pending, this yields the tasks that are desired to run, but whose successor already has a node. They will stop
-   * before the early task starts.
+   * Yields old tasks that are still desired to run, although their successor already has a node. Only looks at services
+   * whose update has created a task of its next batch early (`prepared_ahead`), and where that task is still pending.
+   * The old tasks will have stopped before it starts.
    */
   *superseded(): Generator<{ task: Task; node: NodeInfo }, void> {
     const waiting = [...this.#successors, ...this.#overlapping].filter(({ task }) => task.prepared_ahead);

@@ -37,9 +37,13 @@ export function* previewDrain(
   const storeDraft = createStoreDraft(view);
   storeDraft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
   const schedulerState = yield* ClusterState.load(storeDraft, { now: () => now });
-  // A database's standby is omitted, since the leader replaces it separately.
+  // The tasks that the drain affects. A database's standby server is omitted, since the leader replaces it separately.
   const live = [...view.tasks.byNode(node.id)].filter((task) => isLive(task) && !isStandby(task.service_labels));
   const successors = new Map<Task, Task>();
+  /**
+   * For each service, which tasks go (`leaving`) and which replace them (`coming`). The draft's volume records are
+   * computed from this.
+   */
   const changes = [...groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {
     const service = view.services.get(id);
     if (!service || isGlobal(service)) return [];
@@ -130,7 +134,8 @@ function predictForService(
   const select = (...fates: DrainedTask['fate'][]): Task[] => fates.flatMap((fate) => tasks.get(fate) ?? []);
   const findServiceTask = (fate: DrainedTask['fate']): Task | undefined =>
     select(fate).find(({ service_id }) => service_id === service.id);
-  // A deadline this short passes before any move has finished.
+  // A move is finished only after the new task has run for `move_trial_ms`. A shorter deadline passes before that, and
+  // so stops the moving tasks too.
   const interrupted = timeToDeadline < limits.move_trial_ms ? select('moves') : [];
   const overdue = timeToDeadline === Infinity ? [] : [...select('no_place', 'awaits_volume'), ...interrupted];
   /** Why the tasks that are stopped at the deadline could not move. */

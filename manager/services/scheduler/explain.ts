@@ -1,4 +1,7 @@
-/** Explains for `swarm task why` why a task is where it is, or what it waits for: for each node, and in a summary. */
+/**
+ * Implements `swarm task why`, which explains why a task runs where it does, or what it waits for. The answer has the
+ * reasons for each node, and a summary.
+ */
 import type { Millis } from '../../../lib/clock.js';
 import { formatWait } from '../../../lib/format.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -23,7 +26,8 @@ const NO_ADDRESSES_MESSAGE = 'it waits for its network addresses';
 
 /**
  * Returns why each node would reject the task now, as if the task were not placed yet, and a summary of the task's
- * state. Iterates over all tasks of all nodes. `task` must be the stored, unredacted task.
+ * state. Iterates over all tasks of all nodes. `task` must be the stored, unredacted task. A task's "pod" is the group
+ * of tasks that share its network namespace, and so must share its node.
  */
 export function* explainTask(view: StoreView, task: Task, now: Millis): PausableWork<ExplainTaskResponse> {
   const requirements = TaskRequirements.forTask(task, view, findPodRequirement(task, view));
@@ -46,7 +50,9 @@ export function* explainTask(view: StoreView, task: Task, now: Millis): Pausable
   return { task, summary: joinSentences(summarizeTask(view, task, verdicts, volumePlacement, now), ...notes), nodes };
 }
 
-/** Returns reasons other than the filters why the task is not on the node, such as an earlier failure there. */
+/**
+ * Returns reasons other than the scheduler's filters why the task is not on the node, such as an earlier failure there.
+ */
 function explainNodeHistory(view: StoreView, task: Task, nodeId: string): string[] {
   if (nodeId === task.node_id) return [];
   const isGlobalTask = task.slot === 0 && task.node_id !== '';

@@ -6,8 +6,8 @@ import type { ClusterState } from './cluster-state.js';
 interface Predecessor {
   node: NodeInfo;
   /**
-   * `task` is the stored task. `leaving` is a copy with the desired state `shutdown`, which replaces it in the node's
-   * counts until `restore` is called.
+   * `task` is the stored task. `leaving` is a copy with the desired state `shutdown`, so that the node counts it as
+   * stopping. The copy replaces the task in the node's counts until `restore` is called.
    */
   task: Task;
   leaving: Task;

@@ -1,7 +1,9 @@
 /**
  * Predicts the effect of service specifications: which tasks are created, restarted and stopped, and which would find
- * no node. It runs the scheduler on a draft of the store. For each service, `succession` lists the tasks that free
- * their resources (`leaving`), the new ones (`coming`), and the number of new ones that are not simulated (`untried`).
+ * no node. It runs the scheduler on a draft (a temporary, changeable copy) of the cluster store. The functions are
+ * generators, which yield so that the manager can do other work in between. For each service, `succession` lists the
+ * tasks that free their resources (`leaving`), the new ones (`coming`), and the number of new ones that are not
+ * simulated (`untried`).
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -72,6 +74,10 @@ export function* simulateChanges(
   const stopFirstCounts = new Map<Service, number>();
   const action = is_rollback ? 'rollback' : 'update';
   const downtimes: ServiceDowntime[] = [];
+  /**
+   * Tasks that start beside the old ones. They take up resources while the downtimes of the later services are
+   * predicted.
+   */
   const reserved: Task[] = [];
   let replicaBudget: number = limits.preview_replicas_max;
   for (const [index, spec] of specs.entries()) {
@@ -114,6 +120,7 @@ export function* simulateChanges(
   const unschedulable = proposed
     .filter((change) => fitsNowhere(change, decisions, view))
     .map(({ service }) => service.spec.name);
+  /** A service whose new tasks fit on no node is reported without the downtime of its update. */
   const expected = downtimes.filter(
     (downtime) => downtime.action !== action || !unschedulable.includes(downtime.service),
   );

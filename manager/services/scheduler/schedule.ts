@@ -121,9 +121,12 @@ class SchedulingPass {
   /** Groups whose tasks keep waiting, possibly because of their volumes. */
   readonly #waitingOnVolumes: { group: PendingTaskGroup; demands: TaskRequirements }[] = [];
   readonly #predecessors: PredecessorTracker;
-  /** Keeps room for tasks whose volume is paused for a move, backup or restore. */
+  /** Keeps room on their nodes for tasks whose volume is paused (on "hold") for a move, backup or restore. */
   readonly #holdReservations: HoldReservations;
-  /** A draft of the store that includes this pass's assigned tasks with mounts, and their claims on volumes. */
+  /**
+   * A draft of the cluster store that includes this pass's assigned tasks with mounts, and their claims. A claim
+   * records that a volume now belongs to the task's node.
+   */
   readonly #draft: StoreDraft;
   /** The ids of the nodes that reach no other node. */
   #isolated: ReadonlySet<string> | undefined;
@@ -431,7 +434,7 @@ class SchedulingPass {
   #claimVolumes(writes: readonly VolumeWrite[]): VolumeWrite[] {
     for (const { to } of writes) this.#draft.volumes.put(to);
     // Writes that change a record come before those that only lock it (`from === to`). If one transaction cannot hold
-    // all writes, the task's successor claims the rest.
+    // all writes, the task that later replaces this one claims the remaining volumes.
     const claimsFirst = writes.toSorted((a, b) => Number(a.from === a.to) - Number(b.from === b.to));
     return claimsFirst.slice(0, limits.transaction_changes_max - 1);
   }

@@ -160,7 +160,10 @@ function isCurrent(
   return volumes.every(({ from }) => from === (written.get(from.id) ?? view.volumes.get(from.id)));
 }
 
-/** Whether the event changes the placement requirements of all pending tasks. */
+/**
+ * Whether the event changes the placement requirements of all pending tasks: a change of the cluster's network
+ * encryption, or of `defaults`, the swarm-ts release whose default settings apply.
+ */
 const changesAllRequirements = (event: StoreEvent): boolean =>
   event.kind === 'cluster' &&
   event.action === 'update' &&

@@ -73,7 +73,8 @@ function* predictForReplicas(
     tasks,
     live: tasks.filter(isLive),
   }));
-  // As in the orchestrator, scaling down keeps running tasks before others, and low slot numbers before high ones.
+  // As in the orchestrator, scaling down keeps running tasks before others, and low slot numbers before high ones. A
+  // slot is 'empty' if it needs a new task.
   const active = slots
     .filter((slot) => getSlotState(slot.tasks, service, now) !== 'empty')
     .sort(
@@ -166,6 +167,10 @@ function* predictForReplicatedJob(
 }
 
 const getJobIteration = (service: Service): number | undefined => service.job_status?.job_iteration?.index;
+/**
+ * Whether the task is desired to run and has not terminated. Tasks that a rolling update has created before their
+ * slot's turn (`prepared_ahead`) do not count.
+ */
 export const isLive = (task: Task): boolean => isDesiredToRun(task) && !hasTerminated(task) && !task.prepared_ahead;
 const hasRunningTask = (tasks: readonly Task[], view: StoreView): boolean =>
   tasks.some((task) => task.status.state === 'running' && !isOnLostNode(task, view));

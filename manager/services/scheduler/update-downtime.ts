@@ -38,7 +38,10 @@ export function countStopFirstTasks(
   return writers.length > 0 ? writers.length : countWithoutRoom(state, succession);
 }
 
-/** Tasks without a successor stop at once, so only the other tasks can serve during the update. */
+/**
+ * Returns the downtimes that the update will cause, if any. Tasks without a successor stop at once, so only the other
+ * tasks can serve during the update.
+ */
 export function predictUpdateDowntime(
   state: ClusterState,
   { service, succession }: PredictedServiceUpdate,

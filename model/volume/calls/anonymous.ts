@@ -5,7 +5,7 @@ import type { ImageVolumes } from '../../../proto/gen/swarm/v1/ImageVolumes.js';
 export interface AnonymousCalls {
   /**
    * With `services`, returns the anonymous volumes of these services' running tasks. Without it, returns those of all
-   * tasks, and the volumes retained from exited tasks.
+   * tasks, and the anonymous volumes that the node has kept after their tasks exited.
    */
   'anonymous-volumes': { request: { services?: string[] }; result: { volumes: AnonymousVolume[] } };
   /**

@@ -1,8 +1,8 @@
 /**
- * Calls from a manager to a node that archive a database's write-ahead log (WAL) in a backup target. A receiver service
- * streams WAL segments into a spool volume, which is stored as restic snapshots, called parts. A chain is one unbroken
- * history of the database. A fingerprint is a checksum of the WAL up to a position, and proves that two copies have the
- * same history.
+ * Calls from a manager to a node that archive a database's write-ahead log (WAL) in a backup target (external storage,
+ * such as S3). A receiver service streams WAL segments into a spool volume, which is stored as restic snapshots, called
+ * parts. A chain is one unbroken history of the database. A fingerprint is a checksum of the WAL up to a position, and
+ * proves that two copies have the same history.
  */
 import type { RepositoryName } from '../repository.js';
 import type { ContainerExecRequest, PooledRequest, ResticRepository } from './backup.js';
@@ -31,8 +31,8 @@ export interface ArchivePart {
  */
 export interface ArchiveCalls {
   /**
-   * Runs a short command of the backup method in the database's task. `output` is the end of stdout, or of stderr after
-   * a failure.
+   * Runs a short command, such as a query that the archiving needs, in the database's task. `output` is the end of
+   * stdout, or of stderr after a failure.
    */
   'archive-command': { request: ContainerExecRequest & { input: string }; result: { code: number; output: string } };
   /** Returns the fingerprint of all WAL that a receiver has got from a database that has exited, or "". */

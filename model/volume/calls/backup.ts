@@ -19,8 +19,9 @@ export interface ResticRepository {
 }
 
 /**
- * Calls that name the same pool may reuse each other's containers. The result then has `pooled: true`, and the caller
- * must finish with `backup-close-pool`. Nodes before 0.17.0 ignore the pool.
+ * A "pool" is a named group of restic containers that a node keeps running between calls. Calls that name the same pool
+ * may reuse each other's containers. The result then has `pooled: true`, and the caller must finish with
+ * `backup-close-pool`. Nodes before 0.17.0 ignore the pool.
  */
 export interface PooledRequest {
   pool?: string | undefined;
@@ -69,8 +70,8 @@ export type BackupSource =
   | { kind: 'set' };
 
 /**
- * The `set.NAME` tags of a snapshot that belongs to a backup set. The set's archive has more tags than the snapshots of
- * its volumes.
+ * The tags (named `set.NAME`) of a snapshot that belongs to a backup set. A backup set consists of a snapshot for each
+ * volume, and an archive with the rest of the stack. The archive's snapshot has more tags than the others.
  */
 export type BackupSetTags = { id: string; stack: string } & Record<string, string>;
 
@@ -117,7 +118,10 @@ export interface RestoreLoader {
   /** The task's secrets and configs, with their data in base64. */
   secrets: { secret: Secret; data: string }[];
   configs: { config: Config; data: string }[];
-  /** A command that succeeds when `load` can run. If empty, the container's health check is used. */
+  /**
+   * A command that succeeds when the command `load`, which loads the backup, can run. If empty, the container's health
+   * check is used.
+   */
   ready: string[];
   load: string[];
 }
@@ -138,7 +142,7 @@ export interface WalReplayResult {
    * missing.
    */
   missing: string;
-  /** Older nodes (below the feature level VERIFIED_LEVEL) do not report this. */
+  /** Nodes with an older version (a feature level below VERIFIED_LEVEL) do not report this. */
   end?: WalReplayEnd;
   /** What the user must know before clients use the data. */
   warning?: string;
@@ -152,7 +156,7 @@ export interface WalReplayEnd {
    * record.
    */
   lastRecord: string;
-  /** The WAL has a commit after the requested moment, so the rest of the WAL does not matter. */
+  /** Whether the WAL has a commit after the requested time (`WalReplay.at`), so the rest of the WAL does not matter. */
   isPastMoment: boolean;
 }
 
@@ -177,10 +181,12 @@ export interface BackupCalls {
       generation: number;
       set?: BackupSetTags;
       /**
-       * Makes the node wait for the caller's signal, so that the volume's tasks need not be paused while restic's
-       * container is started and removed. In order: the node sends one byte once the container runs. The caller sends
-       * only heartbeats as its upload, and ends the upload as the signal. The node then reads the volume, and sends
-       * another byte.
+       * Makes the node wait for the caller's signal, so that the volume's tasks need not be stopped while restic's
+       * container is started and removed. The steps are:
+       *
+       * 1. The node sends one byte once the container runs.
+       * 2. The caller sends only heartbeats as its upload, and ends the upload to give the signal.
+       * 3. The node reads the volume, and sends another byte.
        */
       onCue?: boolean;
       before?: ContainerExecRequest;
@@ -196,8 +202,8 @@ export interface BackupCalls {
   /**
    * Confirms a snapshot, which changes its id. Then deletes unconfirmed snapshots, and applies the retention `keep`. A
    * failure of these two steps is only a warning.
-   * With `suspect`, the snapshot is marked as suspect instead, and `keep` applies only to suspect snapshots. Older
-   * nodes (below the feature level MARKS_LEVEL) ignore that flag.
+   * With `suspect`, the snapshot is instead marked as suspect (empty or shrunk), and `keep` applies only to suspect
+   * snapshots. Nodes with an older version (a feature level below MARKS_LEVEL) ignore that flag.
    * A backup that belongs to a set is retained, unless `keptSets` shows that the set is gone.
    */
   'backup-confirm': {

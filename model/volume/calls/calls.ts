@@ -20,7 +20,10 @@ import type { StandbyCalls } from './standby.js';
 import type { SurveyCalls } from './survey.js';
 import type { TransferCalls } from './transfer.js';
 
-/** Maps the name of each call to its `request` and `result` types. */
+/**
+ * Maps the name of each call to its `request` and `result` types. Each part is the group of calls for one topic, such
+ * as surveys (reports on which volumes a node has), anonymous volumes or PostgreSQL standby servers.
+ */
 export type NodeCallSchema = DiskCalls &
   SurveyCalls &
   AnonymousCalls &

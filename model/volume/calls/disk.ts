@@ -4,8 +4,8 @@ import type { Millis } from '../../../lib/clock.js';
 export interface DiskCalls {
   /**
    * Removes the images built by `swarm stack deploy --build` that are not in `needed`, unless a container uses them or
-   * a deploy may be about to need them. `again` says when the next image that was spared for a deploy can be removed,
-   * and is absent if there is none.
+   * a deploy may be about to need them. If an image was spared for a deploy, `again` says when to repeat the call in
+   * order to remove it.
    */
   'image-clean': { request: { needed: string[] }; result: { again?: Millis } };
   /** Whether an image of this size, as an engine reports it, would leave enough free space. */

@@ -9,9 +9,9 @@ export interface HostFolderCalls {
   /** `freeBytes` is the free space on the disk with the engine's volumes. */
   'folder-measure': { request: { path: string }; result: { isFile: boolean; bytes: number; freeBytes: number } };
   /**
-   * Copies what has changed since the previous pass. The first pass creates the staging volume. The `last` pass
-   * verifies the copy, and throws FOLDER_IN_USE if the original is still in use. For a single file, `file` is its name
-   * in the volume, and otherwise "".
+   * Copies what has changed since the previous pass. `TransferRef` names the volume and its staging volume. The first
+   * pass creates the staging volume. The `last` pass verifies the copy, and throws FOLDER_IN_USE if the original is
+   * still in use. For a single file, `file` is its name in the volume, and otherwise "".
    */
   'folder-copy': { request: TransferRef & { path: string; file: string; last: boolean }; result: object };
   /** Discards the state that is kept between passes. */

@@ -4,8 +4,9 @@
  */
 export interface VolumeFinding {
   /**
-   * The volume has a driver or options, so its data is not in a folder of this node's engine. This is unrelated to
-   * `x-shared`: nodes of all versions send `Volume.has_driver` under this name.
+   * The volume has a driver or options, so its data is not in a folder of this node's engine. Managers store this as
+   * `Volume.has_driver`; the name `shared` stays because nodes of all versions send it. It is unrelated to the stack
+   * file's key `x-shared`, which lets several tasks use one local volume.
    */
   shared: boolean;
   empty: boolean;

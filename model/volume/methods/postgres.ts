@@ -1,7 +1,8 @@
 /**
- * The backup method that stores base backups of PostgreSQL, and archives its write-ahead log (WAL) through a receiver
- * service, which streams the WAL to another node. This file has the method's options, validation and texts. A
- * `max_log_size` of 0 means the default.
+ * One of the methods by which a volume can be backed up (`method: postgres`). It stores base backups of PostgreSQL, and
+ * archives its write-ahead log (WAL) through a receiver service, which streams the WAL to another node. This file has
+ * the method's options, validation and texts. `max_log_size` limits the WAL that PostgreSQL retains for the receiver,
+ * and 0 means the default.
  */
 import { limits } from '../../../lib/limits.js';
 import { formatSize } from '../../../lib/units.js';

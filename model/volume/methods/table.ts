@@ -1,6 +1,8 @@
 /**
- * The table of all backup methods that users can choose in a volume's `x-backup` section. "Keys" are the YAML keys of
- * that section in a stack file, and a `BackupPolicy` is their stored form.
+ * The table of all backup methods: the ways to read a volume's data for a backup. `stop` stops the volume's tasks
+ * meanwhile, `dump` stores the output of a command, `live` reads the files while the tasks run, and `postgres` makes
+ * base backups and archives the WAL. Users choose one in a volume's `x-backup` section of a stack file. "Keys" are the
+ * YAML keys of that section, and a `BackupPolicy` is their stored form.
  */
 import type { BackupPolicy } from '../../../proto/types.js';
 import { dumpMethod } from './dump.js';

@@ -1,9 +1,10 @@
+/** The PostgreSQL access of the example voting app. */
 import { readFileSync } from 'node:fs';
 import pg from 'pg';
 import type { VoteCounts, CastVote } from './ballot.js';
 
 const QUERY_TIMEOUT_MS = 3000;
-const UNDEFINED_TABLE = '42P01'; // PostgreSQL, appendix A
+const UNDEFINED_TABLE = '42P01'; // PostgreSQL's error code for a missing table
 
 /** Opens connections to the database when they are needed. The password is in the file of the mounted secret. */
 export function openDatabase(): pg.Pool {

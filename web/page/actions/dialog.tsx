@@ -1,7 +1,7 @@
 /**
- * The dialog of an action, such as scaling a service: its input fields, a plan (a dry run) that updates as they change,
- * and the button that runs the action. A new plan is first in the phase `shown`, and becomes `ready` to confirm when
- * the user has had time to see it.
+ * The web UI's dialog for an action, such as scaling a service: its input fields, a plan (a dry run) that updates as
+ * they change, and the button that runs the action. A new plan is first in the phase `shown`, and becomes `ready` to
+ * confirm when the user has had time to see it.
  */
 import './dialog.css';
 import { useId, useLayoutEffect, useMemo } from 'preact/hooks';
@@ -21,7 +21,10 @@ import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } 
 import { getActionForm } from './forms.js';
 import { PlanView } from './plan.js';
 
-/** `basis` is a hash of the state that the plan was made from. The server refuses the run if that state has changed. */
+/**
+ * `basis` is a hash of the state that the plan was made from. The server refuses to run the action if that state has
+ * changed.
+ */
 const server: ActionServer = {
   plan: (action, handlers) => followCall('action.plan', () => action, handlers),
   run: (action, basis, handlers) => void openCall('action.run', { action, basis }, handlers),
@@ -101,7 +104,10 @@ function ignoreRepeatedEnter(event: KeyboardEvent): void {
   if (event.repeat && event.key === 'Enter') event.preventDefault();
 }
 
-/** Shows the result of a run as a toast, unless the dialog is still open and shows the result itself. */
+/**
+ * Shows the result of an action as a toast (`confirmation`), unless the dialog is still open and shows the result
+ * itself.
+ */
 function reportResult({ action, result, runFailure }: ActionFlowState, isClosed: boolean, close: () => void): void {
   const { getTitle, getResultUrl } = getActionForm(action);
   const href = getResultUrl(action);
@@ -117,6 +123,10 @@ function reportResult({ action, result, runFailure }: ActionFlowState, isClosed:
   }
 }
 
+/**
+ * Shows why the action or its plan has failed, or that the data may be stale. `outage` is set while the web UI's server
+ * cannot reach the managers.
+ */
 function Notices({ state: { runFailure, planError }, isConnected }: { state: ActionFlowState; isConnected: boolean }) {
   return (
     <div class="action-notices" role="alert">

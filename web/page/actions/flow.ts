@@ -1,7 +1,7 @@
 /**
- * The state machine behind the dialog of an action, such as scaling a service: it requests a plan (a dry run), requests
- * a new one when the input changes, and runs the action on confirmation. It runs only a plan that the user has seen,
- * and runs it only once.
+ * The state machine behind the web UI's dialog for an action, such as scaling a service: it requests a plan (a dry
+ * run), requests a new one when the input changes, and runs the action on confirmation. It runs only a plan that the
+ * user has seen, and runs it only once.
  */
 import { signal } from '@preact/signals';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
@@ -48,8 +48,8 @@ export interface ActionFlowState<TAction = WebUiAction, Result = ActionResult> {
 export const PLAN_DEBOUNCE_MS: Millis = 250;
 /**
  * A longer debounce for expensive plans. Planning an action with an `image` queries the registry, which may limit
- * requests. Planning the restore of a backup set (the backup of a whole stack, in the action's field `set`) starts
- * restic.
+ * requests. Planning the restore of a backup set (the backup of a whole stack, in the action's field `set`) starts the
+ * backup tool restic.
  */
 const COSTLY_PLAN_DEBOUNCE_MS: Millis = 700;
 /** How long a new plan must be visible before it can be confirmed. */

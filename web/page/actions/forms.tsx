@@ -48,8 +48,12 @@ const formatAvailabilityLabel = ({ node, availability: desired }: ActionByKind<'
   `${{ active: 'Activate', pause: 'Pause', drain: 'Drain' }[desired]} ${resolveNodeName(node)}`;
 
 /**
- * For a volume, the `node` "" lets the managers choose one. For a backup, `accept` counts it as good even if its data
- * has shrunk. A `sealed` variable is one whose value only tasks get. A channel is a URL that alerts are sent to.
+ * The form for each kind of action.
+ * - Moving or restoring a volume: `node` "" lets the managers choose the node.
+ * - Backing up a stack: `accept` counts the backup as good even if its data has shrunk.
+ * - Variables: a `sealed` variable is one whose value only tasks get.
+ * - Alerts: a channel is a URL that alerts are sent to.
+ * - A stack's "operation" is its running backup or restore.
  */
 const FORMS: { [Kind in WebUiAction['kind']]: ActionForm<ActionByKind<Kind>> } = {
   scale: {

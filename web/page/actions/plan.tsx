@@ -1,6 +1,6 @@
 /**
- * Renders the plan of an action or a deploy: what would change, the effects on tasks, and the equivalent `swarm`
- * command.
+ * Renders the preview (plan) that the web UI shows before a user confirms an action or a deploy: what would change, the
+ * effects on tasks, and the equivalent `swarm` command.
  */
 import './plan.css';
 import { ArrowRightLeft, Info, Play, RefreshCw, Square, TriangleAlert } from 'lucide-preact';
@@ -9,6 +9,7 @@ import { Notice, Tag } from '../ui/status.js';
 import { CopyableCommand, Differences, Sentence } from '../ui/text.js';
 import { formatCount } from '../ui/format.js';
 
+/** A `tone` selects a tag's colour. */
 const VERB_TAGS = {
   create: { tone: 'good', word: 'Create' },
   update: { tone: 'busy', word: 'Change' },

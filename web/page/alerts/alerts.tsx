@@ -1,6 +1,6 @@
 /**
- * The Alerts view: open problems, alert channels, silences and alert rules. In the action that adds or ends a silence,
- * an empty `target` means the whole cluster.
+ * The web UI's Alerts view: open problems, alert channels (where alerts are sent), silences and alert rules. In the
+ * action that adds or ends a silence, an empty `target` means the whole cluster.
  */
 import './alerts.css';
 import { BellOff } from 'lucide-preact';

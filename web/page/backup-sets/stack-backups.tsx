@@ -52,6 +52,9 @@ const BackupActions = ({ name: stack, suspectAt }: ProtectedStack) => (
   </>
 );
 
+/**
+ * `policy.target` names the storage for the backups. A restore test restores a backup as a temporary copy of the stack.
+ */
 function BackupPolicyDetails({ policy, lastGood, suspectAt, testedAt, hasFailedTest }: ProtectedStack) {
   const lastGoodBackupSet = lastGood && (
     <>

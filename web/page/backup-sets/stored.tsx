@@ -40,6 +40,10 @@ export function StoredSets({ stack, version = '' }: { stack: string; version?: s
   );
 }
 
+/**
+ * Returns the action that opens the restore dialog, with its initial values. By default, the stack is restored in
+ * place; `copyName`, `allowEgress` and `dropConstraints` apply only to the other modes.
+ */
 const createRestoreAction = ({ stack, id, cluster, target }: StoredBackupSet): ActionByKind<'restore-stack'> => ({
   kind: 'restore-stack',
   stack,

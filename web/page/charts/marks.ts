@@ -17,9 +17,9 @@ export interface TimelineMark extends AxisPeriod {
 }
 
 /**
- * `events` must be ordered newest first. Failures within a deploy (among its `parts`) get their own marks. An event
- * that begins a condition, such as a node being down, and the event that ends it become one mark: both have an `edge`,
- * whose `of` names the condition.
+ * `events` must be ordered newest first. Failures within a deploy (among the sub-events in its `parts`) get their own
+ * marks. An event that begins a condition, such as a node being down, and the event that ends it become one mark: both
+ * have an `edge`, whose `of` names the condition.
  */
 export function buildMarks(events: readonly TimelineEvent[]): TimelineMark[] {
   const marks: TimelineMark[] = [];

@@ -1,6 +1,7 @@
 /**
  * The card with the resource usage charts of a service, stack or node. Events from the cluster's history (the
- * timeline), such as deploys, are marked on the charts.
+ * timeline), such as deploys, are marked on the charts. For a node, these are events of the kind 'nodes', such as its
+ * going down. For a service or stack, they are of the kind 'changes'.
  */
 import { useMemo } from 'preact/hooks';
 import { useTimeline } from '../story/use-timeline.js';

@@ -1,6 +1,7 @@
 /**
  * The web UI's Deploy view: deploys a stack from pasted, dropped or picked files. `draft` holds the user's input, and
- * the result of the server's last validation of it (`lastCheck`, whose `remarks` are the errors and warnings).
+ * the result of the server's last validation of it (`lastCheck`, whose `remarks` are the errors and warnings). The
+ * "plan" lists what the deploy would change, and a revision is a stored version of the stack.
  */
 import './deploy.css';
 import type { Signal } from '@preact/signals';

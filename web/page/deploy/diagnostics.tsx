@@ -1,6 +1,8 @@
 /**
- * Lists the errors and warnings (`remarks`) that the server has found in the files that the user is about to deploy
- * (the `draft`). `more` is the number of further ones that the server has left out.
+ * Lists the errors and warnings in the stack files that the user is about to deploy (the `draft`). The server checks
+ * the files as the user types. Its result, `checked`, has the diagnostics (`remarks`), and the number of further ones
+ * that it has left out (`more`). `failure` says why no check was possible, or is "". `onVariable` is called when the
+ * user wants to set a variable that a diagnostic names.
  */
 import type { UploadCheckResult, UploadDiagnostic } from '../../protocol/deploy.js';
 import { Button } from '../ui/button.js';
@@ -51,6 +53,7 @@ export function DiagnosticList({ onVariable }: { onVariable: (name: string) => v
   );
 }
 
+/** Returns the badge that summarizes the check: `tone` selects its colour, and `word` is its text. */
 function getCheckStatus(
   diagnostics: readonly UploadDiagnostic[],
   checkResult: UploadCheckResult | undefined,

@@ -25,6 +25,7 @@ export const importError = signal('');
 
 /** The file that is open in the editor, and the location in it that the user has jumped to. */
 export const editorTarget = signal<{ path: string; place?: UploadLocation }>({ path: '' });
+/** The file that the editor shows. */
 export const openFile = computed(
   () => files.value.find(({ path }) => path === editorTarget.value.path) ?? files.value[0] ?? BLANK_FILE,
 );
@@ -59,6 +60,7 @@ export const isChecking = computed(
   () => !isEmpty.value && inputError.value === '' && lastCheck.value?.of !== version.value,
 );
 
+/** Whether the current draft has been checked, has a stack name and no errors, and so can be deployed. */
 export const isReady = computed(() => {
   const { of: checkedVersion, checked } = lastCheck.value ?? {};
   return (

@@ -1,6 +1,7 @@
 /**
- * Imports the files and folders that a user drops or picks into the `draft`, which holds the input of the Deploy view.
- * Files that exceed the upload limits are rejected before they are read.
+ * Imports the files and folders that a user drops or picks into the `draft`, which holds what the user has entered so
+ * far in the web UI's form for deploying a stack. Files that exceed the upload limits are rejected before they are
+ * read.
  */
 import { batch } from '@preact/signals';
 import type { UploadCheckResult } from '../../protocol/deploy.js';

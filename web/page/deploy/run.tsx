@@ -1,6 +1,6 @@
 /**
- * The dialog of a deploy. It shows the plan (a dry run), then the steps while the deploy is submitted, and then the
- * rollout's progress.
+ * The web UI's dialog for deploying a stack. It shows the plan (a dry run), then the steps while the deploy is
+ * submitted, and then the rollout's progress.
  */
 import { signal } from '@preact/signals';
 import { Rocket } from 'lucide-preact';
@@ -28,8 +28,8 @@ export interface DeployDialogProps {
 }
 
 /**
- * `changed`: the cluster has changed since the plan was made. `unknown`: the deploy may have been submitted. `refused`:
- * any other error.
+ * The hint for each kind of failed deploy. `changed`: the cluster has changed since the plan was made. `unknown`: the
+ * deploy may have been submitted. `refused`: any other error.
  */
 const FAILURE_HINTS: Record<RunFailure['is'], string> = {
   changed: 'This is the new plan.',
@@ -38,8 +38,8 @@ const FAILURE_HINTS: Record<RunFailure['is'], string> = {
 };
 
 /**
- * Returns the dialog's state machine, and the deploy's progress messages. `basis` is the plan's hash of the cluster
- * state: the server refuses the deploy if that state has changed.
+ * Returns the dialog's state machine, and the deploy's progress messages. `basis` is a hash of the cluster state on
+ * which the plan is based: the server refuses the deploy if that state has changed.
  */
 function createDeployFlow({ stack, deployment }: DeployDialogProps) {
   const lines = signal<readonly DeployProgressLine[]>([]);

@@ -21,7 +21,10 @@ export const tasks = new ReactiveTable<TaskSummary>(({ serviceId, nodeId }) => [
   `service/${serviceId}`,
   `node/${nodeId}`,
 ]);
-/** The managers' health report: the open problems, the alert silences, and the services that run canaries (`Trial`). */
+/**
+ * The managers' health report: the open problems, the alert silences, and the services that run canaries, which are
+ * trial tasks of a new version (`Trial`).
+ */
 export const health = signal<ClusterSummaryUpdate['health']>(undefined);
 /** HTTP statistics from the reverse proxies (`Answers`: requests, errors and latency), by service name. */
 export const traffic = signal<ReadonlyMap<string, Answers | null>>(new Map());

@@ -1,6 +1,6 @@
 /**
- * The tab's single WebSocket connection to the server. It signs in, multiplexes all calls, and reconnects
- * automatically.
+ * The browser tab's single WebSocket connection to the web UI's server. It signs in, multiplexes all calls, and
+ * reconnects automatically.
  */
 import { signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';

@@ -2,7 +2,8 @@ import { signal, type Signal } from '@preact/signals';
 import type { TableChange } from '../../protocol/picture.js';
 
 /**
- * A table of rows by id, with secondary indexes ("groups"). A component that reads rows re-renders when they change.
+ * A table of rows by id, with secondary indexes ("groups"). A component that reads rows re-renders when they change:
+ * each read accesses a Preact signal (`version`), which subscribes the component.
  */
 export class ReactiveTable<Row extends { id: string }> {
   readonly #rows = new Map<string, Row>();

@@ -22,6 +22,7 @@ export const escapeControls = (text: string): string =>
   text.replace(CONTROL_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 export function parseAnsiSpans(raw: string): StyledSpan[] {
+  /** Repeating triples: plain text, the codes of an escape sequence, and its command letter ("m" sets styles). */
   const parts = raw.split(COLOUR_CODE);
   const spans: StyledSpan[] = [];
   const style = new Map<string, string>();
@@ -37,7 +38,11 @@ export function parseAnsiSpans(raw: string): StyledSpan[] {
 /** Returns the text without colours. It equals the concatenated texts of `parseAnsiSpans`. */
 export const toPlainText = (raw: string): string => escapeControls(stripColours(raw));
 
-/** Applies SGR codes to `style`. Background colours are ignored, since the text must stay readable in both themes. */
+/**
+ * Applies SGR codes to `style`. Background colours are ignored, since the text must stay readable in both themes. Codes
+ * 22 to 24 end text styles, and 30 to 39 and 90 to 97 set the text colour. 38 (text) and 48 (background) are followed
+ * by 5 and a palette index, or else by 2 and an RGB value.
+ */
 function applyStyleCodes(codes: number[], style: Map<string, string>): void {
   for (let code = codes.shift(); code !== undefined; code = codes.shift()) {
     const flag = TEXT_STYLES[code];

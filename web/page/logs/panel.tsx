@@ -4,7 +4,8 @@
  * and is set once the first response has arrived.
  *
  * `reader.lines` holds the loaded part of the log. Its `start` is null if that part reaches the beginning of the log,
- * and its `end` is null if it reaches the present.
+ * and its `end` is null if it reaches the present. "Kept lines" are all log lines that the nodes still store.
+ * `query.of` is 'requests' for the log of a service's HTTP requests.
  */
 import { ArrowDown, Pause, Play, ScrollText, SearchX } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';

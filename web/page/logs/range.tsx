@@ -17,7 +17,10 @@ const PRESETS = [
   ['7d', 'Last 7 days'],
 ] as const;
 
-/** Puts the range into the URL, as a new entry in the browser's history, so that the Back button undoes the change. */
+/**
+ * Puts the range into the URL, as a new entry in the browser's history, so that the Back button undoes the change. Also
+ * drops the parameter `at`, which points to a position in the log.
+ */
 export const navigateToRange = (range: RangeParams): void => navigate(buildUrlWithParams({ ...range, at: undefined }));
 
 export function LogRangeSelect() {

@@ -97,8 +97,8 @@ export class LogViewReader {
   }
 
   /**
-   * Loads the page next to one edge of the buffer. A failure that `isPassing` is temporary and is retried, so the page
-   * still counts as loading.
+   * Loads the page next to one edge of the buffer. A temporary failure (`isPassing`) is retried, so the page still
+   * counts as loading.
    */
   #loadPage(toward: PageDirection, onLoaded?: (page: LogPage) => void): void {
     const from = this.#getEdge(toward);
@@ -158,7 +158,10 @@ export class LogViewReader {
     return count;
   }
 
-  /** Colours are assigned by task name, so successive tasks of one slot get the same colour. */
+  /**
+   * Colours are assigned by task name, so successive tasks of one slot get the same colour. `series` is the colour's
+   * number, from 1.
+   */
   #toLines({ entries, tasks }: LogChunk): BufferedLine[] {
     const origins = new Map(
       tasks

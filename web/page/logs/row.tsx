@@ -1,7 +1,9 @@
 /**
  * One row of the log view: a log line with its continuation lines (as in a stack trace), or an event from the cluster's
  * history. An event's `tone` decides its colour and icon, and the tone `gap` says that lines are missing. A line's
- * `origin` is the task that wrote it, and `at` is its position in the log.
+ * `origin` is the task that wrote it, and `at` is its position in the log. `entry.is` is the kind of row: an output
+ * stream of the task, an `event`, or a `request` that the reverse proxy has logged. `origin.series` selects the task's
+ * colour.
  */
 import { ChevronDown, ChevronRight, Flag, Scissors } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';

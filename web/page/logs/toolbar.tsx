@@ -12,7 +12,9 @@ const Toggle = ({ name, icon, label }: { name: LogToggle; icon: LucideIcon; labe
   <Button variant="quiet" icon={icon} label={label} aria-pressed={isToggleOn(name)} onClick={() => flipToggle(name)} />
 );
 
-/** `onSearch` is called when the user presses Enter. */
+/**
+ * Searches the log lines that the nodes have stored on disk ("kept"). `onSearch` is called when the user presses Enter.
+ */
 export const SearchField = ({ onSearch }: { onSearch: () => void }) => (
   <div
     class="logs-search"
@@ -25,6 +27,7 @@ export const SearchField = ({ onSearch }: { onSearch: () => void }) => (
   </div>
 );
 
+/** Chooses which lines to show. The log of HTTP requests has no stderr, so that option is left out there. */
 export const LineFilterControl = () => (
   <SegmentedControl
     label="Lines to show"

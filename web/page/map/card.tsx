@@ -1,4 +1,7 @@
-/** The card of one node on the cluster map, with its tasks and its CPU and memory gauges. */
+/**
+ * The card of one node on the cluster map, with its tasks and its CPU and memory gauges. A status has a `tone`, which
+ * selects its colour, and a `word` as its label.
+ */
 import './card.css';
 import { Crown } from 'lucide-preact';
 import { useRef } from 'preact/hooks';

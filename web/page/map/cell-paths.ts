@@ -1,6 +1,6 @@
 /**
- * Draws task cells (the small shapes that stand for tasks on the cluster map) as a few SVG paths, so that the browser
- * need not restyle 5,000 elements when a service is highlighted. The shapes match ui/cells.css.
+ * Draws task cells (the small shapes that stand for tasks on the web UI's cluster map) as a few SVG paths, so that the
+ * browser need not restyle 5,000 elements when a service is highlighted. The shapes match ui/cells.css.
  */
 import { must } from '../../../lib/assert.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -11,6 +11,7 @@ export const CELL_PITCH = 12;
 const CELL_SIZE = 10;
 const CORNER_RADIUS = 2.6;
 
+/** `phase` is the task's state as the web UI shows it. `version` says whether the task is current, old or a canary. */
 type CellAppearance = Pick<TaskSummary, 'phase' | 'version'>;
 
 // Each outline begins and ends at the top left corner of its cell. An outline within another outline cuts a hole.

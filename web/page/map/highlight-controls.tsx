@@ -34,6 +34,10 @@ export function HighlightButtons() {
   );
 }
 
+/**
+ * Shows the service's name, and its running (`up`) and desired (`wanted`) tasks. `tone` is the colour of its status,
+ * and `word` the label.
+ */
 function ServiceButton({ id }: { id: string }) {
   const service = services.get(id);
   if (!service) return null;

@@ -1,4 +1,8 @@
-/** The Map view: all nodes, each as a card with its tasks. A task's `why` says why it is waiting or has failed. */
+/**
+ * The Map view: all nodes, each as a card with its tasks. Each task is a small cell, whose look shows its `phase` (its
+ * state, simplified for display). A task's `why` says why it is waiting or has failed. A card's `scale` is its level of
+ * detail, and the "highlight" controls emphasize the tasks of one service or stack.
+ */
 import { Rocket, SearchX } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TaskDisplayPhase } from '../../protocol/picture.js';

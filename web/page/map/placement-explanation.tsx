@@ -1,7 +1,7 @@
 /**
- * Explains a task's placement: why it is on its node or has none, and why the scheduler rejects each other node. Nodes
- * with the same reasons share one entry (a "verdict"), whose `says` lists the reasons, and whose `fits` tells whether
- * these nodes could run the task.
+ * Explains a task's placement: why it is on its node or has none, and why the scheduler rejects each other node. The
+ * scheduler gives one "verdict" for each group of nodes with the same reasons: `says` lists the reasons, and `fits`
+ * tells whether these nodes could run the task.
  */
 import './why.css';
 import { Check, X } from 'lucide-preact';

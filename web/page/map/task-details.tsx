@@ -69,6 +69,10 @@ const Links = ({ task: { summary, service, hasRun } }: { task: TaskDetails }) =>
   </>
 );
 
+/**
+ * The dialog's content. The `phase` is `lost` if the task's node is down. `why` says why the task waits or has failed,
+ * `tone` is the status colour, and `word` is the status label.
+ */
 function Body({ task }: { task: TaskDetails }) {
   const { summary, service, state, why, warning, exitCode } = task;
   const { id, phase, nodeId, version } = summary;

@@ -11,6 +11,9 @@ import { DataTable, type DataTableColumn } from '../ui/table.js';
 import { selectedServiceIds } from './highlight.js';
 import { buildTaskUrl, VERSION_LABELS } from './task-details.js';
 
+/**
+ * A task gets a tag if it does not run its service's current version: it is old, or a canary that tries a new version.
+ */
 export const TASK_COLUMNS: readonly DataTableColumn<TaskSummary>[] = [
   {
     header: 'Task',

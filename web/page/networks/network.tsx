@@ -108,7 +108,10 @@ const AttachedServices = ({ users }: Pick<NetworkDetail, 'users'>) => (
   </Card>
 );
 
-/** A holder is anything that has an IP address in the network. */
+/**
+ * A holder is anything that has an IP address in the network. `range` is a range of addresses that is set aside for
+ * standalone containers.
+ */
 const ADDRESS_OWNER_LABELS: Record<NetworkAddressHolder['kind'], string> = {
   task: 'Task',
   service: 'Service',

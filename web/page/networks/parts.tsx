@@ -16,6 +16,10 @@ function ProblemBadge({ name }: { name: string }) {
   return status ? <StatusBadge {...status} /> : null;
 }
 
+/**
+ * Shows a network's status and flags. `error` is set if no subnet could be allocated for it, and `isLeaving` while it
+ * is being removed. A `tone` is a status colour.
+ */
 export const NetworkBadges = ({ network: { name, flags, error, isLeaving } }: { network: NetworkSummary }) => (
   <>
     <ProblemBadge name={name} />

@@ -1,5 +1,6 @@
 /**
- * The cards of a node's view that show its properties, the requirements that its host does not meet, and its volumes.
+ * The cards in the web UI's view of a node. They show the node's properties, the requirements that its host does not
+ * meet, and its volumes.
  */
 import { Wrench } from 'lucide-preact';
 import type { NodeDetails, NodeVolumeCopy } from '../../protocol/nodes.js';

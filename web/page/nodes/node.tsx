@@ -50,6 +50,10 @@ export function NodeView({ name }: { name: string }) {
   );
 }
 
+/**
+ * Shows the node's status, gauges, tasks and details. `shortcomings` are the host requirements that the node does not
+ * meet. `TaskDetailsHost` shows the dialog of the task that the URL names, if any.
+ */
 function NodeContent({ node }: { node: NodeSummary }) {
   const details = useServerCall('node.details', { id: node.id });
   const { cpu, memory, disk } = computeNodeLoads(node, useNodeUsage().get(node.id));

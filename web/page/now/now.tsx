@@ -1,7 +1,8 @@
 /**
- * The start view, titled "Now": shows whether the cluster is healthy, and what to do if it is not. In the managers'
- * health report, `troubles` are the open problems, grouped by cause with the most severe first, and `under_way`
- * describes planned work such as deploys and drains.
+ * The web UI's start view, titled "Now": shows whether the cluster is healthy, and what to do if it is not. In the
+ * managers' health report, `troubles` are the open problems, grouped by cause with the most severe first, and
+ * `under_way` describes planned work such as deploys and drains. A status is shown as a `tone` (its colour) and a
+ * `word` (its label). Canaries are tasks of a new version that run beside the old ones.
  */
 import './now.css';
 import { Rocket } from 'lucide-preact';

@@ -58,6 +58,10 @@ export const needsAttention = (route: RouteSummary): boolean =>
   ['bad', 'warn'].includes(getRouteStatus(route).tone) ||
   (route.certificate !== null && (route.certificate.state !== 'valid' || route.certificate.problem !== ''));
 
+/**
+ * `blocked` means that a firewall keeps visitors from the proxy, and `outdated` that it serves, but with an older
+ * configuration.
+ */
 const PROXY_STATUSES: Record<ProxySummary['state'], DisplayStatus> = {
   starting: { tone: 'busy', word: 'Starting' },
   serving: { tone: 'good', word: 'Serving' },

@@ -1,6 +1,7 @@
 /**
  * The table of HTTP routes. A route leads from a host name and a path to a service, or redirects. A route's problem, if
- * any, is shown below its row.
+ * any, is shown below its row. A route's `rules` are options such as allowed networks, basic authentication and a rate
+ * limit.
  */
 import './routes.css';
 import { ExternalLink } from 'lucide-preact';

@@ -61,6 +61,7 @@ const renderList = <Item,>(items: readonly Item[], renderItem: (item: Item) => C
     </ul>
   );
 
+/** Links to the object, or only shows its name if the web UI has no view for it. */
 const ObjectLink = ({ name, hasView, kind }: LinkableObject & { kind: 'service' | 'network' | 'volume' }) =>
   hasView ? (
     <a class="link" href={urls[kind](name)}>
@@ -92,6 +93,7 @@ const ScheduleDetails = ({ times, next, noun }: CronScheduleSummary & { noun: st
   </>
 );
 
+/** Shows the autoscaler's range of replicas and its CPU target, and its `last` change of the replica count. */
 const AutoscaleDetails = ({ min, max, cpuPercent, last }: AutoscaleSummary) => (
   <>
     {min} to {max}, for {cpuPercent}% CPU

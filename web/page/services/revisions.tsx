@@ -1,4 +1,8 @@
-/** Lists the revisions of a service (the stored versions of its spec), each with a button to roll back to it. */
+/**
+ * Lists the revisions of a service (the stored versions of its spec), each with a button to roll back to it. `outage`
+ * is set while the server cannot confirm that its cluster state is current. A status is shown as a `tone` (its colour)
+ * and a `word` (its label).
+ */
 import { Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -70,6 +74,7 @@ function getRevisionStatus(
     : OUTCOME_STATUSES[outcome];
 }
 
+/** `restores` is the number of the revision that a rollback returned to, or 0 if that one is no longer kept. */
 function describeCause({ cause, author, restores }: ServiceRevisionSummary): string {
   const by = author && ` by ${author}`;
   const descriptions = {

@@ -1,4 +1,8 @@
-/** The view of one service. Problems and progress come first, then its tasks, its history and its resource usage. */
+/**
+ * The web UI's view of one service. Problems and progress come first, then its tasks, its history and its resource
+ * usage. A service's `hosts` are the host names of its HTTP routes, and its `activity` is 'canary' while canary tasks
+ * try out a new version.
+ */
 import './service.css';
 import { ChevronsUpDown, Package, Play, RotateCw, ScrollText, Undo2 } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';

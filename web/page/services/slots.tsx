@@ -1,7 +1,7 @@
 /**
  * The Tasks card of a service, in the web UI, with a block (a small tile) for each task. If tasks of several versions
- * exist, they are grouped by version. `details.present` has a note for each task, with its start time and the last
- * failure in its slot.
+ * exist, they are grouped by version. `details.present` has a note for each current task, with its start time and the
+ * last failure in its slot.
  */
 import './slots.css';
 import { ScrollText, Server } from 'lucide-preact';
@@ -31,7 +31,8 @@ const VERSIONS = ['canary', 'current', 'old'] as const;
 
 export function ServiceTasksCard({ service, details }: { service: ServiceSummary; details: ServiceTaskDetails }) {
   const allTasks = listServiceTasks(service.id);
-  // For a job that has finished, the progress card of its last run already shows everything.
+  // `progress.of` says what the service's progress card shows: for example a rollback, or the `run` of a job. For a job
+  // that has finished, that card already shows everything.
   if (allTasks.length === 0 && details.progress?.of === 'run') return null;
   const isRollback = details.progress?.of === 'rollback';
   const titles = {

@@ -12,6 +12,7 @@ interface CellProps {
   service: ServiceSummary;
 }
 
+/** `TaskCells` draws a small coloured square for each task, up to this many. */
 const CELLS_MAX = 5;
 const PORTS_MAX = 2;
 
@@ -52,6 +53,7 @@ const ImageCell = ({ service: { image } }: CellProps) => (
   </div>
 );
 
+/** Shows the host names of the service's HTTP routes, and its published ports. */
 function AddressesCell({ service: { hosts, ports } }: CellProps) {
   const addresses = [...hosts, ...ports.map((port) => port.replace(/\/tcp$/, ''))];
   const shown = addresses.slice(0, hosts.length > 0 ? 1 : PORTS_MAX);

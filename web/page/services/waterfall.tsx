@@ -100,6 +100,10 @@ function BarTrack(props: { bar: WaterfallBar; origin: Millis; axisLength: Millis
   );
 }
 
+/**
+ * The text after a bar: the task's current stage, or how it has ended. `bar.end` is null until then. `length` is how
+ * long the task took until it was running, or for a job, until it ended.
+ */
 function BarResult({ bar, length, isJob }: { bar: WaterfallBar; length: Millis; isJob: boolean }) {
   const stage = bar.spans.at(-1)?.stage ?? 'waiting';
   if (bar.end === null)

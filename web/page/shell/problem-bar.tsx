@@ -15,6 +15,7 @@ export function ProblemBar() {
   const problemGroups = health.value?.troubles ?? [];
   const [worst] = problemGroups;
   if (!worst || PATHS_WITH_ALL_PROBLEMS.includes(currentPath.value)) return null;
+  /** The severity that selects the bar's colour and icon. */
   const tone = getProblemTone(worst);
   return (
     <aside class="verdict-line" data-tone={tone} aria-label="Verdict">

@@ -1,4 +1,4 @@
-/** The routing table: each view with its URL path and its navigation entry. */
+/** The web UI's routing table: each view (screen) with its URL path and its navigation entry. */
 import {
   Activity,
   Archive,

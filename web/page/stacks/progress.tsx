@@ -54,7 +54,10 @@ export function DeployProgress({ stack, revision: number }: { stack: string; rev
   );
 }
 
-/** A `faulty` revision was rolled out successfully, but then had a problem such as crashes or HTTP errors. */
+/**
+ * A `faulty` revision was rolled out successfully, but then had a problem such as crashes or HTTP errors. While
+ * `applying`, the leader stores the services' specifications, and while `converging`, it waits for their tasks.
+ */
 function Headline({ revision }: { revision: StackRevisionSummary }) {
   const { number, state, message, createdAt, endedAt } = revision;
   const elapsed = formatShortDuration(

@@ -69,7 +69,7 @@ export function getStackRevisionStatus({ state, cause }: StackRevisionSummary): 
 
 /**
  * Returns a text such as "Deploy by ana". The cause `found` records a state that no deploy had made. `restores` is the
- * revision that a rollback returned to.
+ * revision that a rollback returned to, or 0 for a rollback to a stack without services.
  */
 export function describeRevisionOrigin({ cause, restores, author }: StackRevisionSummary): string {
   if (cause === 'found') return 'The state before a deploy';

@@ -1,4 +1,7 @@
-/** The Stacks view: lists all stacks, each with its status and its last deploy. */
+/**
+ * The Stacks view: lists all stacks, each with its status and its last deploy. Services that are in no stack have the
+ * stack name "", and are left out. A backup set is the backup of a whole stack.
+ */
 import './stacks.css';
 import { Layers, Upload } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';

@@ -16,8 +16,8 @@ interface RecentEventsProps {
 
 /**
  * A card with the latest events of the cluster's history (the timeline), updated live. `subject` is the name of a
- * service, stack or node. Without it, the card covers the whole cluster. It loads no charts. After the props change,
- * `isStale` is set until the new events arrive.
+ * service, stack or node. Without a subject, the card covers the whole cluster. It loads no charts. After the props
+ * change, `isStale` is set until the new events arrive.
  */
 export function RecentEventsCard({ title, subject = '', kind = '', maxEvents = 6 }: RecentEventsProps) {
   const timeline = useTimeline({ subject, kind, since: '', until: '', most: maxEvents });

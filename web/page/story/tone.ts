@@ -10,6 +10,10 @@ import type { StatusTone } from '../ui/tone.js';
 /** A health rule may date its problem slightly after the first failure. */
 const START_TOLERANCE_MS: Millis = 60_000;
 
+/**
+ * Returns `warn` for a failure that is no longer a current problem, and the neutral `idle` for an event that is neither
+ * good nor bad.
+ */
 export function getEventTone(event: TimelineEvent): StatusTone {
   if (event.tone === 'bad') return isOngoingProblem(event) ? 'bad' : 'warn';
   return event.tone === 'good' ? 'good' : 'idle';

@@ -4,8 +4,8 @@ import type { TimelineEvent, TimelineEventsUpdate, TimelineEventsRequest } from 
 import { followCall, type CallState } from '../link/calls.js';
 
 /**
- * `cutAt`: some events before this time were omitted, since there were too many. `command`: the equivalent `swarm`
- * command.
+ * The events that the web UI shows from the cluster's event history. `cutAt`: some events before this time were
+ * omitted, since there were too many. `command`: the equivalent `swarm` command.
  */
 export interface TimelineData extends Pick<TimelineEventsUpdate, 'cutAt' | 'command'> {
   /** The newest first. */

@@ -32,7 +32,10 @@ export function createTerminal(): Terminal {
   return terminal;
 }
 
-/** An effect that calls this runs again when the web UI's theme changes. */
+/**
+ * Maps the terminal's colours to the web UI's CSS colour variables. A reactive effect that calls this runs again when
+ * the web UI's theme changes.
+ */
 export function buildTerminalTheme(): ITheme {
   const colourVariables: Partial<Record<keyof ITheme, string>> = {
     background: 'surface',

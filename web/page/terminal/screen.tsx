@@ -1,6 +1,7 @@
 /**
- * One terminal (xterm.js) in the web UI, with a shell in a task's container. The shell runs as long as this component
- * is mounted. `onLeave` is called when the user presses the key that moves the focus out of the terminal.
+ * One terminal (xterm.js) in the web UI, with a shell in a task's container. The `tab` describes that shell, and
+ * `state.is` names its current state. The shell runs as long as this component is mounted. `onLeave` is called when the
+ * user presses the key that moves the focus out of the terminal.
  */
 import { effect, signal } from '@preact/signals';
 import { FitAddon } from '@xterm/addon-fit';

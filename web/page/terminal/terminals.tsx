@@ -31,6 +31,7 @@ export function TerminalButton({
 
 const TerminalDrawer = lazy(async () => (await import('./drawer.js')).TerminalDrawer, { isSilent: true });
 
+/** Shows the panel with the terminals while at least one is open. */
 export function TerminalHost() {
   // This component unmounts on sign-out. Close all terminal tabs then, so that the next user does not get new shells in
   // these tasks.

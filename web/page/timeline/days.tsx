@@ -1,6 +1,7 @@
 /**
  * The event list of the Timeline view (the cluster's event history), grouped by day, the newest first. `subject` and
- * `kind` are the view's filters, or "". Some events before `cutAt` were left out, since there were too many.
+ * `kind` are the view's filters, or "". Some events before `cutAt` were left out, since there were too many. An event
+ * lasts from `time` to `until`.
  */
 import { useComputed } from '@preact/signals';
 import { History } from 'lucide-preact';

@@ -57,8 +57,9 @@ export function TimelineLanes({ axis, marks, kind, cutAt, selection }: LanesProp
 }
 
 /**
- * Returns the colour of a mark. A condition that has begun and also ended, such as a node being down, is shown as a
- * warning and never red, even if its node has a new problem. `to` is Infinity while the condition lasts.
+ * Returns the colour of a mark. An event whose `edge` is 'begin' starts a condition, such as a node being down, and
+ * `to` is Infinity while that condition lasts. Once it has ended, the mark is shown as a warning and never red, even if
+ * its node has a new problem.
  */
 function getMarkTone({ happening, to }: TimelineMark): { tone: StatusTone } {
   return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : getEventTone(happening) };

@@ -77,7 +77,7 @@ export function TimelineView() {
 
 /**
  * Returns the shortest preset range that holds all events of the last day, so that the events of a new cluster are not
- * squeezed against the right edge.
+ * squeezed against the right edge. The factor 0.9 leaves a margin at the left.
  */
 function fitRangeToEvents(timeline: TimelineData | undefined): RangeParams {
   const age = now.peek() - (timeline?.events.at(-1)?.time ?? 0);

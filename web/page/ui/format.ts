@@ -12,6 +12,7 @@ const FIRST_WORD =
 export const toSentenceCase = (text: string): string =>
   FIRST_WORD.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
 
+/** Each unit's symbol, its length, and how many of it a duration must reach for that unit to be used. */
 const DURATION_UNITS = [
   ['d', DAY, 2],
   ['h', HOUR, 1.5],

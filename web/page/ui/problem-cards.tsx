@@ -1,6 +1,7 @@
 /**
- * A card for each group of problems with a common cause, as the health rules report them. It shows what is wrong, which
- * change preceded it, and what to do.
+ * A card for each group of problems with a common cause, as the managers' health rules (the checks behind alerts)
+ * report them. It shows what is wrong, which change preceded it, and what to do. A problem's "subject" is the object
+ * that it is about, and a `tone` is a status colour.
  */
 import './troubles.css';
 import { BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';

@@ -16,6 +16,7 @@ import { RelativeTime, CopyableCommand, AbsoluteTime, Sentence } from '../ui/tex
 import { formatSize } from '../ui/format.js';
 import { RestoreTestStatus } from './operations.js';
 
+/** Describes each backup method: the way in which a volume's backups are made. */
 const METHOD_DESCRIPTIONS = {
   unset: '',
   stop: 'Files are copied, then the tasks stop briefly for a second pass.',
@@ -25,8 +26,9 @@ const METHOD_DESCRIPTIONS = {
 };
 
 /**
- * `log` is the state of PostgreSQL's WAL archiving, if the volume has it. Its `span` is the time range within which any
- * point in time can be restored.
+ * `policy` has the volume's backup settings, and `tests` the schedule of its restore tests. `log` is the state of
+ * PostgreSQL's WAL archiving, if the volume has it. Its `span` is the time range within which any point in time can be
+ * restored.
  */
 export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
   const { id, policy, lastBackupAt, lastBackupBytes, suspectBackup, checkedAt, tests, log } = volume;

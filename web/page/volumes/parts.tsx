@@ -11,6 +11,10 @@ import { findProblemStatus } from '../ui/object-status.js';
 import { StatusBadge } from '../ui/status.js';
 import type { DisplayStatus } from '../ui/tone.js';
 
+/**
+ * A switchover is the planned promotion of a database's standby server, and a failover its promotion after the primary
+ * has failed.
+ */
 export const OPERATION_LABELS: Record<DataOperationSummary['kind'], { noun: string; doing: string }> = {
   move: { noun: 'Move', doing: 'Moving' },
   switchover: { noun: 'Switchover', doing: 'Switching over' },

@@ -124,6 +124,10 @@ const COPY_STATES = {
   copied: 'A user copied it there, and no task has run since',
 };
 
+/**
+ * Lists the copies other than the true one. `setAsideAs` is the volume name under which a replaced copy is kept, if it
+ * was renamed.
+ */
 const OtherCopiesCard = ({ copies }: Pick<VolumeDetail, 'copies'>) => (
   <Card title="Other copies" isFlush>
     <ul class="list">

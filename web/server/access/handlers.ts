@@ -1,7 +1,8 @@
 /**
- * Handles the call `access`, which lists who may use the web UI: the sign-ins of this `swarm ui` process, and the
- * sign-ins, links and client certificates that the managers store ("grants"). If the managers' part cannot be read,
- * `teamFailure` says why.
+ * Handles the browser's call `access`, which lists who may use the web UI: the sign-ins of this `swarm ui` process, and
+ * the sign-ins, links and client certificates that the managers store ("grants"). In the result, `holders` are all
+ * these entries, `teamFailure` says why the managers' part cannot be read, and `origins` are the addresses at which
+ * managers serve the web UI.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';

@@ -70,7 +70,10 @@ export function createPlan(
   };
 }
 
-/** For an action that would change nothing. `message` says that the cluster is already in the requested state. */
+/**
+ * For an action that would change nothing. `message` says that the cluster is already in the requested state. Such a
+ * plan depends on no state, so its basis is computed from the constant 'needless'.
+ */
 export const createNoOpAction = (
   command: string,
   message: string,

@@ -1,8 +1,8 @@
 /**
  * The web UI's actions for `swarm stack backup`, `restore` and `cancel`. Each returns a plan for the user to confirm,
  * and a function that runs it. A backup set (`set`) is a backup of a whole stack, which is stored in a `target` such as
- * an S3 bucket. `mirror` is the server's cache of the cluster state. With `accept`, a backup counts as good however
- * much the data has shrunk.
+ * an S3 bucket. The stack file's key `x-backup` configures such backups. `mirror` is the server's cache of the cluster
+ * state. With `accept`, a backup counts as good however much the data has shrunk.
  */
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';

@@ -14,7 +14,7 @@ import type { ActionPlan } from '../../protocol/actions.js';
 export const computeBasis = (inputs: unknown): string =>
   createHash('sha256').update(JSON.stringify(inputs)).digest('base64url');
 
-/** Throws PAGE_PLAN_CHANGED. */
+/** Throws PAGE_PLAN_CHANGED if the new plan's basis differs from that of the plan which the user has confirmed. */
 export function checkBasis({ basis }: Pick<ActionPlan, 'basis'>, confirmedBasis: string): void {
   if (basis !== confirmedBasis) throw swarmError('PAGE_PLAN_CHANGED', {});
 }

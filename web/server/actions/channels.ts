@@ -1,7 +1,8 @@
 /**
  * The web UI's actions for `swarm alert add`, `test` and `rm`. Each returns a plan for the user to confirm, and a
- * function that runs it. A channel is a URL that alerts are sent to. A channel of the kind `deadman` (a dead man's
- * switch) gets a regular ping instead of alerts.
+ * function that runs it. The second argument of `createPlan` has the facts that must be unchanged when the user
+ * confirms. A channel is a URL that alerts are sent to. A channel of the kind `deadman` (a dead man's switch) gets a
+ * regular ping instead of alerts.
  */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';

@@ -15,7 +15,10 @@ import { formatTaskCount, type PlannedTaskEffect } from '../../../stackfiles/pla
 import type { WebUiCallContext } from '../context.js';
 import { TASKS_NAMED_MAX } from './stack-plan.js';
 
-/** Returns the volume moves that a drain with `--move-volumes` would start. */
+/**
+ * Returns the volume moves that a drain with `--move-volumes` would start. Throws if the managers would refuse one of
+ * them.
+ */
 export async function previewVolumeMoves(context: WebUiCallContext, node: Node): Promise<MovePreview[]> {
   const { moves, refusal } = await previewDrainMoves(context, node, await fetchMovableVolumes(context));
   if (refusal) throw refusal;

@@ -44,8 +44,9 @@ const actionSchema: InputSchema<WebUiAction> = v.lazy((input) =>
 );
 
 /**
- * Checks the user's role even for a plan, since plans read the server's cache of the cluster state (`mirror`), which
- * does not hide the values that a role may not see.
+ * Returns the action's plan, and a function that runs it. Throws PAGE_ROLE_REFUSED if the web UI's user lacks the role.
+ * The role is checked even for a plan, since plans read the server's cache of the cluster state (`mirror`), which does
+ * not hide the values that a role may not see.
  */
 async function prepareAction(action: WebUiAction, context: WebUiCallContext): Promise<PreparedAction> {
   const { user, mirror, call } = context;

@@ -39,6 +39,10 @@ export const nodeActions: ActionHandlers<'set-availability'> = {
       availability: v.picklist(['active', 'pause', 'drain']),
       moveVolumes: v.exactOptional(v.boolean()),
     }),
+    /**
+     * Returns the plan and the function that runs it. The list passed to `createPlan` is the state on which the plan
+     * depends: if it changes before the user confirms, the action is refused.
+     */
     async prepare({ node: ref, availability, moveVolumes = false }, context) {
       const { cluster, call } = context;
       if (moveVolumes && availability !== 'drain')
@@ -57,8 +61,8 @@ export const nodeActions: ActionHandlers<'set-availability'> = {
       const differences = isUnchanged ? [] : [{ key: 'availability', old: node.spec.availability, new: availability }];
       const effects = availability === 'drain' ? await listDrainEffects(context, node, moves) : [];
       const drainDowntimes = availability === 'drain' ? await forecastDrain(context, node) : [];
-      // The forecast of the drain does not know about the volume moves, which are not stored yet. So if both predict a
-      // downtime for a service, that of the move is used.
+      // The forecast of the drain does not know about the volume moves, which are not stored yet. So if both the drain
+      // and a move predict a downtime for a service, the move's prediction is used.
       const downtimes = new Map(
         [...drainDowntimes, ...moves.flatMap((move) => move.downtimes)].map((downtime) => [downtime.service, downtime]),
       );

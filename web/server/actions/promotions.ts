@@ -1,6 +1,7 @@
 /**
  * The web UI's actions for `swarm service promote` and `swarm stack promote`. Canaries are tasks of a new version that
- * run beside the old tasks. Promoting them lets the update continue.
+ * run beside the old tasks. Promoting them lets the update continue. An action's `prepare` returns a preview (`plan`)
+ * for the user to confirm, and a function `run` that carries the action out.
  */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';

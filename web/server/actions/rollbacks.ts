@@ -1,6 +1,7 @@
 /**
  * The web UI's actions for `swarm service rollback` and `swarm stack rollback`. Each returns a plan for the user to
- * confirm, and a function that runs it. A revision is a numbered, stored version of a service or a stack.
+ * confirm, and a function that runs it. A revision is a numbered, stored version of a service or a stack. `isNeedless`
+ * and `isNothing` mean that the rollback would change nothing.
  */
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
@@ -73,7 +74,10 @@ export const rollbackActions: ActionHandlers<'roll-back' | 'roll-back-stack'> = 
   },
 };
 
-/** Returns the stack whose deploy created the service's current version, if that deploy is still in progress. */
+/**
+ * Returns the name of the stack whose deploy created the service's current version, if that deploy is still in
+ * progress.
+ */
 async function findDeployingStack(context: WebUiCallContext, service: Service): Promise<string | undefined> {
   const stack = findRollbackScope(service)?.stack;
   if (!stack) return undefined;

@@ -1,7 +1,8 @@
 /**
  * The web UI's actions for `swarm alert silence` and `swarm alert unsilence`. A silence suppresses alerts for a time.
- * Each action returns a plan for the user to confirm, and a function that runs it. The `target` is a text such as
- * "service/web", or "" for the whole cluster.
+ * Each action returns a plan for the user to confirm, and a function that runs it. The plan depends on the existing
+ * silence's end (`until`): if that changes before the user confirms, the action is refused. The `target` is a text such
+ * as "service/web", or "" for the whole cluster.
  */
 import * as v from 'valibot';
 import { nanosToMillis, parseTime } from '../../../lib/clock.js';

@@ -63,6 +63,11 @@ export const variableActions: ActionHandlers<'set-variable' | 'remove-variable'>
   },
 };
 
+/**
+ * Previews the change, and returns its plan (what the confirmation dialog shows) with the function that runs it. Each
+ * version of a value is stored in a secret of its own, so a different secret id means a different value. `planned` is
+ * the deploy that updates the services, and `unused` lists the variables that no service uses yet.
+ */
 async function prepareVariableChange(
   context: WebUiCallContext,
   command: string,

@@ -1,8 +1,8 @@
 /**
  * The web UI's actions for `swarm volume move` and `restore`. Each returns a plan for the user to confirm, and a
- * function that runs it. `mirror` is the server's cache of the cluster state. A volume's `generation` rises whenever
- * its data moves or is replaced, which makes a plan outdated: the second argument of `createPlan` lists the values on
- * which the plan depends.
+ * function that runs it. `mirror` is the server's cache of the cluster state. The second argument of `createPlan` lists
+ * the values whose change makes the plan outdated. One of them is a volume's `generation`, which rises whenever its
+ * data moves or is replaced.
  */
 import * as v from 'valibot';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -88,8 +88,8 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
       if (status.last_good_at === '')
         throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: 'it has no backup' });
       /**
-       * "" selects the latest backup. If that one is `suspect` (it was empty or had shrunk), the last good one is named
-       * instead.
+       * The snapshot "" selects the latest backup. If that backup is `suspect` (it was empty or had shrunk), the
+       * request names the last good backup (`last_snapshot`) instead.
        */
       const snapshot = status.suspect ? status.last_snapshot : '';
       const flags = [...(node ? ['--node', node] : []), ...(snapshot ? ['--snapshot', snapshot] : [])];

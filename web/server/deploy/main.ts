@@ -1,6 +1,6 @@
 /**
- * The child process that parses a stack uploaded to the web UI. reader.ts starts it for one upload. It sends the
- * result, and exits.
+ * The child process that parses a stack uploaded to the web UI. The web UI's server starts one such process for each
+ * upload (reader.ts). The process sends the result to its parent, and exits.
  */
 import { getPriority, setPriority } from 'node:os';
 import { getErrorMessage } from '../../../lib/errors.js';

@@ -23,7 +23,7 @@ export type UploadToRead = StackUpload & { stored?: VariableList };
 export interface UploadReadResult {
   /**
    * The result for the browser: errors and warnings (`remarks`), the files that were read (`used`), and those that are
-   * missing (`wanted`).
+   * missing (`wanted`). `more` counts the errors and warnings that are left out.
    */
   checked: UploadCheckResult;
   /**
@@ -143,7 +143,10 @@ function collectDiagnostics(
   ];
 }
 
-/** Checks the expanded stack, since YAML aliases and variables can make a few lines expand enormously. */
+/**
+ * Checks the expanded stack, since YAML aliases and variables can make a few lines expand enormously. The limits whose
+ * names begin with `page_` are those of the web UI.
+ */
 function findSizeError({ services, networks, secrets, configs }: StackSpecs): string | undefined {
   const {
     page_stack_objects_max: maxObjects,

@@ -1,7 +1,8 @@
 /**
- * Parses stack files that a user has uploaded to the web UI (the "page" in limits and error codes) in a child process,
- * with time and memory limits. Parsing is one long synchronous step, and a few lines of aliases, includes or variables
- * can expand to gigabytes. The server may be a manager, which must neither block on that nor run out of memory.
+ * Parses stack files that a user has uploaded to the web UI. That happens in a child process, with time and memory
+ * limits: parsing is one long synchronous step, and a few lines of aliases, includes or variables can expand to
+ * gigabytes. The server may be a manager, which must neither block on that nor run out of memory. In the names of
+ * limits and error codes, "page" means the web UI.
  */
 import { fork } from 'node:child_process';
 import { join } from 'node:path';
@@ -25,7 +26,10 @@ const DEFAULT_LIMITS: ParserLimits = { ms: limits.page_reading_ms, mib: limits.p
 /** Only one child process runs at a time, so that all tabs together use at most one CPU. */
 const mutex = new Mutex();
 
-/** Throws PAGE_STACK_TOO_LARGE and PAGE_FILES_UNREAD. Aborting `signal` kills the child process. */
+/**
+ * Throws PAGE_STACK_TOO_LARGE if a limit is exceeded, and PAGE_FILES_UNREAD if the child process fails otherwise.
+ * Aborting `signal` kills the child process.
+ */
 export const readUploadIsolated = (
   upload: UploadToRead,
   clock: Clock,

@@ -36,6 +36,10 @@ export class LinePositioner {
   }
 }
 
+/**
+ * Types of timeline entries, or prefixes of types. A `task.last_lines` entry has the last log lines of a task that has
+ * failed.
+ */
 const SHOWN_TIMELINE_TYPES = [
   'service',
   'update',
@@ -57,7 +61,8 @@ export interface LogEventQuery extends Partial<Pick<TimelineRequest, 'since' | '
 
 /**
  * Calls `onEntry` for each timeline entry that names the source (the task, service or stack whose log is shown).
- * `event` is undefined if the entry should not be shown. Entries of the type 'gap' are skipped.
+ * `event` is undefined if the entry should not be shown. Entries of the type 'gap' are skipped: they stand for a time
+ * whose history is missing.
  */
 export function readEvents(
   { cluster, call, user }: Pick<WebUiCallContext, 'cluster' | 'call' | 'user'>,

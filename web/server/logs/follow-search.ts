@@ -1,7 +1,8 @@
 /**
  * Streams the new matches of a log search, by repeatedly searching the last few seconds. A `LogStamp` is a timestamp
  * that compares as text. A line's position (`at`) is such a stamp with a tie-breaker. Notices tell the user why lines
- * are missing.
+ * are missing. `mirror` is the web server's copy of the cluster's state, and `origins` describes the tasks that wrote
+ * the lines.
  */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { toLogStamp, type LogStamp } from '../../../lib/log-stamp.js';

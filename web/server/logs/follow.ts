@@ -32,8 +32,8 @@ const [BATCH_LINES, BATCH_BYTES] = [1_000, 256 * 1024];
 export const LAG_MAX_MS: Millis = 10_000;
 const EVENTS_MAX = 200;
 /**
- * Notices are messages that tell the user why lines are missing. An empty list of them is sent only after this time.
- * Until then the tab keeps the notices of its previous call, so that the managers have time to repeat them.
+ * Notices are messages that tell the user why lines are missing. After a reconnect, the tab keeps its old notices until
+ * it gets a new list. An empty list is sent only after this time, so that the managers can repeat the notices first.
  */
 const NOTICE_GRACE_MS: Millis = 3_000;
 const RETRY_DELAY_MS: Millis = 1_000;
@@ -100,7 +100,8 @@ class LogFollower {
   async #readLines(): Promise<void> {
     const { source } = this.#request.query;
     const { mirror, clock, call } = this.#context;
-    // The first stream requests a long tail, so that it reaches back to the last line that the tab has.
+    // The first stream requests many past lines (`tail`), so that it reaches back to the last line that the tab has.
+    // Later streams request only a few.
     for (let tail = computeTail(source, mirror.state); ; tail = TAIL_MIN) {
       this.#skipAhead = new AbortController();
       if (listSourceServices(source, mirror.state).length > 0) await this.#readStream(tail);

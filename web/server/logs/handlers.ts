@@ -32,6 +32,10 @@ const logQuerySchema = v.object({
   until: timeBoundSchema,
 });
 
+/**
+ * `logPage` reads one page of lines, and `logFollow` streams new lines; its `known` has the last line of each task that
+ * the browser already has. `logCounts` counts the matches of a search, and `logRemoved` lists removed services.
+ */
 export const logHandlers: CallHandlerMap<LogCalls> = {
   logPage: defineQuery(
     'view',

@@ -16,7 +16,8 @@ import { toLogsTarget, computeTail } from './source.js';
 
 /**
  * Returns the matches among the last log lines that the nodes' Docker engines have, oldest first. Throws
- * PAGE_SEARCH_TOO_NEW for a regular expression or the log of HTTP requests, which need a newer manager.
+ * PAGE_SEARCH_TOO_NEW for a regular expression or the log of HTTP requests, which need a newer manager ("PAGE" means
+ * the web UI). `mirror` is the server's cache of the cluster state.
  */
 export async function searchEngines(
   query: LogQuery,

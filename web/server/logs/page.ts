@@ -34,7 +34,12 @@ interface PositionRange {
   end: LogEntryPosition;
 }
 
-/** Throws NOT_FOUND if the source has neither services nor log entries, and LOG_PATTERN_INVALID. */
+/**
+ * The page begins at the position `from`, or at the end of the query's range if that is null, and extends `toward`
+ * earlier or later lines. `query.of` selects the tasks' 'output', only their 'stderr', or the proxy's log of HTTP
+ * 'requests'. A search (by a pattern, or in the requests) shows no events. Throws NOT_FOUND if the source has neither
+ * services nor log entries, and LOG_PATTERN_INVALID.
+ */
 export async function readLogPage(request: LogPageRequest, context: WebUiCallContext): Promise<LogPage> {
   await context.mirror.waitUntilLoaded(context.call.signal);
   const { query, toward, from } = request;
@@ -48,6 +53,7 @@ export async function readLogPage(request: LogPageRequest, context: WebUiCallCon
   const searchResult = await findLines({ ...query, ...toTimeBounds(unreadRange) }, toward, context);
   const narrowTo = (edge: LogEntryPosition | null): PositionRange =>
     edge === null ? unreadRange : isEarlier ? { ...unreadRange, start: edge } : { ...unreadRange, end: edge };
+  /** The position at which the lines of this page end, or null if no more lines follow. */
   const linesEdge =
     searchResult.next === undefined ? null : isEarlier ? incrementLogStamp(searchResult.next) : searchResult.next;
   const timeline = isSearch(query)
@@ -93,7 +99,10 @@ const toTimeBounds = ({ start, end }: PositionRange): { since: string; until: st
   until: end === LAST_STAMP ? '' : end === getPositionTime(end) ? end : incrementLogStamp(getPositionTime(end)),
 });
 
-/** Returns `edge` if there are too many events, in which case the page must end at that position. */
+/**
+ * Reads the cluster's events for the page. If there are too many, the result has an `edge`, and the page must end at
+ * that position. `origins` has the tasks that wrote the page's lines.
+ */
 async function readPageEvents(
   pageRange: PositionRange,
   { origins }: LogSearchPage,

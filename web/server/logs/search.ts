@@ -87,7 +87,7 @@ export interface LogSearchPage extends SearchMetadata {
 
 /**
  * Returns about one page of matches: the last ones in the query's range if `toward` is `earlier`, and otherwise the
- * first ones.
+ * first ones. If all `limit` lines arrive and the page has not ended, the search is repeated without a limit (0).
  */
 export async function findLines(
   query: LogQuery,

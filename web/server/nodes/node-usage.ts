@@ -1,6 +1,6 @@
 /**
  * Reads the current resource usage of all nodes from the latest samples of the usage history. The history has one
- * `line` of samples for each node and resource (`measure`).
+ * `line` of samples for each node and resource (`measure`). `mirror` is the web server's copy of the cluster's state.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { getNodeName } from '../../../model/node/name.js';

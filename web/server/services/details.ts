@@ -50,7 +50,7 @@ export function buildServiceDetails(service: Service, state: MirrorState, role: 
 
 /**
  * Lists all settings of the spec, as its differences from no spec at all. A value is null if the user's role may not
- * see it. The keys under `deploy` come last, as in most stack files.
+ * see it. `masked` is the value with its passwords hidden. The keys under `deploy` come last, as in most stack files.
  */
 function listSettings(spec: ServiceSpec, role: Role): ServiceSetting[] {
   const rank = ({ key }: ServiceSetting): number => Number(key.startsWith('deploy.'));
@@ -63,6 +63,10 @@ function listSettings(spec: ServiceSpec, role: Role): ServiceSetting[] {
     .sort((a, b) => rank(a) - rank(b));
 }
 
+/**
+ * Returns the notes about the service's state. `zone_warning` is set while the leader's Node.js and its host disagree
+ * about the time zone of a schedule.
+ */
 function listNotes(service: Service): string[] {
   const { spec, schedule_status: runs, auto_update_status: checks, autoscale_status: scaling } = service;
   const notes = [

@@ -1,8 +1,8 @@
 /**
- * Computes the progress of a service's update or of a job's run, with a waterfall chart of the time that each task
- * spent in each stage. Whether the service has converged is decided by model/convergence, whose result is a `verdict`.
- * In the state `holding`, canaries are up and wait for a user to promote them. `MirrorState` is the server's cache of
- * the cluster state.
+ * Computes, for the web UI, the progress of a service's update or of a job's run, with a waterfall chart of the time
+ * that each task spent in each stage. Whether the service has converged is decided by model/convergence, whose result
+ * is a `verdict`. In the state `holding`, canaries are up and wait for a user to promote them. `MirrorState` is the
+ * server's cache of the cluster state.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -70,8 +70,8 @@ function findNotableMessage(service: Service, tasks: readonly Task[]): string | 
 
 function getUpdateState(service: Service): Pick<ServiceRolloutProgress, 'state' | 'until'> {
   const { update_status: status, updated_at } = service;
-  // An update is paused when its tasks have failed. The time of that is not stored, so the service's last change stands
-  // in for it.
+  // An update is paused when its tasks have failed. The time of the pause is not stored, so the time of the service's
+  // last change is used.
   if (isUpdatePaused(service)) return { state: 'failed', until: parseTime(updated_at) };
   if (!isUpdating(service)) return { state: 'completed', until: parseTime(status?.completed_at || updated_at) };
   if (getCanaryPhase(service) !== 'holding') return { state: 'under_way', until: null };

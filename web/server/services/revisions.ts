@@ -1,7 +1,10 @@
 /**
  * Converts the stored versions of a service's spec (its revisions) to the list that the web UI shows, the newest first.
- * It matches `swarm service history`. `restores` is the revision that a rollback returned to. A revision has relapsed
- * if it was stable at first, but its latest tasks failed repeatedly. It is in force if the service has its spec now.
+ * It matches `swarm service history`. `state` is the server's cached copy of the cluster's state. In each entry:
+ * - `restores` is the revision that a rollback returned to.
+ * - `deploy` is the number of the stack's deploy that made the revision.
+ * - `hasRelapsed`: it was stable at first, but its latest tasks failed repeatedly.
+ * - `isInForce`: the service has its spec now.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { formatFamiliarImage } from '../../../lib/human.js';

@@ -1,7 +1,7 @@
 /**
- * Records when each task entered each stage of its startup, for the web UI's waterfall chart of an update. The store
- * keeps only a task's creation, start and last change, so the other times are known only for tasks that this server has
- * watched. All times are by the managers' clocks.
+ * Records when each task entered each stage of its startup, for the web UI's waterfall chart of an update. The cluster
+ * store keeps only a task's creation, start and last change, so the other times are known only for tasks that this
+ * server has watched. All times are by the managers' clocks.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Task, TaskState } from '../../../proto/types.js';

@@ -101,6 +101,10 @@ export const getEndKind = ({ status }: Task): EndedTask['end'] => END_BY_STATE[s
 
 function toEndedTask(task: Task, state: MirrorState): EndedTask {
   const { id, status, running_since } = task;
+  /**
+   * The last stage of the task's life that the server has seen (such as starting or running), with its start and end
+   * times.
+   */
   const lastSpan = state.stages.listSpans(task).at(-1);
   return {
     id,

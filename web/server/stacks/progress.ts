@@ -23,8 +23,13 @@ import type { CallChannel } from '../call-handler.js';
 
 /** The minimum time between two progress messages. */
 const THROTTLE_MS: Millis = 200;
+/** How many reasons for a service's wait ("remarks") are shown. */
 const REMARKS_MAX = 3;
 
+/**
+ * Returns the revision as the web UI shows it. For a rollback, `restores` is the number of the revision to which it
+ * returns. `removal` is set if the revision records the removal of the stack.
+ */
 export function toStackRevisionSummary(revision: StackRevision): StackRevisionSummary {
   const { number, name, cause, restores, author, fault, created_at: createdAt, ended_at: endedAt } = revision;
   const state = getRevisionDisplayState(revision);
@@ -44,8 +49,8 @@ export function toStackRevisionSummary(revision: StackRevision): StackRevisionSu
 }
 
 /**
- * A `standing` event has the rollout's current state. Any other event names an `obstacle`, such as a lost connection,
- * because of which that state may be outdated.
+ * Follows the revision until it has succeeded or failed (`until: 'over'`). A `standing` event has the rollout's current
+ * state. Any other event names an `obstacle`, such as a lost connection, because of which that state may be outdated.
  */
 export async function streamDeployProgress(
   { stack, revision: number }: { stack: string; revision: number },

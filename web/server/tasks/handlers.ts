@@ -1,6 +1,7 @@
 /**
  * Handles the web UI's calls about one task: its details, and why the scheduler has placed it on its node, or on none.
- * `mirror` is the server's cache of the cluster state.
+ * `mirror` is the server's cache of the cluster state. A live query sends its result again whenever it changes, and
+ * 'view' is the lowest user role that may make it.
  */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';

@@ -3,8 +3,8 @@
  * of this host's swarmd.
  *
  * An engine leaves an exec running when its client disconnects. So a second exec, the "guard", hangs up the shell when
- * the connection closes. The shell prints its pid as its first line, and that is passed to the guard. Another line
- * tells the guard that the shell has exited.
+ * the connection closes. The shell prints its pid as its first line, and that is passed to the guard. When the shell
+ * has exited, an empty line is sent to the guard to tell it so.
  */
 import { addAbortSignal, type Duplex } from 'node:stream';
 import { EngineFailure, toUnreachableError } from '../../../engine/client.js';
@@ -39,7 +39,8 @@ export interface TaskShell {
 type ShellContext = Pick<WebUiCallContext, 'docker' | 'user' | 'call'>;
 
 /**
- * The shell is terminated when the call ends. Throws CONTAINER_CLOSED, NO_SHELL, ENGINE_REFUSED, ENGINE_UNREACHABLE.
+ * The shell is terminated when the browser's call ends (`call.signal`). Throws CONTAINER_CLOSED, NO_SHELL,
+ * ENGINE_REFUSED, ENGINE_UNREACHABLE.
  */
 export async function openShell(context: ShellContext, taskId: string, size: ShellSize): Promise<TaskShell> {
   try {

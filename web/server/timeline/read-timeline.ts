@@ -21,8 +21,9 @@ export function parseTimeField(field: string, value: string, clock: Clock): stri
 }
 
 /**
- * Passes the entries to `onEntries`, and hides the values that the user may not see. Resolves at the end of the stream,
- * or when the call is cancelled.
+ * Passes the entries to `onEntries`, and hides the values that the user may not see. `collapseTerminalEntries` merges
+ * into one entry the two exec entries that the web UI causes when it opens a terminal in a task. Resolves at the end of
+ * the stream, or when the call is cancelled.
  */
 export async function streamTimeline(
   { cluster, call, user }: WebUiCallContext,

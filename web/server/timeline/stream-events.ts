@@ -40,6 +40,10 @@ export async function streamTimelineEvents(
   while ((await streamUntilFull(request, context, channel)) === 'full') await waitForDrain(channel);
 }
 
+/**
+ * Sends a snapshot of at most `request.most` events, and then updates. Returns 'full' if too many entries have
+ * accumulated in memory, and 'over' if the stream has ended.
+ */
 async function streamUntilFull(
   request: TimelineEventsRequest,
   context: WebUiCallContext,
@@ -144,7 +148,10 @@ class UpdateTracker {
     for (const entry of entries) this.#grouper.add(entry);
   }
 
-  /** Returns the update that the tab is missing, or undefined if there is none. */
+  /**
+   * Returns the update that the tab is missing, or undefined if there is none. `put` has the new and changed events,
+   * and `isWhole` marks the first update, which is the full snapshot.
+   */
   takeUpdate(): TimelineEventsUpdate | undefined {
     const { items } = this.#grouper;
     const shown = items.slice(-this.#request.most);

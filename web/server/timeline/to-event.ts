@@ -1,8 +1,8 @@
 /**
  * Converts grouped entries of the cluster's event history (the timeline) to the events that the web UI shows. The
  * entries of a deploy become sub-events (`parts`) of one event. An event's `tone` says whether it is good, bad or
- * neutral, and `leftOut` counts the differences or parts that are not shown. An entry of the type `gap` stands for
- * missing history. Pure.
+ * neutral ('plain'), and `leftOut` counts the differences or parts that are not shown. An entry of the type `gap`
+ * stands for missing history. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToWidth } from '../../../lib/human.js';
@@ -74,6 +74,10 @@ function withDeployParts(deploy: TimelineEvent, parts: readonly TimelineItem[]):
   };
 }
 
+/**
+ * Describes a single changed setting with its values. For several settings, or a value that is not shown (HIDDEN),
+ * lists only the keys.
+ */
 function summarizeDifferences(differences: readonly SettingDifference[]): string {
   const [first] = differences;
   if (!first || differences.length > 1 || [first.old, first.new].includes(HIDDEN))
@@ -82,7 +86,10 @@ function summarizeDifferences(differences: readonly SettingDifference[]): string
   return `${key}: ${old ?? 'not set'} → ${next ?? 'not set'}`;
 }
 
-/** The entry types that begin or end a lasting condition, such as a node being down. */
+/**
+ * The entry types that begin or end a lasting condition, such as a node being down, or an incident (problems that an
+ * alert was raised for).
+ */
 const CONDITION_EDGE_BY_TYPE: ReadonlyMap<string, readonly [state: string, is: 'begin' | 'end']> = new Map([
   ['node.down', ['down', 'begin']],
   ['node.back', ['down', 'end']],

@@ -5,7 +5,8 @@
  * whether it can be sealed.
  *
  * In a request, `set` lists the variables to set. The visibility 'as_before' keeps a variable sealed or plain as it is,
- * and seals a new one. `checkout` has the services as the local files define them with the new values.
+ * and seals a new one. The request's `checkout` describes the user's working copy: the services as the local stack
+ * files define them, and the new values.
  */
 import type { Command } from 'commander';
 import { SwarmError } from '../../../../lib/errors.js';
@@ -49,6 +50,10 @@ export async function readLocalStackFiles(
  * else ".env".
  */
 export function resolveEnvFileName(path: string, input: LoadInput | undefined): string {
+  /**
+   * The Compose project that the stack files define. `toProjectFile` turns a path into the name of that file within the
+   * project.
+   */
   const project = input && examineStack(input).project;
   const files = Object.values(project?.services ?? {}).flatMap(({ env_file = [] }) => env_file);
   const isServiceEnvFile = files.some((file) => (typeof file === 'string' ? file : file.path) === path);
@@ -90,7 +95,7 @@ export async function reviewImportedVariables(
 
 /**
  * Makes a variable plain if the stack files use it in a key such as `image`, where a sealed value cannot work. Warns
- * instead if the value looks like a password, is generated, or was explicitly sealed.
+ * instead if the value looks like a password (`maskValue` would hide it), is generated, or was explicitly sealed.
  */
 export async function unsealWhereRequired(
   app: App,
@@ -99,8 +104,8 @@ export async function unsealWhereRequired(
 ): Promise<VariablesRequest> {
   if (!input) return request;
   /**
-   * Parses the stack files with the variables as they would be after the request. Its `misplaced` names are the sealed
-   * variables that the files use where only a plain one works.
+   * Parses the stack files with the variables as they would be after the request. In the result, `misplaced` names the
+   * sealed variables that the files use where only a plain one works.
    */
   const examine = async ({ stack, set, remove, imported_file }: VariablesRequest) =>
     examineStack({

@@ -3,8 +3,8 @@
  * need the file.
  *
  * A stored variable is either sealed (only tasks get its value) or plain (it can be used anywhere in a stack file).
- * With the visibility 'as_before', an existing variable stays sealed or plain, and a new one is sealed.
- * `readLocalStackFiles` reads the local stack files, which show where a variable must be plain.
+ * With the visibility 'as_before', an existing variable stays sealed or plain, and a new one is sealed. The command
+ * also reads the local stack files, to find the variables that must be plain.
  */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../../lib/errors.js';

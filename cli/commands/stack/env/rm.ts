@@ -1,6 +1,6 @@
 /**
  * `swarm stack env rm`: removes variables (as in a Compose .env file) that the cluster stores for a stack, and deploys
- * the change.
+ * the change. Earlier revisions of the stack, which the cluster keeps for rollbacks, still have the old values.
  */
 import { validateStackName } from '../../../../model/stack/name.js';
 import { parseVariableName } from '../../../../model/variables/names.js';

@@ -7,8 +7,8 @@ import type { StoreView } from '../../../store/kinds.js';
 
 /**
  * Whether the health check or the readiness command has one of the service's DNS `names` in an argument, or in an
- * environment variable that an argument refers to. Both may contain placeholders for the container's `variables`, whose
- * values are stored as secrets. The placeholders are filled in first.
+ * environment variable that an argument refers to. Arguments and environment variables may contain placeholders for
+ * secret values, which the container's `variables` map to stored secrets. The placeholders are filled in first.
  */
 export function isCheckedByName(
   { container_spec: container, ready }: TaskSpec,

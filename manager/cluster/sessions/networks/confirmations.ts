@@ -2,9 +2,9 @@
  * Confirms to the leader that no node sends traffic to a task any more, so that the task can be stopped. Runs on each
  * manager, for the nodes whose agents are connected to it (its sessions).
  *
- * The leader sends a question (`InForceQuestion`) with a raft index. This class waits until those nodes have applied
- * the network changes up to that index, and until their HTTP proxies have no open request to the question's `task_ids`
- * (`drain` limits that wait). Then it answers.
+ * The leader asks whether the network changes up to a raft index are in force (an `InForceQuestion`). This class waits
+ * until those nodes have applied the changes, and until their HTTP proxies have no open request to the tasks in
+ * `task_ids`. Then it answers. The question's `drain` is the time limit for the open requests.
  */
 import type { Cancel, Clock } from '../../../../lib/clock.js';
 import type { Log } from '../../../../lib/log.js';
@@ -18,6 +18,7 @@ export interface NetworkConfirmerOptions {
   view: StoreView;
   clock: Clock;
   log: Log;
+  /** Calls back when this manager has applied a given raft index. */
   applied: AppliedIndexNotifier;
   /** Returns the sessions whose nodes may send connections into these networks. */
   listSessions: (networkIds: readonly string[]) => Iterable<SessionOutbox>;

@@ -15,8 +15,9 @@ import type { StoreView } from '../../../store/kinds.js';
 const CRASH_LOOP_THRESHOLD = 2;
 
 /**
- * A task whose status has one of these reason codes (such as a missing volume or bind-mount path) waits until a host
- * returns, or a person acts.
+ * A task whose status has one of these reason codes waits until a host returns, or a person acts. `awaits_path` means
+ * that the source of a bind mount is missing, and `older_data` that the task would start on an outdated copy of its
+ * data.
  */
 const BLOCKING_REASONS: readonly (TaskReason | undefined)[] = [
   'no_node',
@@ -30,7 +31,7 @@ const BLOCKING_REASONS: readonly (TaskReason | undefined)[] = [
 
 /**
  * Whether some task of the service should run, and is not stuck or excluded from traffic. One-off tasks of `swarm run`
- * (`task.run`), and tasks that an update has created before their turn (`prepared_ahead`), do not count. A task that
+ * (`task.run`), and tasks that a rolling update has created in advance (`prepared_ahead`), do not count. A task that
  * has just exited or lost its node still counts. So the proxies already know to queue requests when that task stops
  * getting traffic. They keep queuing until the orchestrator has decided about its replacement.
  */

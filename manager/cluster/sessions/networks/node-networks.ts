@@ -1,8 +1,10 @@
 /**
- * Tracks what one agent has been sent about networks, and computes what it lacks. The `projection` holds the network
- * records that all nodes need (endpoints, services, ports, peers), derived from the store. They come in groups, each
- * with a log of its changes: one group for each network, one for peers, and one for HTTP proxies. The agent's "scope"
- * is its groups and networks, and its "position" is that scope together with a store index.
+ * Tracks what one agent has been sent about networks, and computes what it lacks.
+ *
+ * The `projection` is derived from the cluster store, and holds the network records that nodes need (endpoints,
+ * services, ports, peers). The records come in groups: one for each network, one for peers, and one for HTTP proxies.
+ * Each group has a log of its changes. An agent's "scope" is the groups and networks that it gets. Its "position" is
+ * that scope, together with the raft index up to which it has their changes.
  */
 import type { NetworkRecords } from '../../../../model/network/facts.js';
 import type { NetworkChanges } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -21,7 +23,10 @@ export interface NetworkDelta {
   fields: Uint8Array[];
   /** Records in a compact encoding (the field `packed_records`). They follow `fields`. */
   packed: Uint8Array[];
-  /** The changes remove or replace nothing in use: they are new records, and endpoints that have not served before. */
+  /**
+   * Whether the changes remove or replace nothing that is in use. They consist only of new records, and of endpoints
+   * that have not received traffic before.
+   */
   onlyAdds: boolean;
   position: NetworkPosition;
   /** Only the index differs from the position that was sent before. */
@@ -51,8 +56,8 @@ export class NodeNetworkCursor {
   #isScopeSent = false;
 
   /**
-   * `source` identifies the raft group and the manager's version, which together determine the records. A position is
-   * only valid for the same source.
+   * `source` identifies the raft group and the manager's software version, which together determine the records. A
+   * position is only valid for the same source.
    */
   constructor(projection: NetworkProjection, nodeId: string, source: string) {
     this.#projection = projection;

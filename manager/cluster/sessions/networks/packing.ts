@@ -43,7 +43,7 @@ export class PackedPages {
   }
 }
 
-/** One version of a record, with its cached packed form. */
+/** One version of a network record, with its cached packed form. */
 export interface PackableRecord {
   readonly record: ProjectedRecord;
   /**

@@ -73,14 +73,16 @@ export class NetworkProjection {
    */
   readonly #meshEntryCounts = { ports: 0, routes: 0 };
   /**
-   * The nodes that are down, and whose hosts answer. Whether their tasks get traffic depends on all other tasks of
-   * their services.
+   * The nodes that are marked down, but whose hosts still answer. Whether their tasks get traffic depends on all other
+   * tasks of their services, so their records are derived again at each commit.
    */
   readonly #downButReachable = new Set<string>();
   #ingressId: string | undefined;
   #needsWireguard = false;
   #index: number;
-  /** A group's change log that is created now is complete after this store index. */
+  /**
+   * The store index from which on a newly created change log is complete. Earlier changes of its group are not known.
+   */
   #knownSince: number;
   #changes = createEmptyChanges();
 
@@ -165,7 +167,10 @@ export class NetworkProjection {
     }
   }
 
-  /** A running test of network paths (`tests_paths`) also needs the ingress network on all nodes. */
+  /**
+   * Whether every node needs the ingress network: for published ports, for HTTP routes, or for a running test of the
+   * connectivity between nodes (`tests_paths`).
+   */
   get #isMeshInUse(): boolean {
     return this.#meshEntryCounts.ports + this.#meshEntryCounts.routes > 0 || this.#view.cluster()?.tests_paths === true;
   }
@@ -285,10 +290,17 @@ export class NetworkProjection {
     this.#needsWireguard = needsWireguard(this.#view);
   }
 
+  /**
+   * Derives the tasks' records again, and replaces the previous ones. The other `#put…` methods do the same for their
+   * objects.
+   */
   #putTasks(tasks: Iterable<Task>): void {
     for (const task of tasks)
       if (task.networks.length > 0) this.#replaceRecords('task', task.id, this.#deriveTaskRecords(task));
   }
+  /**
+   * An endpoint record has a task's address in a network. A target record makes the task a backend of the HTTP proxies.
+   */
   #deriveTaskRecords(task: Task): ProjectedRecord[] {
     return [...buildEndpointRecords(task, this.#view), ...buildTargetRecords(task, this.#view)];
   }
@@ -301,6 +313,7 @@ export class NetworkProjection {
   #putProxy(): void {
     this.#replaceRecords('cluster', '', [buildProxyRecord(this.#view)]);
   }
+  /** Derives the TLS certificate records of these host names. A service "claims" the host names of its HTTP routes. */
   #putHosts(hosts: readonly string[]): void {
     for (const host of new Set(hosts)) this.#replaceRecords('host', host, buildCertificateRecords(host, this.#view));
   }

@@ -1,9 +1,10 @@
 /**
- * Managers send each node the records that it needs to set up its networks. This is the change log of one group of
- * network records (endpoints, services, peers and routes that go to the same nodes), in the order of their last
- * changes. Removed records stay for a while as tombstones. So finding the changes since any recent store index costs
- * time in proportion to their number, and needs no state for each node. Each version of a record is encoded once, for
- * all nodes.
+ * A change log of the records that managers send to nodes so that these can set up their networks: endpoints, services,
+ * peer nodes and HTTP routes (each a `ProjectedRecord`). One log holds one group of records that go to the same nodes.
+ *
+ * Records are ordered by the raft index of their last change, and removed records stay for a while as tombstones. So
+ * the changes since any recent index can be listed quickly, without state for each node. Each version of a record is
+ * encoded once, for all nodes.
  */
 import type { NetworkChangesInput } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import { getCodec } from '../../../../proto/messages.js';
@@ -17,7 +18,10 @@ export const networkChangesCodec = getCodec<NetworkChangesInput, object>('Networ
 export interface EncodedChanges {
   removals: Uint8Array[];
   updates: Uint8Array[];
-  /** Collects the updates that can be compressed (packing.ts). */
+  /**
+   * Collects the updates that can be sent in compressed ("packed") form. Undefined if the session does not use
+   * compression.
+   */
   packer: SessionPacker | undefined;
   /** Whether an update may replace something that the node is using, so that the node must acknowledge it. */
   replaces: boolean;
@@ -35,11 +39,13 @@ class LogEntry implements PackableRecord {
   readonly wasShared: boolean;
   /**
    * `hasServed`: whether this version or an earlier one can receive connections. `replaces`: whether an earlier version
-   * could, so that this one may replace something in use. That is always assumed for the reverse proxy's records.
+   * could, so that this one may replace something in use. That is always assumed for the reverse proxy's records (the
+   * group `PROXY`).
    */
   readonly hasServed: boolean;
   readonly replaces: boolean;
   isLatest = true;
+  /** This field and the next are caches that the compression (`SessionPacker`) fills. */
   dictionaryNumber: PackableRecord['dictionaryNumber'];
   packed: PackableRecord['packed'];
   #update: Uint8Array | undefined;

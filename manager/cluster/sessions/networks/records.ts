@@ -110,9 +110,9 @@ export const isReadyAndDesired = (task: Task): boolean => canServe(task) && task
 const canServe = ({ status, run }: Task): boolean => !run && isReadyForPeers({ status }) && !status.withdrawn;
 
 /**
- * Whether all nodes send new connections to the task. As a rule, its node must be up, and must have reported the task's
- * status since the node was last down (until then, `status.unheard` is set). The task's own node ignores that rule: if
- * the task runs, local clients can use it.
+ * Whether all nodes send new connections to the task. As a rule, its node must be up. A node that was down must also
+ * have reported the task's status again; until it has, `status.unheard` is set. The task's own node ignores that rule:
+ * if the task runs, local clients can use it.
  *
  * A node may be down while its host still answers on the network (`host_reachable`). Its tasks then keep serving until
  * they or their volumes are replaced. Some tasks are never replaced, such as a database that is tied to its volume. But
@@ -143,7 +143,11 @@ function isServedElsewhere({ service_id }: Task, view: StoreView): boolean {
   return false;
 }
 
-/** Returns the service's DNS names and virtual addresses, and the ports that it publishes through the routing mesh. */
+/**
+ * Returns the service's DNS names and virtual addresses, and the ports that it publishes through the routing mesh.
+ * `sticky` keeps a client with the same task. `checked_by_name` means that a task's check connects to the service's own
+ * DNS name.
+ */
 export function buildServiceRecords(service: Service, view: StoreView): ProjectedRecord[] {
   const { spec, endpoint } = service;
   const ingress = findIngressNetwork(view);
@@ -202,7 +206,8 @@ function listAliases(networkId: string, aliases: readonly string[], olderTasks: 
 
 /**
  * Returns the node's peer record, and the endpoints of its standalone containers (`docker run`). `needsWireguard`: some
- * network is encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes needlessly.
+ * network is encrypted. Otherwise the node's WireGuard key is left out, so that a new key is not sent to all nodes
+ * needlessly.
  */
 export function buildNodeRecords(node: Node, view: StoreView, needsWireguard: boolean): ProjectedRecord[] {
   const addr = getDataPathAddr(node);

@@ -27,8 +27,8 @@ export const awaitsReplacement = (task: Task, view: StoreView): boolean =>
   isAbandoned(task, view) && !isReplaced(task, view);
 
 /**
- * Returns the tasks for which a change of this task, or of its node, may change `isReplaced`. Slot 0 is that of a
- * global service's tasks, whose slot is in effect their node.
+ * Returns the abandoned tasks in this task's slot. A change of this task, or of its node, may change the result of
+ * `isReplaced` for them. All tasks of a global service have slot 0, so for them the node takes the place of the slot.
  */
 export function listAbandonedInSlot(task: Task, view: StoreView): Task[] {
   if (task.slot === 0 && !isOnLostNode(task, view)) return []; // avoids reading all tasks of the node

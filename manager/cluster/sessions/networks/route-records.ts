@@ -22,6 +22,10 @@ import type { StoreView } from '../../../store/types.js';
 import { isTaskExpected } from './expected-task.js';
 import { isServing, PROXY, stripPrefixLength, type ProjectedRecord } from './records.js';
 
+/**
+ * Returns the settings of all proxies. `pinned_image` is the proxy's image with its digest, `acme_thumbprint` lets a
+ * proxy answer ACME's HTTP-01 challenges, and `maintenance` has the maintenance pages.
+ */
 export function buildProxyRecord(view: StoreView): ProjectedRecord {
   const cluster = view.cluster();
   const image = getProxyImage(cluster);
@@ -38,7 +42,7 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
 
 /**
  * Returns the record with a service's routes. `expects_task` tells proxies to queue requests, since a task will soon
- * serve.
+ * serve. `canary_percent` is the share of requests for canaries, the tasks that try a new version.
  *
  * The routes may have rules that proxies of older versions cannot enforce. The record's key is then "ID.guarded"
  * instead of the service's id. An older proxy finds no targets under that key, and so does not serve the routes without
@@ -106,6 +110,7 @@ export function buildTargetRecords(task: Task, view: StoreView): ProjectedRecord
   return [{ group: PROXY, kind: 'targets', value }];
 }
 
+/** Whether proxies may still have connections to the task, although its node is down. */
 const isLostTarget = (task: Task, view: StoreView): boolean =>
   view.nodes.get(task.node_id)?.status.state === 'down' &&
   !isServing(task, view) &&

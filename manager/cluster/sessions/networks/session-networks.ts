@@ -1,10 +1,11 @@
 /**
- * Distributes network records (endpoints, services, ports and peers, derived from the cluster store by the
- * `projection`) to the agents that have a session with this manager. Records come in groups that go to the same nodes.
+ * Distributes network records (endpoints, services, ports and peers, which the `projection` derives from the cluster
+ * store) to the agents that have a session with this manager. The records that go to the same nodes form a
+ * `RecordGroup`, to which sessions subscribe.
  *
- * Also delays the instruction to stop a task until its endpoints are withdrawn, that is, until no node sends it new
- * connections. For that, this manager sends the leader a "question". It asks whether the change is in force everywhere.
- * The leader passes the question to all managers, and sends the "answer" once their nodes have applied the change.
+ * Also holds back the instruction to stop a task until its endpoints are withdrawn, that is, until no node sends it new
+ * connections. For that, this manager asks the leader whether every node has applied the change (an `InForceQuestion`).
+ * The leader passes the question to all managers, and sends the answer once their nodes have applied the change.
  */
 import { must } from '../../../../lib/assert.js';
 import type { Clock, Millis } from '../../../../lib/clock.js';
@@ -55,8 +56,12 @@ export class NetworkDistributor {
   readonly #options: NetworkDistributorOptions;
   readonly #withdrawals: WithdrawalTracker;
   readonly #confirmer: NetworkConfirmer;
+  /** Shared by the sessions whose agents accept records in a compact ("packed") encoding. */
   readonly #packing = new SharedPackingDictionary();
-  /** Sessions between their hello and their first, full set of assignments. `#started` has those after it. */
+  /**
+   * Sessions whose agent has sent its first message (the hello), but has not got its first, full set of assignments
+   * yet. Afterwards they move to `#started`.
+   */
   readonly #awaitingFullSet = new Set<SessionOutbox>();
   readonly #started = new Set<SessionOutbox>();
   readonly #subscribers = new Map<RecordGroup, Set<SessionOutbox>>();

@@ -1,7 +1,7 @@
 /**
  * Stable DNS names (`lasting_names` in an endpoint): names that a task has in its networks, and that its replacement
- * inherits. Members of a clustered database find each other by them. They resolve to the task from its start, healthy
- * or not, since many such programs become healthy only together. Pure.
+ * inherits. Members of a clustered database find each other by them. The names resolve to the task from its start,
+ * healthy or not, since many such members become healthy only after they have found each other. Pure.
  */
 import { SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';

@@ -55,10 +55,10 @@ interface PendingWithdrawal extends EndpointWithdrawal {
 }
 
 /**
- * Returns how long to wait for the leader's answer. This is the longer of two times. The first is a fixed timeout, plus
- * the time for open requests of routed tasks. The second is how many heartbeat periods a node needs to notice that it
- * has lost its manager, since it keeps serving clients meanwhile. That time grows with the cluster, but the timeouts
- * for a task's termination do not, so it is capped.
+ * Returns how long to wait for the leader's answer. This is the longer of two times:
+ * - A fixed timeout, plus the time that the open requests of routed tasks may take.
+ * - The time that a node needs to notice that it has lost its manager, since that node keeps serving clients meanwhile.
+ *   This time grows with the cluster's size. It is capped, because the timeouts for a task's termination do not grow.
  */
 export const computeWithdrawalTimeout = (
   question: Pick<InForceQuestion, 'task_ids' | 'drain'>,
@@ -98,9 +98,9 @@ export class WithdrawalTracker {
     for (const { question } of this.#questions.values()) this.#options.sendQuestion(question);
   }
   /**
-   * Schedules the stop after the leader's answer. It waits once more for as long as the answer took, since nodes that
-   * confirm slowly are equally slow to finish opening a connection. For a routed task that wait has a low cap, since
-   * the answer has also waited for open requests.
+   * Schedules the stop after the leader's answer. The stop is delayed once more by as long as the answer took, since
+   * nodes that confirm slowly are equally slow to finish opening a connection. For a routed task this extra wait has a
+   * low cap, since the time of the answer also includes the wait for open requests.
    */
   handleAnswer(questionId: number): void {
     const { clock } = this.#options;

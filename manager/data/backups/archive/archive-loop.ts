@@ -1,6 +1,6 @@
 /**
- * The leader's loop that continuously archives the write-ahead log (WAL) of databases to their backup targets. For each
- * database it runs a "receiver", a service that streams the WAL to another node.
+ * The leader's loop that continuously archives the write-ahead log (WAL) of databases to their backup targets (the
+ * places that store backups). For each database it runs a "receiver", a service that streams the WAL to another node.
  *
  * - Owns: `backup_status.archive` of a volume, and the service and the secret of its receiver.
  * - Watches: volumes with an archive; their tasks; receivers; nodes.
@@ -25,7 +25,8 @@ const needsReconciliation = (volume: Volume): boolean => volume.backup_status.ar
 
 /**
  * The `pick…Fields` functions select the fields whose change triggers a reconciliation. They leave out most of the
- * fields that this loop writes itself. A volume's `generation` rises whenever its data is replaced.
+ * fields that this loop writes itself. A volume's `generation` rises whenever its data is replaced, and its `policy`
+ * has its backup settings.
  */
 const pickVolumeFields = ({ in_use, policy, generation, backup_status }: Volume) => ({
   in_use,

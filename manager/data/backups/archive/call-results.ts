@@ -1,8 +1,8 @@
 /**
  * Part of the leader's loop that archives a database's write-ahead log (WAL): decides the step that follows the result
  * or the failure of a call to a node. A "receiver" service streams the WAL to another node, which ships it to the
- * backup target in pieces ("parts"). A "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that
- * proves that history. Pure.
+ * backup target (the storage for backups) in pieces ("parts"). A "chain" is one unbroken history of WAL, and a
+ * "fingerprint" is a checksum that proves that history. Pure.
  */
 import { parseTime } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
@@ -51,7 +51,7 @@ export function handleCallResult(state: ArchiveState, outcome: ArchiveCallResult
 }
 
 /**
- * Whether a failure of the call can be ignored. The next shipment also stores the end of an old chain, and obsolete
+ * Whether a failure of the call can be ignored. The next `ship` call also stores the end of an old chain, and obsolete
  * parts only take up space until the next cleanup.
  */
 export const isBestEffortCall = ({ kind }: ArchiveCall): boolean =>
@@ -93,8 +93,9 @@ function handleShipResult(
 ): ArchiveStep {
   const { report } = state.progress;
   if (report?.receiver === 'current') {
-    // The receiver has all of the database's WAL, but lacks some that the backup target has. So the database has gone
-    // back in time, and a new chain must begin.
+    // The receiver has all of the database's WAL (it is 'current'). If it still lacks WAL that the backup target has
+    // (`lacksArchived`), the database lacks that WAL too. The database has then gone back in time, and a new chain must
+    // begin.
     if (result.lacksArchived) return { status: startNewChain(state, report, 'rewound'), next: 0 };
     if (result.next < report.segment)
       return createFailureStep(
@@ -105,6 +106,10 @@ function handleShipResult(
   return { ...(result.next !== '' && { status }), memory: { shipped: content } };
 }
 
+/**
+ * Handles the list of what the backup target has. Notes the obsolete parts (`needless`) for deletion, and the earliest
+ * time that can be restored.
+ */
 function handleListResult(
   { volume, status, now }: ArchiveState,
   { result }: Extract<ArchiveCallResult, { kind: 'list' }>,

@@ -25,9 +25,10 @@ export type ChainBreak = keyof typeof BREAK_REASONS;
 
 /**
  * Returns why the database cannot continue the chain, or undefined if it can. `status.chain` is "" before the first
- * chain, and `status.identity` is "" after a chain was ended. `baseRepository` is the restic repository with the base
- * backups. The volume's `generation` rises whenever its data is replaced, and `report.history` says whether the
- * database still has the WAL that the chain is known to contain.
+ * chain. `status.identity` identifies the database that the chain belongs to, and is "" after a chain was ended.
+ * `baseRepository` is the restic repository with the base backups. The volume's `generation` rises whenever its data is
+ * replaced, and `report.history` is 'other' if the database's WAL differs from the WAL that the chain is known to
+ * contain.
  */
 export function findChainBreak(
   { volume, status, progress }: ArchiveState,
@@ -47,7 +48,7 @@ export function findChainBreak(
   return report.history === 'unknown' && status.task_id !== progress.task?.id ? 'gap' : undefined;
 }
 
-/** Returns the fields that a new chain begins with. */
+/** Returns the fields that a new chain begins with: it has no base backup, and no WAL was received or stored yet. */
 export function startNewChain(
   { status, now, random }: ArchiveState,
   report: DatabaseReport,

@@ -35,7 +35,10 @@ export function getArchiveTarget(view: StoreView, name: string): BackupTarget {
   return target;
 }
 
-/** Returns a handle for running commands in the database's task. */
+/**
+ * Returns a handle for running commands in the database's task. The commands fail if exec is turned off for a service
+ * that uses the volume (`explainVolumeCopyDenial`).
+ */
 export function connectToDatabase(
   { view, callNode, clock, signal }: ArchiveCaller,
   volume: Volume,
@@ -88,8 +91,9 @@ export async function shipWal(
 }
 
 /**
- * Stores all WAL that the receiver has. This needs neither the database nor the receiver's task. Returns false if the
- * volume has no receiver. Throws if the receiver's node or the target is unreachable.
+ * Stores all WAL that the receiver has. If that is all of the database's WAL, it is recorded as complete `until` now,
+ * and up to the end of the last WAL record (`recordEnd`). This needs neither the database nor the receiver's task.
+ * Returns false if the volume has no receiver. Throws if the receiver's node or the target is unreachable.
  */
 export async function flushArchive(caller: ArchiveCaller, volume: Volume): Promise<boolean> {
   const { node_id: nodeId, received_position: knownPosition } = getArchiveStatus(volume);
@@ -105,8 +109,9 @@ export async function flushArchive(caller: ArchiveCaller, volume: Volume): Promi
 }
 
 /**
- * Returns the database's report if the receiver has all of its WAL. Returns undefined otherwise, and also if the
- * database is not ready (the result has `awaits`), does not respond, or has another WAL history than the archive.
+ * Queries the database for the state of its WAL. Returns that report if the receiver has all of the WAL (`receiver` is
+ * 'current'). Returns undefined otherwise, and also if the database is not ready (the result has `awaits`), does not
+ * respond, or has another WAL history than the archive.
  */
 async function examineIfReceiverCurrent(caller: ArchiveCaller, volume: Volume): Promise<DatabaseReport | undefined> {
   const status = getArchiveStatus(volume);

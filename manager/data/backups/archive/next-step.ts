@@ -66,8 +66,8 @@ export const findArchivedTask = (view: StoreView, volume: Volume): Task | undefi
 /**
  * Returns the next step. The state's `status` is stored in raft, `memory` is kept by the leader between
  * reconciliations, and `progress` lasts for one reconciliation. If the database's task has changed meanwhile, the
- * reconciliation starts again at once (`next: 0`). Throws ARCHIVE_FAILED, and the validation errors of creating a
- * service.
+ * reconciliation starts again at once (`next: 0`). `policy.method` is the kind of backup, which decides whether WAL is
+ * archived. Throws ARCHIVE_FAILED, and the validation errors of creating a service.
  */
 export function decideArchiveStep(state: ArchiveState): ArchiveStep {
   const { view, volume, progress } = state;
@@ -154,8 +154,9 @@ function createPassword({ view, volume: { id }, random }: ArchiveState): Archive
 }
 
 /**
- * Fingerprints the receiver's WAL after a task has terminated. The receiver may have more than the last reconciliation
- * saw, and the next task must prove that it has all of that. The call for this is `seal`.
+ * Fingerprints the receiver's WAL after a database task has terminated, with the call `seal`. The receiver may have
+ * more WAL than the last reconciliation saw, and the next task must prove that it has all of that WAL. Nodes of an
+ * older version (below WAL_VERIFICATION_LEVEL) cannot do this.
  */
 function fingerprintReceivedWal(state: ArchiveState): OptionalStep {
   const { view, volume, status, memory } = state;
@@ -166,6 +167,10 @@ function fingerprintReceivedWal(state: ArchiveState): OptionalStep {
     : undefined;
 }
 
+/**
+ * Returns the call that queries the database for its `DatabaseReport`. The call may also advance the replication slot
+ * to the segment `keepFrom`; "" leaves the replication slot where it is.
+ */
 function examineDatabase(
   { view, volume, status }: ArchiveState,
   policy: BackupPolicy,
@@ -297,6 +302,10 @@ function shipRemainder(state: ArchiveState, hasTaskTerminated: boolean): Optiona
   return isDue ? callOnce(state, { kind: 'ship', content }) : undefined;
 }
 
+/**
+ * Waits until the receiver is `current`, which means that it has caught up with the database. Otherwise it is `behind`,
+ * or `absent` (not connected).
+ */
 function awaitReceiver(state: ArchiveState, report: DatabaseReport): OptionalStep {
   if (report.receiver === 'current') return undefined;
   if (report.receiver === 'behind') return waitOrFail(state, 'its WAL receiver does not keep up with the database');
@@ -308,7 +317,7 @@ function awaitReceiver(state: ArchiveState, report: DatabaseReport): OptionalSte
 
 /**
  * Removes the parts that no base backup needs. The call `list` finds them (`progress.needless`), and the call `forget`
- * deletes them.
+ * deletes them. `memory.tidied` records the last search: its time, and the newest backup at that time.
  */
 function pruneParts(state: ArchiveState): OptionalStep {
   const { view, volume, status, progress, memory, monotonic } = state;

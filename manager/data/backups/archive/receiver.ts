@@ -35,8 +35,8 @@ import type { WalArchiver, ReceiverPlan, DatabaseReport } from '../driver.js';
 import { pickBestNode } from '../nodes.js';
 
 /**
- * A label of the receiver's service, with a digest of all settings that the service was created with. If they change,
- * the service is recreated.
+ * A label of the receiver's service, with a digest of all settings that the service was created with (its "plan"). If
+ * they change, the service is recreated.
  */
 const PLAN_LABEL = `${ARCHIVE_LABEL}.plan`;
 const PASSWORD_FILE = 'password';
@@ -54,8 +54,8 @@ export function getReceiverName(volumeId: string): string {
 }
 
 /**
- * The name contains the node id, because the managers do not track such volumes. A tracked volume would pin the
- * receiver to the node that has it.
+ * Returns the name of the spool volume. It contains the node id, because the managers keep no record of a volume that
+ * is named after its node. A volume with a record would pin the receiver to the node that has it.
  */
 export const getSpoolVolumeName = (volumeId: string, nodeId: string): string =>
   `${getReceiverName(volumeId)}-${nodeId}`;
@@ -107,9 +107,11 @@ export function listReceiverTasks(view: StoreView, volumeId: string, nodeId: str
 export function chooseReceiverNode(view: StoreView, volume: Volume, database: Task, target: BackupTarget): Node {
   const status = getArchiveStatus(volume);
   const service = view.services.get(database.service_id);
+  /** True if the target's password also protects the backups of the managers' state, so that no worker may get it. */
   const isPasswordForManagersOnly = findReservingTarget(view, target) !== undefined;
   const hasReceiver = ({ id }: Node): boolean =>
     listReceiverTasks(view, volume.id, id).some((task) => isRunningAsDesired(task, view));
+  /** An administrator can keep the receivers of other nodes' databases off a node with a label (`areReceiversOff`). */
   const isEligible = (node: Node): boolean =>
     node.status.state === 'ready' &&
     (node.spec.availability === 'active' || hasReceiver(node)) &&
@@ -141,6 +143,7 @@ export interface ReceiverInput {
   volumeId: string;
   status: ArchiveStatus;
   database: Task;
+  /** What the database has reported about itself, such as its port and the size of its WAL segments. */
   report: DatabaseReport;
   secret: Secret;
 }

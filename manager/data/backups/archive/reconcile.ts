@@ -1,8 +1,9 @@
 /**
  * Reconciles the write-ahead log (WAL) archive of one PostgreSQL database. In a loop, it decides the next step, commits
  * the step's changes to the cluster store, makes the step's remote call to a node, and commits the result. A "receiver"
- * service streams the WAL into a spool volume on another node, which ships it to the backup target in pieces ("parts").
- * A "chain" is one unbroken history of WAL. The decisions are in next-step.ts and call-results.ts.
+ * service streams the WAL into a spool volume on another node. That node uploads the WAL in pieces ("parts") to the
+ * backup target, which is storage such as S3. A "chain" is one unbroken history of WAL. The decisions are in
+ * next-step.ts and call-results.ts.
  */
 import type { Millis } from '../../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../../lib/errors.js';
@@ -32,9 +33,10 @@ import type {
 export type ArchiveReconcileOptions = LoopOptions & { callNode: CallNode };
 
 /**
- * Resolves to the time at which the next reconciliation is due. `memory` is the state that the leader keeps in memory
- * between reconciliations. Throws VOLUME_CHANGED if another copy of the volume becomes the authoritative one meanwhile,
- * which changes its `generation`.
+ * Resolves to the delay until the next reconciliation, or to 'on change' if only a change in the cluster store should
+ * trigger one. `memory` is the state that the leader keeps in memory between reconciliations. `withResticPool` lets the
+ * remote calls reuse the containers of restic, the backup tool. Throws VOLUME_CHANGED if another copy of the volume
+ * becomes the authoritative one meanwhile, which changes its `generation`.
  */
 export const reconcileArchive: typeof executeSteps = (options, volume, memory, signal) =>
   withResticPool(options, `archive ${volume.id}`, (pooled) => executeSteps(pooled, volume, memory, signal));
@@ -95,7 +97,8 @@ async function executeSteps(
  * - `ship` uploads that WAL to the backup target.
  * - `close` uploads it at the end of a chain.
  * - `clear` uploads what is left on the node of an earlier receiver.
- * - `list` and `forget` find and delete obsolete parts.
+ * - `list` and `forget` find and delete obsolete parts. `list` also returns the database's backups, including the
+ *   "suspect" ones, which are stored but do not count as good.
  */
 async function performCall(caller: ArchiveCaller, volume: Volume, call: ArchiveCall): Promise<ArchiveCallResult> {
   const { view, callNode, signal } = caller;

@@ -20,13 +20,16 @@ export interface ArchiveMemory {
   /** Identifies the WAL that was last shipped, so that the same WAL is not shipped again. */
   shipped?: string;
   /**
-   * After the database's task has terminated: whether the archive status has the fingerprint of all WAL that the
-   * receiver got from that task.
+   * Set after the database's task has terminated: whether the archive status has the fingerprint of all WAL that the
+   * receiver got from that task. The call `seal` computes that fingerprint.
    */
   isSealed?: boolean;
   /** Since when the database or its receiver has not been ready, in monotonic time. */
   waitsSince?: Millis | undefined;
-  /** When obsolete parts were last looked for (in monotonic time), and the latest backup at that time. */
+  /**
+   * When the archive was last searched for obsolete parts (in monotonic time), and the restic snapshot id of the latest
+   * backup at that time.
+   */
   tidied?: { at: Millis; snapshot: string };
 }
 
@@ -35,6 +38,7 @@ export interface ArchiveProgress {
   began: Millis;
   /** The task whose WAL is archived. Undefined if no task is serving, or the volume no longer needs an archive. */
   task: Task | undefined;
+  /** The state of the database's WAL, as the call `examine` has returned it. */
   report?: DatabaseReport;
   /** Whether it has been decided which chain the database's WAL, as described in `report`, belongs to. */
   isJoined?: boolean;
@@ -68,7 +72,7 @@ interface ArchiveCallSchema {
   close: { call: object; result: unknown };
   /** Ships the receiver's WAL to the target. `content` is the new value of `ArchiveMemory.shipped`. */
   ship: { call: { content: string; segmentsMax?: number }; result: NodeCallResult<'archive-ship'> };
-  /** Stores what an earlier receiver has left on a node, and removes its volume. */
+  /** Stores the WAL that an earlier receiver has left on a node, and removes that receiver's volume. */
   clear: { call: { nodeId: string }; result: unknown };
   /** Lists the parts and the backups in the target. */
   list: { call: object; result: { parts: ArchivePart[]; backups: StoredBackup[] } };

@@ -1,7 +1,8 @@
 /**
- * The leader's side of the backup method `postgres`: base backups and archiving of the write-ahead log (WAL). A
- * "receiver" service streams the WAL to another node. A "chain" is one unbroken history of WAL, and a "fingerprint" is
- * a checksum of the WAL's end, by which the leader recognizes that history later.
+ * The leader's side of backing up a PostgreSQL volume with base backups and an archive of the write-ahead log (WAL). A
+ * stack file selects this as the backup method `postgres`. A "receiver" service streams the WAL to another node. A
+ * "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum of the WAL's end, by which the leader
+ * recognizes that history later.
  */
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
@@ -36,7 +37,8 @@ function toScriptError({ code, output }: { code: number; output: string }): Swar
 
 /**
  * `examine` reports the state of the database's WAL. With `settings`, it first configures the database for the
- * receiver. `release` undoes that configuration.
+ * receiver. If the database is not ready yet, it returns only the reason (`awaits`). `release` undoes the
+ * configuration.
  */
 const archiver: WalArchiver = {
   async examine(database, settings) {

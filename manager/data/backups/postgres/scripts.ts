@@ -1,6 +1,6 @@
 /**
- * Shell scripts for backups that run in containers of PostgreSQL's image. They need only a POSIX shell and the tools of
- * busybox.
+ * Shell scripts for backups that run in containers of PostgreSQL's image. Error messages call this kind of backup (base
+ * backups and WAL archiving) "the method postgres". The scripts need only a POSIX shell and the tools of busybox.
  */
 import { limits } from '../../../../lib/limits.js';
 import { OPEN_SEGMENT_SUFFIX, SPOOL_PATH } from '../../../../model/volume/archive.js';
@@ -101,9 +101,10 @@ ${CONNECT}
 exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --checkpoint fast --label swarm`;
 
 /**
- * The WAL receiver. Streams the WAL forever, and pauses while too much of it waits to be shipped to the backup target.
- * The receiver uses no replication slot itself. Instead, the swarm's leader advances the database's slot once the
- * target has a segment, so losing a receiver loses no WAL.
+ * The script of the WAL receiver, a service that streams a database's WAL into a spool folder, from which it is shipped
+ * to the backup storage (the "target"). The script pauses while too much WAL waits there. It uses no replication slot
+ * itself. Instead, the swarm's leader advances the database's slot once the target has a segment, so losing a receiver
+ * loses no WAL.
  */
 export const RECEIVER_SCRIPT = `
 name=$1 host=$2 port=$3 folder=$4 from=$5 segment_bytes=$6 limit_kb=$7

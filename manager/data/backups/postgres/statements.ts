@@ -30,9 +30,9 @@ export function computeScramVerifier(password: string): string {
 
 /**
  * Returns SQL that creates a replication role. It also limits the WAL that any slot may retain, so it must run before
- * the role's slot is created. The limit is `logBytes`. If that is 0, an existing limit stays, or else it is a quarter
- * of the free disk space, within bounds. The calling script sets the psql variables `free_kb` and `edited` (whether it
- * has changed pg_hba.conf).
+ * the role's slot is created. The limit is `logBytes`. If `logBytes` is 0, an existing limit stays. Without an existing
+ * limit (-1), the limit becomes a quarter of the free disk space, within bounds. The calling script sets the psql
+ * variables `free_kb` and `edited` (whether it has changed pg_hba.conf).
  */
 export function buildReplicationRoleSql(
   name: string,

@@ -11,8 +11,8 @@ import {
 } from '../../../../model/volume/wal.js';
 
 /**
- * A point in a server's WAL, with a checksum of the bytes before it. The segment's name includes the timeline. The
- * checksum (fingerprint) covers fewer bytes than the one that WAL archives use.
+ * A point in a server's WAL, with a checksum of the bytes before it. The segment's name includes the timeline. This
+ * checksum (the "fingerprint") has the same format as the one in continuous WAL backups, but covers fewer bytes.
  */
 export interface WalHistory extends WalFingerprint {
   /** PostgreSQL's system identifier. */

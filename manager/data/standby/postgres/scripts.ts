@@ -109,10 +109,11 @@ const DISCONNECT_CLIENTS_SQL = `SELECT pg_terminate_backend(pid) FROM pg_stat_ac
   WHERE backend_type = 'client backend' AND application_name <> 'swarm'`;
 
 /**
- * Runs the leader's query, and resets the timer of a watchdog in the primary's container. The script starts the
- * watchdog if necessary, and the watchdog works without swarmd. A primary that hears from neither the leader nor its
- * standby may have been replaced, and its clients would wait for their commits forever. So the watchdog closes their
- * connections. It does not stop the server, since no manager might be there to start it again.
+ * Runs the leader's SQL query in the primary's container, and resets the timer of a watchdog there. The script starts
+ * the watchdog if necessary, and the watchdog works without swarmd. A primary that hears from neither the leader nor
+ * its standby may have been replaced, and its clients would wait for their commits forever. So the watchdog closes the
+ * clients' connections. It does not stop the server, since no manager might be there to start it again. The timer is
+ * reset by writing to the file `fed`.
  */
 export const QUERY_WITH_WATCHDOG_SCRIPT = `${QUERY_SCRIPT} || exit
 ${OFFLINE_PREAMBLE}

@@ -1,7 +1,7 @@
 /**
  * The PostgreSQL-specific operations for a synchronous standby. A "clone" is the standby's copy of the data, and the
- * "rule" is the primary's `synchronous_standby_names`, which makes commits wait for one clone. The functions throw
- * STANDBY_FAILED.
+ * "rule" is the primary's `synchronous_standby_names`, which makes commits wait for one clone. The parameter `id`
+ * identifies the standby. The functions throw STANDBY_FAILED.
  */
 import { posix } from 'node:path';
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
@@ -135,6 +135,10 @@ function toExamination(raw: sql.RawPrimaryExamination, known: WalHistory | undef
   };
 }
 
+/**
+ * Returns why the primary's settings rule out a standby, or "". `weak_mode` is a value of `synchronous_commit` with
+ * which commits would not wait, or "".
+ */
 function explainSettingsObstacle({ setting, weak_mode: mode }: sql.RawPrimaryExamination): string {
   if (setting !== '' && !sql.parseRule(setting)) return 'PostgreSQL has its own synchronous_standby_names';
   return (
@@ -212,8 +216,8 @@ export function buildStandbyProgram(
 
 /**
  * Whether a standby must start through the entry point of its image. True if the command names a configuration file
- * that no mount supplies, so that the entry point must be writing it, as Immich's does. Other standbys skip the entry
- * point, which may need the primary's secrets, or may ignore its arguments.
+ * that no mount supplies. The entry point then presumably writes that file, as in the database image of the photo app
+ * Immich. Other standbys skip the entry point, which may need the primary's secrets, or may ignore its arguments.
  */
 export function needsEntryPoint({ args, mounts, project_mounts, configs }: ContainerSpec): boolean {
   const mountedPaths = [

@@ -1,7 +1,8 @@
 /**
- * Builds the psql input that manages a synchronous standby on its PostgreSQL primary. The "rule" is our value of
- * `synchronous_standby_names`, which makes commits wait for one standby. It names the standby by its "clone": the id of
- * the standby's copy of the data, with which it connects. All statements are idempotent. Pure.
+ * Builds the psql input that runs on a PostgreSQL primary to manage its synchronous standby server. A "rule"
+ * (`SyncRule`) is the value that swarm-ts gives to `synchronous_standby_names`, which makes commits wait for one
+ * standby. The rule names the standby by its `clone`: the id of the standby's copy of the data, which the standby uses
+ * as its application name. All statements are idempotent. Pure.
  */
 import { limits } from '../../../../lib/limits.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
@@ -49,7 +50,10 @@ SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELE
 \\o`;
 }
 
-/** The values that the SQL of `buildExaminationSql` prints. */
+/**
+ * The state of the primary, as the SQL of `buildExaminationSql` prints it. `folder` is the data directory, and `mount`
+ * the mount point that contains it. `position` is the end of the WAL, and `system` the database's system identifier.
+ */
 export interface RawPrimaryExamination {
   /** The value of `synchronous_standby_names`. */
   setting: string;
@@ -60,7 +64,7 @@ export interface RawPrimaryExamination {
   port: number;
   position: string;
   system: string;
-  /** The segment with `position`, and the offset in that segment. */
+  /** The WAL segment that contains `position`, and the offset (`end`) in that segment. */
   segment: string;
   end: number;
   /**
@@ -88,8 +92,9 @@ const DATA_MOUNT_POINT = `(SELECT max(point COLLATE "C")
   WHERE starts_with(current_setting('data_directory') || '/', rtrim(point, '/') || '/'))`;
 
 /**
- * Returns an SQL expression for the checksum of the WAL before `end`. A segment switch fills the rest of a segment with
- * zeros, which prove nothing, so more bytes are hashed at what may be a segment's end (a whole MiB).
+ * Returns an SQL expression for the checksum of the last bytes of WAL before the offset `end`. If `end` is a whole
+ * number of MiB, it may be the end of a segment. A segment switch fills the rest of a segment with zeros, which look
+ * the same in every database, so more bytes are hashed in that case.
  */
 function buildDigestBeforeSql(segment: string, end: string | number): string {
   const length = `least(${end}, CASE ${end} % ${2 ** 20} WHEN 0 THEN ${FINGERPRINT_BYTES_MAX} ELSE ${limits.standby_fingerprint_bytes} END)`;
@@ -103,16 +108,22 @@ function buildDigestBeforeSql(segment: string, end: string | number): string {
 const DATA_BYTES = `CASE WHEN current_setting('${SETTING}') <> '' OR EXISTS (SELECT FROM pg_stat_replication WHERE usename = '${STANDBY_ROLE}') THEN 0
   ELSE (SELECT sum(pg_database_size(oid)) FROM pg_database) + pg_size_bytes(current_setting('min_wal_size')) END`;
 
+/**
+ * The names of the logical replication slots, as many as fit into the size limit. Each name takes 3 more bytes for its
+ * quotes and comma.
+ */
 const LOGICAL_SLOTS = `ARRAY(SELECT slot_name FROM (
   SELECT slot_name, sum(length(slot_name) + 3) OVER (ORDER BY slot_name) AS printed
   FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary
 ) AS slots WHERE printed <= ${limits.standby_slot_names_bytes_max} ORDER BY slot_name)`;
 
 /**
- * Returns SQL that sets the variables `sender` (the process that serves the standby) and `reached` (the standby's
- * furthest position). A server that has just started gives its standby time to connect. A standby that cannot replay
- * the WAL still acknowledges some, disconnects and connects again. So a new connection counts only if it outlasts a
- * wait.
+ * Returns SQL that sets the psql variables `sender` (the pid of the WAL sender process that serves the standby, or 0)
+ * and `reached` (the standby's furthest WAL position). It waits for a second in two cases:
+ *
+ * - The primary has just started, and the standby has not connected yet.
+ * - The standby's connection is new. A standby that cannot replay the WAL still acknowledges some of it, and then
+ *   disconnects and connects again. So a new connection counts only if it still exists after the wait.
  */
 function buildReadSenderSql(id: string): string {
   const session = `pg_stat_replication WHERE usename = '${STANDBY_ROLE}' AND starts_with(application_name, ${quoteLiteral(`${id}_`)}) AND flush_lsn IS NOT NULL`;
@@ -153,8 +164,8 @@ const buildFieldExpressions = (
 });
 
 /**
- * The order in which the examination prints its values. With their names, the output would exceed
- * `backup_detail_bytes_max`.
+ * The order in which the examination prints its values. It prints an array, since with the field names the output would
+ * exceed its size limit (`backup_detail_bytes_max`).
  */
 export const EXAMINED_FIELDS = Object.keys(buildFieldExpressions('', undefined)) as (keyof RawPrimaryExamination)[];
 

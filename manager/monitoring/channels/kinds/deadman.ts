@@ -3,8 +3,11 @@ import type { ChannelDriver } from '../types.js';
 
 /**
  * The alert channel for a dead man's switch: an outside service that the cluster pings periodically, and that raises
- * the alarm when the pings stop. Examples are Healthchecks and a push monitor of Uptime Kuma. `unknownUrlText` is the
- * body of a successful response that really means that the ping URL is unknown.
+ * the alarm when the pings stop. Examples are Healthchecks (hc-ping.com) and a push monitor of Uptime Kuma
+ * (/api/push/), which `recognizes` detects by their URLs.
+ *
+ * A response with the body `unknownUrlText` has a successful status, but means that the service does not know the ping
+ * URL. `minInterval` is the minimum time between two messages.
  */
 export const deadman: ChannelDriver = {
   protocols: HTTP_PROTOCOLS,

@@ -1,4 +1,7 @@
-/** Sends alerts to a Discord webhook. */
+/**
+ * Sends alerts to a Discord webhook. `goneStatuses` are the HTTP statuses by which Discord says that the webhook will
+ * never work again.
+ */
 import { truncateToBytes } from '../../../../lib/truncate.js';
 import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
 import type { ChannelDriver } from '../types.js';

@@ -7,11 +7,12 @@ import type { LogScope } from '../../../../proto/gen/swarm/v1/LogScope.js';
 import type { SearchLogsRequest } from '../../../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse } from '../../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 
-/** The times in `filter` are normalized, so that they compare as text, or are "". */
+/** The times in `filter` are normalized, so that they compare as text. "" means no bound. */
 export type ValidatedLogSearch = SearchLogsRequest & { scope: LogScope; filter: LogFilter };
 
 export type PartialSearchResponse = Partial<SearchLogsResponse>;
 
+/** Selects the logs of all tasks: an empty value, or slot 0, means no restriction. */
 const DEFAULT_SCOPE: LogScope = { stack: '', service_names: [], task_ids: [], slot: 0 };
 
 /**

@@ -1,7 +1,10 @@
 /**
  * Runs one log search: queries the nodes, merges their responses by time, and reports which lines are missing. Nodes
- * keep log lines and search them themselves. For nodes of older versions, which do not, the manager reads each task's
- * logs from the engine. A purge is a user's deletion of a service's logs.
+ * keep their tasks' log lines, and search them themselves. Nodes of older versions do not, so for them the manager
+ * reads each task's logs from the engine.
+ *
+ * Besides lines, a response has `origins` (the tasks that wrote the lines), `gaps` (periods whose lines are gone) and
+ * `missing` (the nodes or tasks that could not be searched). A purge is a user's deletion of a service's logs.
  */
 import { setMaxListeners } from 'node:events';
 import { MINUTE } from '../../../../lib/clock.js';
@@ -90,6 +93,7 @@ export class LogSearchRun {
     }
   }
 
+  /** Returns everything to search (`places`), and the nodes whose version keeps no logs (`older`). */
   #listTargets(lineFilter: LogLineFilter): { places: SearchTarget[]; older: Node[] } {
     const { store, callNode } = this.#dependencies;
     const { view } = store;

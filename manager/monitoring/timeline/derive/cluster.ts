@@ -98,12 +98,14 @@ export function deriveClusterEntries(
   return entries;
 }
 
+/** Returns the entry for a purge: the deletion of a service's stored logs. */
 function toPurgeEntry({ services }: StoreView, name: string): TimelineEntryDraft {
   const service = services.byName(name);
   const subject = { kind: 'service', id: service?.id ?? '', name };
   return { subject, type: 'logs.purged', service: name, stack: service?.spec.labels[STACK_LABEL] ?? '' };
 }
 
+/** Returns the names of all services, stacks and nodes, since an outage of the cluster affects them all. */
 function listAllNames({ services, nodes }: StoreView): string[] {
   const names = [...services.values()].flatMap(({ spec }) => [spec.name, spec.labels[STACK_LABEL] ?? []]);
   return [...new Set([...names.flat(), ...[...nodes.values()].map((node) => getNodeName(node))])].sort();

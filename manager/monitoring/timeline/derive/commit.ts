@@ -58,8 +58,10 @@ export function deriveCommitEntries(
 }
 
 /**
- * Returns the entries for the write of one object. A task with `run` is a one-off task of `swarm run`. Writes of the
- * last three kinds are internal bookkeeping, and get no entry.
+ * Returns the entries for the write of one object. A task with `run` is a one-off task of `swarm run`. An `incident` is
+ * a group of problems with one cause, a `silence` mutes alerts, a `grant` is a user's access to the cluster, and an
+ * `issuer` is a certificate authority for HTTP routes. Writes of the last three kinds are internal bookkeeping, and get
+ * no entry.
  */
 function deriveEventEntries(event: StoreEvent, context: DerivationContext): TimelineEntryDraft[] {
   switch (event.kind) {

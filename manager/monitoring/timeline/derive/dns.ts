@@ -1,7 +1,9 @@
 /**
- * Derives entries of the cluster's event history (the timeline) for DNS zones, in which the cluster publishes its
- * nodes' addresses. A takeover is a user's permission to replace the existing records of a DNS name. Credentials, and
- * the records that others own, are not recorded.
+ * Turns changes of a DNS zone into entries of the cluster's event history (the timeline). The cluster publishes its
+ * nodes' addresses in such a zone. An entry's `facts` are its details.
+ *
+ * A "takeover" is a user's permission to replace the existing records of a DNS name. The entries contain neither
+ * credentials nor the DNS records that others own.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { listPublishedAddresses } from '../../../../model/dns/addresses.js';

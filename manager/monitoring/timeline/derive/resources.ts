@@ -15,6 +15,7 @@ import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
 type SecretOrConfigEvent = StoreEventOfKind<'secret' | 'config'>;
 
+/** Compares the labels key by key, except for the label with the stack's name. */
 const labelDiffRules = at('labels', mapping(STACK_LABEL));
 
 const getSubjectFields = (

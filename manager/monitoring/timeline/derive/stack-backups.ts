@@ -1,6 +1,7 @@
 /**
  * Derives entries of the cluster's event history (the timeline) for backups, restores and restore tests of whole
- * stacks.
+ * stacks. A stack's record has the running `operation`, and the `history` of those that have ended. An entry's `facts`
+ * are its details.
  */
 import type { EntryType } from '../../../../model/timeline/types.js';
 import type { StackOperation } from '../../../../proto/types.js';

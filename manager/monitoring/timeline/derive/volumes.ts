@@ -61,6 +61,10 @@ function describeVolumeChange(old: Volume | undefined, current: Volume, view: St
   return old ? [...entries, ...describeStandbyChange(old, current, view)] : entries;
 }
 
+/**
+ * Returns the entry for a standby server that has become, or ceased to be, "in sync": known to have every confirmed
+ * commit of its primary.
+ */
 function describeStandbyChange(old: Volume, current: Volume, view: StoreView): TimelineEntryDraft[] {
   const toFacts = ({ standby }: Volume) => ({ standby: getNodeNameOrId(view, standby?.node_id ?? '') });
   if (isStandbyInSync(old) === isStandbyInSync(current)) return [];

@@ -1,8 +1,10 @@
 /**
- * Answers a query for resource usage from the history on disk, one block after the other. The fine tier has blocks of
- * an hour in steps of a minute; the coarse tier has blocks of a day in steps of half an hour. A series is the data of
- * one node or service, with one point (a row of numbers) for each step. A measure is one quantity, such as CPU or
- * requests per second. A line is the values of one measure of one series, as in a chart.
+ * Answers a query for resource usage from the metrics history on disk. A series is the data of one node or service,
+ * with one point (a row of numbers) for each time step. A measure is one quantity, such as CPU or requests per second.
+ * The answer has one chart line for each measure of each series.
+ *
+ * The history is stored in blocks, which are read one after the other. It has two resolutions: the fine tier has blocks
+ * of an hour in steps of a minute, and the coarse tier has blocks of a day in steps of half an hour.
  */
 import { formatRfc3339, nextTurn, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
@@ -161,7 +163,7 @@ function buildLatencyLine(buckets: PointAggregator): UsageLine | undefined {
   return withOverallStats(line, (i) => (timedRate[i] ?? 0) * buckets.getMinutes(i, REQUEST_MEANS.timed));
 }
 
-/** Adds the mean and the peak of the whole time. */
+/** Adds the mean and the peak over the whole queried period. */
 function withOverallStats(
   line: Omit<UsageLine, 'mean' | 'peak'>,
   getWeight: (point: number) => number,

@@ -5,7 +5,8 @@
  * in steps of half an hour. Each new minute is first appended to a journal. When a minute of another hour arrives, the
  * journal is flushed into the blocks of both tiers. Reads include the journal.
  *
- * A `UsagePlace` is a block's time range. Its `covered` says how many minutes of each step have data.
+ * A tier's `span` is the length of its blocks. A `UsagePlace` is a block's time range, and its `covered` says how many
+ * minutes of each step have data.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import type { HistoryDb, OpenHistoryDb } from '../../../../lib/history/sealed-db.js';
@@ -40,7 +41,10 @@ interface ArchiveIndex {
   journal: UsagePointBlock | undefined;
 }
 
-/** The methods run one after the other, and reject with HISTORY_UNAVAILABLE. */
+/**
+ * The methods run one after the other, and reject with HISTORY_UNAVAILABLE if the database cannot be used. `onLost` is
+ * called if the database's content is lost.
+ */
 export class UsageArchive {
   readonly #store: HistoryStore<ArchiveIndex>;
 

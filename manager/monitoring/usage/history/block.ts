@@ -41,8 +41,8 @@ export const TIERS = [FINE_TIER, COARSE_TIER];
 export const roundDown = (at: Millis, unit: Millis): Millis => Math.floor(at / unit) * unit;
 
 /**
- * Returns the key of a node's or a service's series, or of that of a service's requests. A service that is removed and
- * created again has the same key.
+ * Returns the key of a series: the resource usage of a node or of a service, or a service's HTTP requests. A service
+ * that is removed and created again has the same key.
  */
 export const buildSeriesKey = (kind: 'node' | 'service' | 'requests', name: string): string => `${kind}/${name}`;
 export function parseSeriesKey(key: string): { kind: string; name: string } {

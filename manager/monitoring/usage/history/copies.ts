@@ -2,7 +2,7 @@
  * Fetches the blocks of the resource usage history that other managers have and this one lacks. A block holds the usage
  * in a time range, at one of two resolutions ("tiers"): minutes or half hours. A manager cannot tell by itself whether
  * it lacks a block. So it asks the others when it starts and after a gap in its data, and keeps asking at growing
- * intervals. That is why `fetch` always returns false, which means "not complete".
+ * intervals. That is why `fetch` always returns false, which means "not complete", so that it is called again.
  */
 import { MINUTE, SECOND } from '../../../../lib/clock.js';
 import type { HistoryFetcher } from '../../../../lib/history/catch-up.js';
@@ -12,7 +12,10 @@ import type { UsagePlace } from '../../../../proto/gen/swarm/v1/UsagePlace.js';
 import type { UsageArchive } from './archive.js';
 import { UsagePointBlock, TIERS } from './block.js';
 
-/** The calls that one manager makes to another. A `UsagePlace` identifies a block by its time range. */
+/**
+ * The calls that one manager makes to another. A `UsagePlace` identifies a block by its time range and its resolution
+ * (`step`).
+ */
 export interface UsagePeerCalls {
   addMinute(minute: UsageBlock, signal: AbortSignal): Promise<void>;
   listBlocks(signal: AbortSignal): Promise<UsagePlace[]>;

@@ -1,11 +1,11 @@
 /**
  * The history of resource usage that one manager keeps on its disk. It runs on every manager, not only on the leader.
- * The data is kept in blocks, at two resolutions ("tiers"). A `UsagePlace` identifies a block by its start and its
- * step.
+ * The data is kept in blocks, at two resolutions ("tiers"). A tier's `step` is the time between two data points, and
+ * its `span` the time that one block covers. A `UsagePlace` identifies a block by its start and its step.
  *
- * Owns: the stored blocks (`UsageArchive`), and the exchange with the other managers. Watches: the usage that the
- * leader sums up for each minute. Writes: only to its own database. Never: needs a majority; stops the manager when it
- * fails; resends a minute's data (a manager that missed it fetches it instead).
+ * The leader sums up the usage of each minute, and sends it once to the other managers. A manager that has missed a
+ * minute fetches it from the others ("catches up"). The history writes only to its own database, needs no quorum, and
+ * never stops the manager when it fails.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';

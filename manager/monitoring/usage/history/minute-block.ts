@@ -1,7 +1,8 @@
 /**
  * Turns a minute's usage sums into a block of the resource usage history. The block has one data point for each node,
- * each service, and each service's HTTP requests, under their current names and with their current resource limits.
- * `covered` flags each time step that was measured, and this block has a single step. Pure.
+ * each service, and each service's HTTP requests, under their current names and with their current resource limits. A
+ * block has one entry in `chunks` for each of these time series. `covered` flags each time step that was measured, and
+ * this block has a single step. Pure.
  */
 import { MINUTE } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
@@ -22,6 +23,7 @@ export function buildMinuteBlock({ at, nodes, services, requests }: MinuteUsage,
   });
   for (const [name, sameNameNodes] of groupBy(measuredNodes, ({ node }) => getNodeName(node))) {
     for (const { node, mean, peak, last } of sameNameNodes) {
+      /** The disks of the engine and of swarmd's state. The fuller one is recorded. */
       const disks = [last.engine_disk, last.state_disk].flatMap((disk) => (disk?.total ? [disk] : []));
       const [disk] = disks.sort((a, b) => b.used / b.total - a.used / a.total);
       const cpu = (node.description?.resources?.nano_cpus ?? 0) / 1e9 || undefined;

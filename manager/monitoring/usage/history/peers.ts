@@ -1,6 +1,7 @@
 /**
- * Client and server of the calls with which managers copy the resource usage history. A block holds the usage in a time
- * range, and its `place` identifies that range.
+ * Client and server of the gRPC calls with which managers replicate the resource usage history to each other.
+ * `AddMinute` sends one minute's measurements. A block holds the usage in a longer time range, and its `place`
+ * identifies that range.
  */
 import type { HistoryPeer } from '../../../../lib/history/catch-up.js';
 import type { UsageCopiesHandlers } from '../../../../proto/gen/swarm/v1/UsageCopies.js';

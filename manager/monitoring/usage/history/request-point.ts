@@ -1,10 +1,12 @@
 /**
- * The HTTP requests of a service are stored as a separate time series, in the same format as resource usage: each point
- * is a row of 16-bit numbers, with columns for means and peaks (point.ts). So only services with HTTP routes need room
- * for them, and managers that do not know these series keep and merge them like all others. Pure.
+ * Encodes one minute of a service's HTTP request statistics as a point of a time series. Pure.
  *
- * The mean of a latency must be weighted by requests, but points are merged by minutes. So a point holds two rates,
- * whose quotient is the latency.
+ * These series have the same format as those of resource usage: each point is a row of 16-bit numbers, with columns for
+ * the minutes that it covers, for means and for peaks (point.ts). So a manager of an older version keeps and merges
+ * them like all others. They are separate series, so that only services with HTTP routes need room for them.
+ *
+ * When points are merged, their means are weighted by minutes, but a mean latency must be weighted by requests. So a
+ * point holds two rates, whose quotient is the latency.
  */
 import { computeMeanLatency } from '../../../../model/usage/requests.js';
 import type { RequestMinute } from '../minute.js';
@@ -28,6 +30,9 @@ export const REQUEST_PEAKS = { requests: PEAKS_OFFSET, errors: PEAKS_OFFSET + 1,
  */
 export const LATENCY_UNIT_SECONDS = 1e-6;
 
+/**
+ * `mean` has the rates of the whole minute, and `periods` those of its shorter sampling periods, which give the peaks.
+ */
 export function buildRequestPoint({ mean, periods }: RequestMinute): Uint16Array {
   const point = new Uint16Array(POINT_WIDTH);
   const encodePeak = (values: number[]): number => encodeValue(values.length > 0 ? Math.max(...values) : NaN);

@@ -34,6 +34,7 @@ const getContentKey = (tier: UsageTier, start: Millis, part: 'names' | number): 
 export class TierStore {
   readonly tier: UsageTier;
   readonly #db: HistoryDb;
+  /** The stored blocks. `SegmentSeries` calls a block a "segment", and its summary a "head". */
   readonly #blocks: SegmentSeries<StoredUsageBlock>;
   /** Blocks before this time were deleted for lack of space. */
   #retainedFrom: Millis = 0;
@@ -79,7 +80,10 @@ export class TierStore {
     return value ? parseSeriesNames(blockCodec.decode(value)) : { keys: [], stacks: [] };
   }
 
-  /** Returns an empty block if none is stored. */
+  /**
+   * Reads the wanted series of a block. A point consists of POINT_WIDTH 16-bit numbers. Returns an empty block if none
+   * is stored.
+   */
   async read(start: Millis, isWanted: (key: string) => boolean = () => true): Promise<UsagePointBlock> {
     const block = new UsagePointBlock(this.findRange(start) ?? UsagePointBlock.createEmpty(start, this.tier));
     const { keys, stacks } = await this.readNames(start);
@@ -114,7 +118,10 @@ export class TierStore {
     return block;
   }
 
-  /** Deletes the oldest blocks that are beyond the tier's number, or beyond `bytes`. The newest one stays. */
+  /**
+   * Deletes the oldest blocks until at most `tier.blocksMax` remain, and they take at most `bytes`. The newest block
+   * stays. `tier.span` is the length of a block's time range.
+   */
   async trim(bytes: number): Promise<void> {
     const { heads } = this.#blocks;
     const surplusCount = Math.min(this.#blocks.countExcessSegments(bytes), heads.length - 1);

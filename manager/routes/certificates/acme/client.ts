@@ -62,6 +62,10 @@ export class AcmeClient implements AcmeAuthority {
     );
   }
 
+  /**
+   * Orders a certificate, and returns the order's URL. `profile` is the ACME profile, and `replaces` the renewal id of
+   * the certificate that the new one replaces. Both may be "".
+   */
   async placeOrder(account: AcmeAccount, order: { host: string; profile: string; replaces: string }): Promise<string> {
     const { host, profile, replaces } = order;
     const { newOrder, renewalInfo } = await this.#session.getDirectory();
@@ -74,8 +78,8 @@ export class AcmeClient implements AcmeAuthority {
   }
 
   /**
-   * Returns what to do next: answer a challenge (`challenged`), send the CSR (`ready`), download the certificate
-   * (`valid`), poll again (`busy`), or give up (`invalid`).
+   * Fetches an order. The result's `is` says what to do next: answer a challenge (`challenged`), send the CSR
+   * (`ready`), download the certificate (`valid`), poll again (`busy`), or give up (`invalid`).
    */
   async readOrder(account: AcmeAccount, url: string, type: ChallengeType): Promise<AcmeOrderState> {
     const reply = await this.#session.post(account, url);

@@ -94,8 +94,8 @@ export function toAuthorityFailure(reply: OutboundResponse, now: Millis): Author
 }
 
 /**
- * `no_account` and `unavailable` block the certificate requests for all host names. `postponed`: the same request may
- * succeed later. `refused`: it would fail again.
+ * `no_account` (the authority does not know our ACME account) and `unavailable` block the certificate requests for all
+ * host names. `postponed`: the same request may succeed later. `refused`: it would fail again.
  */
 function classifyFailure(reply: OutboundResponse): AuthorityFailureKind {
   const type = getProblemType(reply);

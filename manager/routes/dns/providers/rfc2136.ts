@@ -35,7 +35,10 @@ const SERVFAIL = 2;
 const RCODES = 'NOERROR FORMERR SERVFAIL NXDOMAIN NOTIMP REFUSED YXDOMAIN YXRRSET NXRRSET NOTAUTH NOTZONE'.split(' ');
 
 export function connect(zone: ProviderZone, clock: Clock): DnsProvider {
-  /** Each request has its own connection, so all may have the same id. */
+  /**
+   * The header's fields are the id, the flags, and the record counts of the four sections. Each request has its own
+   * connection, so all may have the id 1.
+   */
   const buildRequest = (flags: number, type: number, updates: readonly Buffer[] = []): Buffer => {
     const header = [1, flags, 1, 0, updates.length, 0].map((value) => encodeUint(2, value));
     return Buffer.concat([
@@ -77,8 +80,9 @@ export function connect(zone: ProviderZone, clock: Clock): DnsProvider {
           return true;
         });
       } catch (error) {
-        // 'denied' means that the server rejects the key itself, and 'refused' that it rejects this change. The name
-        // server Knot claims not to know a key that merely may not change one DNS name, so report 'refused'.
+        // 'denied' means that the server rejects the key itself, and 'refused' that it rejects this change. If a key
+        // merely may not change one DNS name, the name server Knot claims not to know the key. So during a change,
+        // 'denied' is reported as 'refused'.
         throw error instanceof DnsFailure && error.kind === 'denied' ? new DnsFailure('refused', error.message) : error;
       }
     },

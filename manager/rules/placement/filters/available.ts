@@ -1,6 +1,7 @@
 /**
- * Scheduler filters for whether a node takes new tasks at all. A "suspect" node has stopped responding, but is not yet
- * considered down.
+ * Scheduler filters for whether a node takes new tasks at all. A filter returns a task's requirement for nodes, or
+ * undefined if it has none. Requirements of one filter with the same `key` are equal. A "suspect" node has stopped
+ * responding, but is not yet considered down.
  */
 import { isAwayForReboot } from '../../../../model/node/reboot.js';
 import { isSuspect } from '../../../../model/node/suspicion.js';

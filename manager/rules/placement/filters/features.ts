@@ -30,6 +30,9 @@ const checksRoutedPort = ({ spec: { ready }, ports, route_ports }: Task): boolea
 export const createFeatureLevelFilter =
   (features: FeatureDetector): PlacementFilter =>
   (task) => {
+    /**
+     * FOREIGN_TEMPLATES is the feature of leaving another program's template, such as "{{ name }}", as literal text.
+     */
     const usedFeatures = [
       // Two fields are ignored. `confinement` has the restrictions of the role `deploy`: an older node enforces those
       // that it knows, and must still get the task, because it may have the task's data. `prepared_ahead` only needs

@@ -1,7 +1,7 @@
 /**
- * Placement filters for tasks in overlay networks. Each filter returns a requirement that a node must meet to get the
- * task, or undefined if it does not apply. `listRejections` says why one node fails it, and `explain` sums that up for
- * several nodes.
+ * Placement filters for tasks in overlay networks (`needsAddresses`). Each filter returns a requirement that a node
+ * must meet to get the task, or undefined if it does not apply. `listRejections` says why one node fails it, and
+ * `explain` sums that up for several nodes. `getNodeLevel` is the feature level of a node's version.
  */
 import { formatBlock, parseBlock } from '../../../../lib/ip.js';
 import { hasDefault } from '../../../../model/defaults.js';
@@ -77,7 +77,7 @@ export const requireBridgeFilter = (task: Task, cluster: Cluster | undefined): P
 
 /**
  * If a network of the task must be encrypted, requires a node that can encrypt overlay traffic. Such traffic is never
- * sent unencrypted.
+ * sent unencrypted. A task in the routing mesh (`isInMesh`) also uses the ingress network.
  */
 export const requireNetworkEncryption: PlacementFilter = (task, networks) => {
   const used = listClusterNetworks(task.spec).flatMap(({ target }) => networks.get(target) ?? []);

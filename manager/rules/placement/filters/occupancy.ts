@@ -1,6 +1,7 @@
 /**
  * Scheduler filters that depend on the tasks that a node already has. A filter returns the task's requirement on nodes,
- * or undefined if it has none. Equal requirements have the same `key`.
+ * or undefined if it has none. Equal requirements have the same `key`. `listRejections` says why one node does not fit,
+ * and `explain` sums that up for `count` nodes.
  */
 import { listHostPorts } from '../node-info.js';
 import { formatNodeCount, type PlacementFilter } from './filter.js';

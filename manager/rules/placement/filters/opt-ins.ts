@@ -1,7 +1,10 @@
 import { listRequiredOptIns } from '../../../../model/service/opt-ins.js';
 import { formatNodeCount, type PlacementFilter } from './filter.js';
 
-/** Requires a node whose administrator allows the task's privileged options (opt-ins, see `swarmd --allow`). */
+/**
+ * A scheduler filter: it accepts only nodes that allow the privileged options that the task uses. Each node's
+ * administrator must opt in to such options, with `swarmd --allow`. Returns undefined if the task uses none.
+ */
 export const requireOptIns: PlacementFilter = (task) => {
   const required = listRequiredOptIns(task.spec.container_spec);
   if (required.length === 0) return undefined;

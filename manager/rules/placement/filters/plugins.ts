@@ -8,7 +8,7 @@ interface Plugin {
 
 /**
  * A filter of the scheduler: requires a node whose engine has the volume and log drivers that the task names. Returns
- * undefined if the task needs none.
+ * undefined if the task needs none. Tasks with the same `key` have the same requirement.
  */
 export const requirePlugins: PlacementFilter = (task) => {
   const required = listRequiredPlugins(task);
