@@ -74,7 +74,7 @@ export class Agent {
   #networks: NodeNetworkController | undefined;
   readonly #imageGc: ImageGarbageCollector;
   /** Records which services have run on this node with a writable volume or folder. */
-  readonly #journal: WriteJournal;
+  readonly #writeJournal: WriteJournal;
   /** The reverse proxy for the services' HTTP routes. */
   #proxy: Proxy | undefined;
   #sessions: SessionClient | undefined;
@@ -102,9 +102,9 @@ export class Agent {
       ...this.#imageGc.calls,
       ...createProxyCallHandlers(() => this.#proxy),
     };
-    const onVolumeRemoved = (): Promise<void> => this.#journal.prune();
+    const onVolumeRemoved = (): Promise<void> => this.#writeJournal.prune();
     this.#tunnels = options.tunnels?.((id) => this.#isTaskContainer(id), host, calls, onVolumeRemoved);
-    this.#journal = new WriteJournal({
+    this.#writeJournal = new WriteJournal({
       hasVolume: (name) => this.#hasVolume(name),
       onChange: () => this.#sendDescription(),
       clock,
@@ -130,7 +130,7 @@ export class Agent {
     });
     let engineInfo: EngineInfo | undefined;
     const getEngineInfo = () => must(engineInfo, 'facts of the engine, which has to be up before a task is prepared');
-    const store = new DependencyStore();
+    const dependencies = new DependencyStore();
     const dataPath = new DataPathFinder({ resolve: this.#options.dataPath, clock, log });
     const hasAddress = await dataPath.refresh();
     const engineNames = new EngineNameResolver({ engine, clock, log });
@@ -197,18 +197,18 @@ export class Agent {
      * Refuses to start a task that would get outdated data, or whose data directory is in use by a server that the
      * managers do not know.
      */
-    const checkDirectories = async (task: Task): Promise<void> => {
-      checkNoNewerWrites(task, this.#journal.records);
+    const checkDataDirectories = async (task: Task): Promise<void> => {
+      checkNoNewerWrites(task, this.#writeJournal.records);
       await checkNoForeignServer(task, engine, (id) => this.#isTaskContainer(id));
     };
     const preparer = new TaskPreparer({
       nodeId,
       allowed,
       info: getEngineInfo,
-      store,
+      store: dependencies,
       networks,
       dockerApi,
-      checkDirectories,
+      checkDirectories: checkDataDirectories,
       ...volumes,
       ...files,
     });
@@ -220,7 +220,7 @@ export class Agent {
         engine,
         runtime,
         puller: this.#imageGc,
-        store,
+        store: dependencies,
         preparer,
         probes: this.#options.probes,
         clock,
@@ -228,7 +228,7 @@ export class Agent {
         log,
         state,
         logs: this.#logKeeper,
-        journal: this.#journal,
+        journal: this.#writeJournal,
         keptVolumes: this.#tunnels?.keptVolumes,
         countCores: () => getEngineInfo().cpus,
         onStatus: (taskId, status, delay) => reporter.report(taskId, status, delay),
@@ -333,7 +333,7 @@ export class Agent {
           proxy: proxy?.status,
           paths: networks.paths.status,
           dataPathMtu: networks.paths.mtu,
-          writeRecords: this.#journal.records,
+          writeRecords: this.#writeJournal.records,
         }),
       );
     };
@@ -447,7 +447,7 @@ export class Agent {
     await this.#sessionLoop;
     await this.#proxy?.stop();
     await this.#logKeeper?.close();
-    await this.#journal.close();
+    await this.#writeJournal.close();
     await this.#networks?.close();
     await this.#state?.close();
     this.#state = undefined;
@@ -495,7 +495,7 @@ export class Agent {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
       this.#options.log.error({ err: getErrorMessage(error) }, 'cannot make the engine ready for tasks');
     }
-    await this.#journal.open(this.#options.journalStorage?.(rootDir));
+    await this.#writeJournal.open(this.#options.journalStorage?.(rootDir));
   }
 
   #isTaskContainer(containerId: string): boolean {

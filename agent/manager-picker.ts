@@ -33,7 +33,7 @@ const CONNECT_TIMEOUT_MAX: Millis = 8_000;
  * The connect timeout is at least this many times the duration of the last connect. A shorter timeout would make a busy
  * machine abandon handshakes, which wastes its work.
  */
-const LAST_CONNECT_FACTOR = 3;
+const CONNECT_DURATION_FACTOR = 3;
 /**
  * The number of random start positions. It is divisible by each possible number of other managers, so that agents
  * spread evenly.
@@ -132,7 +132,7 @@ export class ManagerPicker {
     const baseTimeout = Math.max(
       CONNECT_TIMEOUT,
       this.requestedConnectTimeout,
-      LAST_CONNECT_FACTOR * this.#lastConnectDuration,
+      CONNECT_DURATION_FACTOR * this.#lastConnectDuration,
     );
     const connectTimeout = Math.min(CONNECT_TIMEOUT_MAX, baseTimeout * 2 ** doublings);
     const handshakeBase = Math.min(CONNECT_TIMEOUT_MAX, HANDSHAKE_FACTOR * connectTimeout);

@@ -27,7 +27,7 @@ export async function resolveAttachableNetwork(exchange: ApiExchange, ref: strin
     if (localNetworks.own.some(({ Id, Name }) => Id === ref || Name === ref)) return ref;
     const lookup = await lookUpNetwork(exchange, ref, localNetworks);
     if (lookup.name !== undefined) return lookup.name;
-    if (clock.monotonic() - startedAt > lookup.timeout) return handleTimeout(lookup.isClusterNetwork, ref);
+    if (clock.monotonic() - startedAt > lookup.timeout) return resolveAfterTimeout(lookup.isClusterNetwork, ref);
   }
 }
 
@@ -78,7 +78,7 @@ function getAttachableName({ name, engineName, isAttachable }: Overlay): string 
   return engineName;
 }
 
-function handleTimeout(isClusterNetwork: boolean, name: string): string {
+function resolveAfterTimeout(isClusterNetwork: boolean, name: string): string {
   if (!isClusterNetwork) return name; // the engine reports that the network is unknown
   const detail = `this node did not create it within ${limits.attach_wait_ms / 1000} s: "swarm network verify" shows why`;
   throw swarmError('NETWORK_UNUSABLE', { name, detail });

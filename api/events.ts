@@ -80,15 +80,15 @@ export class EventFeed {
     const [first, last] = [since, until].map(millisToNanos) as [number, number];
     const recent = this.#recent.filter(({ event: { timeNano } }) => timeNano >= first && timeNano <= last);
     // Audit events are also sent from memory, since the timeline lacks those that the managers could not store.
-    const audited = recent.filter(({ event }) => event.Type === TASK_TYPE);
-    const inMemory = new Set(audited.map(({ line }) => line.text));
+    const auditEvents = recent.filter(({ event }) => event.Type === TASK_TYPE);
+    const auditLines = new Set(auditEvents.map(({ line }) => line.text));
     let hasSent = false;
     const write = ({ entries }: TimelineResponse): boolean => {
       hasSent ||= entries.length > 0;
       const stored = entries
         .flatMap(({ event, time }) => (event ? [encodeEvent(event, parseTime(time))] : []))
-        .filter(({ line }) => !inMemory.has(line.text));
-      return sink.write(mergeByTime(stored, audited, ({ event }) => event.timeNano));
+        .filter(({ line }) => !auditLines.has(line.text));
+      return sink.write(mergeByTime(stored, auditEvents, ({ event }) => event.timeNano));
     };
     const request = { events: true, since: formatRfc3339(since), until: formatRfc3339(until) };
     try {
@@ -96,7 +96,7 @@ export class EventFeed {
         write,
         onDrain: (listener) => sink.onDrain(listener),
       });
-      sink.write(audited);
+      sink.write(auditEvents);
     } catch (error) {
       if (hasSent || !(error instanceof SwarmError)) throw error;
       sink.write(recent);
@@ -108,8 +108,8 @@ export class EventFeed {
    * manager, the latest first.
    */
   listAuditedContainers(action: string): string[] {
-    const audited = this.#recent.filter(({ event }) => event.Type === TASK_TYPE && event.Action === action);
-    return [...new Set(audited.map(({ event }) => event.Actor.ID).reverse())];
+    const auditEvents = this.#recent.filter(({ event }) => event.Type === TASK_TYPE && event.Action === action);
+    return [...new Set(auditEvents.map(({ event }) => event.Actor.ID).reverse())];
   }
 
   /** Calls the listener for each new event. */

@@ -3,7 +3,7 @@
  * dependencies.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Redaction } from '../engine/proxy/translate.js';
+import type { EngineResponseRedactor } from '../engine/proxy/translate.js';
 import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import { swarmError, type SwarmError } from '../lib/errors.js';
@@ -64,7 +64,7 @@ export interface ApiExchange extends ApiBackend {
    * Hides secret variable values in the engine's response. Set for clients of the read-only socket, and for users whose
    * role is below `admin`.
    */
-  redact?: Redaction | undefined;
+  redact?: EngineResponseRedactor | undefined;
 }
 
 /** Resolves with the response to send, or with undefined if the handler has already responded. */

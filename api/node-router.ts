@@ -13,7 +13,7 @@ import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { parseForEngine, readRequestBody } from '../engine/http/body.js';
 import type { RequestTarget } from '../engine/http/target.js';
-import { sendEngineReply, forwardTranslated, type Redaction } from '../engine/proxy/translate.js';
+import { sendEngineReply, forwardTranslated, type EngineResponseRedactor } from '../engine/proxy/translate.js';
 import { formatApiVersion } from '../engine/versions.js';
 import type { Log } from '../lib/log.js';
 import { findRestrictedHolder } from '../model/access/roles.js';
@@ -33,7 +33,7 @@ import { ExecNodeTracker } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
 import { forwardNonAdminLoad, isImageLoad, forwardAdminLoad } from './routing/image-loads.js';
 import { RESTRICTED_HANDLERS } from './routing/restricted-handlers.js';
-import { findRedaction, relayRedactedEvents } from './sealed-values.js';
+import { findResponseRedactor, relayRedactedEvents } from './sealed-values.js';
 
 interface Options extends EnginePoolOptions {
   events: EventFeed;
@@ -47,7 +47,7 @@ interface Options extends EnginePoolOptions {
 export type LocalHandler = (
   target: RequestTarget,
   node?: Pick<ApiBackend, 'engine' | 'nodeStatus'>,
-  redact?: Redaction,
+  redact?: EngineResponseRedactor,
 ) => Promise<void>;
 
 /**
@@ -93,7 +93,7 @@ export class NodeRouter {
     const isRestrictedOrReadOnly =
       restrictedUser !== undefined || (call.caller.kind === 'local' && call.caller.isReader);
     const needsRedaction = isRestrictedOrReadOnly && request.method === 'GET';
-    const redact = needsRedaction ? findRedaction(target.path, engine.client, call) : undefined;
+    const redact = needsRedaction ? findResponseRedactor(target.path, engine.client, call) : undefined;
     if (!tunnel)
       return handleLocally(
         target,

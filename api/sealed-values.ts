@@ -10,7 +10,7 @@ import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { readReply, type EngineClient } from '../engine/client.js';
 import { setHeaders } from '../engine/http/headers.js';
-import { sendEngineReply, type Redaction } from '../engine/proxy/translate.js';
+import { sendEngineReply, type EngineResponseRedactor } from '../engine/proxy/translate.js';
 import { readLines } from '../engine/streams/lines.js';
 import { HIDDEN } from '../model/access/visible-keys.js';
 import type { ClusterCall } from '../model/cluster-api.js';
@@ -72,7 +72,11 @@ function redactContainer(body: unknown): boolean {
  * Returns the function that redacts the response to a read of `path`. Returns undefined if that response cannot contain
  * a sealed value.
  */
-export function findRedaction(path: string, engine: EngineClient, call: ClusterCall): Redaction | undefined {
+export function findResponseRedactor(
+  path: string,
+  engine: EngineClient,
+  call: ClusterCall,
+): EngineResponseRedactor | undefined {
   /**
    * Returns how much to hide of the command lines of a container's processes. Arguments are hidden even if only the
    * environment has sealed values, since a program may pass a value from its environment or its files to another

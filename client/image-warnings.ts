@@ -27,17 +27,17 @@ function formatWarning(group: readonly [UnresolvedImage, ...UnresolvedImage[]], 
   const registry =
     parseImageRegistry(first.image) === DOCKER_HUB_CONFIG_KEY ? 'Docker Hub' : parseImageRegistry(first.image);
   const remedy = `Without a registry, use "swarm image push", and then ${neverPull}`;
-  const isKept = group.every((entry) => entry.isKept);
+  const keepPinnedDigests = group.every((entry) => entry.isKept);
   if (isRegistryUnresponsive(first.reason)) {
     const isProxyError = first.reason.includes('proxyconnect');
     const summary = `${isProxyError ? `the proxy to ${registry}` : registry} does not answer (${getRootCause(first)})`;
-    return isKept
+    return keepPinnedDigests
       ? `${summary}, so services keep the versions that they have`
       : `${summary}, so nodes may run different versions of its images. ${remedy}`;
   }
   const images = group.map(({ image }) => image).join(', ');
   const summary = `${registry} gives no digest for ${images} (${getEngineError(first)})`;
-  if (isKept) return `${summary}, so services keep the version that they have`;
+  if (keepPinnedDigests) return `${summary}, so services keep the version that they have`;
   const loginHint =
     !first.withAuth && isLoginRequired(first.reason)
       ? ' For a private registry, use "docker login" and --with-registry-auth.'

@@ -29,12 +29,13 @@ export interface ServiceRollback {
 export async function fetchRollbackHistory(
   { cluster, call }: ClusterAccess<'listServiceRevisions'>,
   { id }: Service,
-  number: number | undefined,
+  revisionNumber: number | undefined,
 ): Promise<ServiceRevision[]> {
   try {
     return (await cluster.listServiceRevisions({ ref: id }, call)).revisions;
   } catch (error) {
-    if (number === undefined && (hasCode(error, 'FEATURE_UNAVAILABLE') || hasCode(error, 'UNIMPLEMENTED'))) return [];
+    if (revisionNumber === undefined && (hasCode(error, 'FEATURE_UNAVAILABLE') || hasCode(error, 'UNIMPLEMENTED')))
+      return [];
     throw error;
   }
 }
@@ -46,10 +47,10 @@ export async function fetchRollbackHistory(
 export function planServiceRollback(
   service: Service,
   history: readonly ServiceRevision[],
-  number: number | undefined,
+  revisionNumber: number | undefined,
 ): ServiceRollback {
   const { spec, previous_spec: previous } = service;
-  if (number === undefined) {
+  if (revisionNumber === undefined) {
     if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
     // A rollback never restores the policies for a service's volumes and backups. If the last change affected only
     // these policies, the user probably expects it to be undone, so warn. Only the revisions reveal such a change,
@@ -57,13 +58,13 @@ export function planServiceRollback(
     const [before, last] = history.slice(-2).map((revision) => revision.spec);
     const warnings =
       before && last && differsOnlyInPolicies(before, last) ? listKeptPolicyWarnings([before], [previous]) : [];
-    return { service, number, target: previous, isNeedless: false, warnings };
+    return { service, number: revisionNumber, target: previous, isNeedless: false, warnings };
   }
-  const revision = history.find((candidate) => candidate.number === number);
-  if (!revision) throw swarmError('SERVICE_REVISION_UNKNOWN', { name: spec.name, number });
+  const revision = history.find((candidate) => candidate.number === revisionNumber);
+  if (!revision) throw swarmError('SERVICE_REVISION_UNKNOWN', { name: spec.name, number: revisionNumber });
   const target = buildRollbackSpec(revision.spec, spec);
   const warnings = listKeptPolicyWarnings([revision.spec], [spec]);
-  return { service, number, target, isNeedless: isSameVersion(target, spec), warnings };
+  return { service, number: revisionNumber, target, isNeedless: isSameVersion(target, spec), warnings };
 }
 
 /**

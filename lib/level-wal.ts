@@ -15,11 +15,11 @@ const BLOCK_BYTES = 32 * 1024;
  * The check yields to the event loop after this many bytes, which take a few milliseconds. A log may contain a whole
  * raft snapshot.
  */
-const TURN_BYTES = 64 * BLOCK_BYTES;
+const YIELD_INTERVAL_BYTES = 64 * BLOCK_BYTES;
 const HEADER_BYTES = 7;
-const FULL = 1; // a whole write
-const FIRST = 2; // the first of several records of a write
-const LAST = 4; // the last of them; 3 is a middle one
+const FULL_RECORD = 1; // a whole write
+const FIRST_RECORD = 2; // the first of several records of a write
+const LAST_RECORD = 4; // the last of them; 3 is a middle one
 
 /**
  * Returns the offset of the first damaged record that is followed by a later write. After damage, the next record is
@@ -29,7 +29,7 @@ const LAST = 4; // the last of them; 3 is a middle one
 export async function findLogDamage(log: Buffer): Promise<number | undefined> {
   let damageOffset: number | undefined;
   for (let block = 0; block < log.length; block += BLOCK_BYTES) {
-    if (block > 0 && block % TURN_BYTES === 0) await nextTurn();
+    if (block > 0 && block % YIELD_INTERVAL_BYTES === 0) await nextTurn();
     const end = Math.min(block + BLOCK_BYTES, log.length);
     for (let offset = block; offset + HEADER_BYTES <= end;) {
       const length = measureIntactRecord(log, offset, end);
@@ -47,10 +47,10 @@ export async function findLogDamage(log: Buffer): Promise<number | undefined> {
 function measureIntactRecord(log: Buffer, offset: number, end: number): number | undefined {
   const length = HEADER_BYTES + log.readUInt16LE(offset + 4);
   const type = log.readUInt8(offset + 6);
-  if (type < FULL || type > LAST || offset + length > end) return undefined;
+  if (type < FULL_RECORD || type > LAST_RECORD || offset + length > end) return undefined;
   return computeMaskedCrc32c(log.subarray(offset + 6, offset + length)) === log.readUInt32LE(offset)
     ? length
     : undefined;
 }
 
-const beginsWrite = (type: number): boolean => type === FULL || type === FIRST;
+const beginsWrite = (type: number): boolean => type === FULL_RECORD || type === FIRST_RECORD;

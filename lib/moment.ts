@@ -21,21 +21,21 @@ const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
  * and "yesterday" begin at midnight in `timeZone`, and a time of day without a date means its most recent occurrence in
  * that zone.
  */
-export function parsePointInTime(text: string, now: Millis, zone: TimeZone = localTimeZone): Millis | undefined {
-  const at = new Date(parsePointInTimeOrNaN(text.trim(), now, zone)).getTime(); // also NaN if out of range
+export function parsePointInTime(text: string, now: Millis, timeZone: TimeZone = localTimeZone): Millis | undefined {
+  const at = new Date(parsePointInTimeOrNaN(text.trim(), now, timeZone)).getTime(); // also NaN if out of range
   return Number.isNaN(at) ? undefined : at;
 }
 
 export const isTimeOfDay = (text: string): boolean => TIME_OF_DAY.test(text.trim());
 
-function parsePointInTimeOrNaN(text: string, now: Millis, zone: TimeZone): Millis {
+function parsePointInTimeOrNaN(text: string, now: Millis, timeZone: TimeZone): Millis {
   if (/^\d{4}-/.test(text)) return parseWrittenTime(text.replace(HOUR_OFFSET_PATTERN, '$&:00'));
   if (/^\d+(\.\d+)?$/.test(text)) return MISTYPED_PATTERN.test(text) ? NaN : Number(text) * 1000;
   const lowerCased = text.toLowerCase();
   if (lowerCased === 'now') return now;
   /** Today's midnight in local time, encoded as if it were UTC. */
-  const midnight = Math.floor((now + zone(now)) / DAY) * DAY;
-  if (isTimeOfDay(lowerCased)) return findLastOccurrence(midnight + parseTimeOfDay(lowerCased), now, zone);
+  const midnight = Math.floor((now + timeZone(now)) / DAY) * DAY;
+  if (isTimeOfDay(lowerCased)) return findLastOccurrence(midnight + parseTimeOfDay(lowerCased), now, timeZone);
   const [, day, time = '0:00'] = /^(today|yesterday)(?:\s+(\S+))?$/.exec(lowerCased) ?? [];
   if (day === undefined)
     return (
@@ -45,7 +45,7 @@ function parsePointInTimeOrNaN(text: string, now: Millis, zone: TimeZone): Milli
       ) ?? NaN)
     );
   return isTimeOfDay(time)
-    ? findInstantReachingLocalTime(zone, midnight - (day === 'today' ? 0 : DAY) + parseTimeOfDay(time))
+    ? findInstantReachingLocalTime(timeZone, midnight - (day === 'today' ? 0 : DAY) + parseTimeOfDay(time))
     : NaN;
 }
 
@@ -59,10 +59,10 @@ function parseTimeOfDay(time: string): Millis {
  * is that time of day on today's date, encoded as if it were UTC. With daylight saving, a local time may occur twice,
  * or be skipped.
  */
-function findLastOccurrence(today: Millis, now: Millis, zone: TimeZone): Millis {
-  const instants = [today - DAY, today].flatMap((local) => [
-    findInstantReachingLocalTime(zone, local),
-    ...listInstantsAtLocalTime(zone, local),
+function findLastOccurrence(localTimeToday: Millis, now: Millis, timeZone: TimeZone): Millis {
+  const instants = [localTimeToday - DAY, localTimeToday].flatMap((local) => [
+    findInstantReachingLocalTime(timeZone, local),
+    ...listInstantsAtLocalTime(timeZone, local),
   ]);
   return Math.max(...instants.filter((at) => at <= now));
 }

@@ -52,14 +52,14 @@ export function serveAgents(
   leaderLoopOptions: LoopOptions,
 ): AgentServices {
   const { transport: dialer, advertiseAddr, clock, random, log } = options;
-  const { raft, store, server, usage, leaderAddr, barrier } = foundation;
+  const { raft, store, server, usage: usageHistory, leaderAddr, barrier } = foundation;
   const { identity } = dialer;
   const recentUse = new RecentUsage({
     view: store.view,
     clock,
     clocks: new NodeClockTracker(identity.current.nodeId, clock),
   });
-  recentUse.onMinute((minute) => void usage.record(minute));
+  recentUse.onMinute((minute) => void usageHistory.record(minute));
   /**
    * Creates the agents' sessions, and the dispatcher that sends them their tasks.
    *

@@ -59,7 +59,7 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
   if (signal?.aborted) abort();
   signal?.addEventListener('abort', abort, { once: true });
   const commonOptions = { dialer, store, view, clock, random, log };
-  const admission = new RaftJoinClient({
+  const joinClient = new RaftJoinClient({
     ...commonOptions,
     addr: advertiseAddr,
     getManagerAddrs: () => [...(start.kind === 'found' ? [] : start.via()), ...listManagerAddrs(view, undefined)],
@@ -89,7 +89,7 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
       disk,
       advertiseAddr,
       bootstrap: createsCluster,
-      joinClient: admission,
+      joinClient,
       listen,
       onFatal,
     });
@@ -98,8 +98,8 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
     membership = () => raft.status().membership;
     const self = dialer.identity.current.nodeId;
     return {
-      ...{ ...raftGroup, store, server, admission, timeline, usage, stopping, listen },
-      barrier: () => readBarrierWithDiagnosis({ ...commonOptions, group: raft, joinClient: admission }),
+      ...{ ...raftGroup, store, server, admission: joinClient, timeline, usage, stopping, listen },
+      barrier: () => readBarrierWithDiagnosis({ ...commonOptions, group: raft, joinClient }),
       addressOf: (id) => (id === self ? advertiseAddr : raftTransport.findAddress(id)),
       leaderAddr: () => {
         const { leader } = raft.status();

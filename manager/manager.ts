@@ -97,13 +97,13 @@ export class Manager {
   readonly #autolock: AutolockReconciler;
   readonly #noLeaderAlert: NoLeaderAlerter;
   /** Records when this manager last had a leader, so that a new leader can report how long the cluster had none. */
-  readonly #contact: LeaderContactTracker;
+  readonly #leaderContactTracker: LeaderContactTracker;
   readonly #images: ImageComponents;
   /** Replicates the files that deploys have uploaded among the managers. */
   readonly #filesets: FilesetReplicator;
   readonly #logs: LogBroker;
   readonly #leaderLink: LeaderLink;
-  #unwatch: Cancel = () => undefined;
+  #stopWatchingCluster: Cancel = () => undefined;
   #stopOutageLog: Cancel = () => undefined;
 
   /**
@@ -193,7 +193,7 @@ export class Manager {
     const loops = createLeaderLoops(options, loopDependencies);
     this.#images = images;
     this.#filesets = filesets;
-    this.#contact = leaderContact;
+    this.#leaderContactTracker = leaderContact;
     this.#options = options;
     this.#foundation = foundation;
     this.#agents = agents;
@@ -296,12 +296,12 @@ export class Manager {
     await raftTransport.close();
     await server.close({ graceMs: CLOSE_GRACE_MS });
     await this.#autolock.stop();
-    this.#unwatch();
+    this.#stopWatchingCluster();
     await raft.close();
     this.#leaderLink.disconnect();
     await timeline.close();
     await usage.close();
-    await this.#contact.stop();
+    await this.#leaderContactTracker.stop();
   }
 
   #startComponents(): void {
@@ -310,7 +310,7 @@ export class Manager {
     this.#agents.start();
     this.#autolock.start();
     this.#noLeaderAlert.start();
-    this.#contact.start();
+    this.#leaderContactTracker.start();
     this.#images.start();
     this.#filesets.start();
     void this.usage.catchUp();
@@ -342,7 +342,7 @@ export class Manager {
         this.#options.onFatal(error);
       }
     };
-    this.#unwatch = store.watch(({ events, reset }) => {
+    this.#stopWatchingCluster = store.watch(({ events, reset }) => {
       if (reset || events.some(({ kind }) => kind === 'cluster')) reportCluster();
     });
     reportCluster();

@@ -24,7 +24,7 @@ const formatSize = (bytes: number): string =>
  * Whether the warning should state a new amount of free space. Each change of the warning costs a raft write, so it
  * changes only if the amount is off by 100 MB, or by a factor of two.
  */
-const isOutdated = (reported: number, free: number): boolean =>
+const isReportedSpaceOutdated = (reported: number, free: number): boolean =>
   formatSize(reported) !== formatSize(free) && Math.abs(reported - free) >= Math.min(1e8, Math.max(reported, free) / 2);
 
 interface DiskSpaceOptions {
@@ -117,7 +117,7 @@ export class DiskSpaceMonitor {
     if (free >= WARNING_CLEAR_BYTES) this.#reportedFreeBytes = undefined;
     else if (
       free < limits.disk_free_advised_bytes &&
-      (previouslyReported === undefined || isOutdated(previouslyReported, free))
+      (previouslyReported === undefined || isReportedSpaceOutdated(previouslyReported, free))
     ) {
       this.#reportedFreeBytes = free;
       if (previouslyReported === undefined)

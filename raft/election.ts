@@ -23,15 +23,16 @@ const PRE_VOTE_REPEATS = 2;
  */
 export function campaign(state: CoreState, role: 'pre-candidate' | 'candidate', transfer = false): void {
   const { config, log } = state;
-  const pre = role === 'pre-candidate';
+  const isPreVote = role === 'pre-candidate';
   resetElectionTimer(state);
-  if (!pre) {
+  if (!isPreVote) {
     enterTerm(state, state.term + 1);
     state.vote = config.id;
   }
   state.role = { name: role, votes: new Map([[config.id, true]]) };
-  const term = pre ? state.term + 1 : state.term;
-  for (const to of getVoters(log.membership)) if (to !== config.id) requestVote(state, to, { pre, term, transfer });
+  const term = isPreVote ? state.term + 1 : state.term;
+  for (const to of getVoters(log.membership))
+    if (to !== config.id) requestVote(state, to, { pre: isPreVote, term, transfer });
   tallyVotes(state);
 }
 
@@ -86,8 +87,8 @@ export function onTimeoutNow(state: CoreState): void {
 
 /** Grants one vote per term, and only to a log that is at least as up-to-date as this one (5.2, 5.4.1). */
 export function onVote(state: CoreState, message: VoteRequest): void {
-  const { pre, from } = message;
-  if (pre && state.role.name === 'pre-candidate' && message.term > state.term) {
+  const { pre: isPreVote, from } = message;
+  if (isPreVote && state.role.name === 'pre-candidate' && message.term > state.term) {
     // If two members campaign at the same time, one gives way, since otherwise each would have only its own vote. If
     // this member has priority, it repeats its request: the other may have ignored the first one while it still heard
     // the leader.
@@ -95,15 +96,17 @@ export function onVote(state: CoreState, message: VoteRequest): void {
     becomeFollower(state, state.term, undefined);
   }
   const canVote =
-    state.vote === from || (state.vote === '' && getLeader(state) === undefined) || (pre && message.term > state.term);
+    state.vote === from ||
+    (state.vote === '' && getLeader(state) === undefined) ||
+    (isPreVote && message.term > state.term);
   const granted = canVote && state.log.isUpToDate(message.lastIndex, message.lastTerm);
-  if (granted && !pre) {
+  if (granted && !isPreVote) {
     state.vote = from;
     state.electionElapsed = 0;
   }
   // A granted pre-vote has the requested term. A refused one has the current term, so that a candidate that is behind
   // catches up.
-  send(state, { kind: 'vote-reply', pre, to: from, term: granted ? message.term : state.term, granted });
+  send(state, { kind: 'vote-reply', pre: isPreVote, to: from, term: granted ? message.term : state.term, granted });
 }
 
 /** Whether the other pre-candidate has the newer log, or the same log and the greater id. */

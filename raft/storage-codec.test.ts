@@ -9,7 +9,7 @@ import {
   encodeHardState,
   encodeRun,
   encodeSnapshot,
-  FORMATS_PLAIN,
+  UNENCRYPTED_FORMATS,
 } from './storage-codec.js';
 import { DamagedValue, toEntryKey, parseEntryKey } from './storage-codec.js';
 
@@ -56,7 +56,7 @@ test('raft storage-codec: format 1 can be read, and its values are still written
   assert.deepEqual(decodePlainEntry(8, Buffer.from(format1.noop, 'hex')), noop);
   assert.deepEqual(decodeHardState(Buffer.from(format1.hardState, 'hex')), hardState);
   assert.deepEqual(await decodeSnapshot([Buffer.from(format1.snapshot, 'hex')]), snapshot);
-  assert.ok(FORMATS_PLAIN.includes('1'));
+  assert.ok(UNENCRYPTED_FORMATS.includes('1'));
   assert.equal(toEntryKey(7), 'entry/0000000000000007');
 });
 
@@ -67,7 +67,7 @@ test('raft storage-codec: format 2, which adds configurations and the owner, is 
   };
   assert.deepEqual(now, { owned: format2.owned, joint: format2.joint });
   assert.deepEqual(decodePlainEntry(9, Buffer.from(format2.members, 'hex')), members);
-  assert.ok(FORMATS_PLAIN.includes('2'));
+  assert.ok(UNENCRYPTED_FORMATS.includes('2'));
   assert.deepEqual(decodeHardState(encodeHardState(owned)), owned);
   assert.deepEqual(await decodeSnapshot(await encodeSnapshot(joint)), joint);
 });

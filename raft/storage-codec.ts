@@ -13,13 +13,13 @@ export const FORMAT = '3';
  * The same, but the snapshot is stored in parts, and its record only names them. A log has this format only while its
  * snapshot is large, so that earlier versions of swarm-ts can read every other log.
  */
-export const FORMAT_PARTS = '4';
+export const FORMAT_WITH_SNAPSHOT_PARTS = '4';
 /**
  * Older formats: values are not sealed, and each record contains one entry. Format 1 has neither `members` entries
  * (membership changes) nor an `owner` (the id of the node that owns the log) in its hard state, and all members of its
  * groups vote.
  */
-export const FORMATS_PLAIN: readonly string[] = ['1', '2'];
+export const UNENCRYPTED_FORMATS: readonly string[] = ['1', '2'];
 
 const KINDS = ['command', 'noop', 'members'] as const; // stored by position
 const CRC_BYTES = 4;

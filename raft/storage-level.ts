@@ -35,8 +35,8 @@ import {
   toEntryKey,
   ENTRY_KEY_RANGE,
   FORMAT,
-  FORMAT_PARTS,
-  FORMATS_PLAIN,
+  FORMAT_WITH_SNAPSHOT_PARTS,
+  UNENCRYPTED_FORMATS,
   parseEntryKey,
   isPartKey,
   isSealedKey,
@@ -48,7 +48,7 @@ import type { RaftStorage, StorageWrite } from './storage.js';
 type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string };
 
 const put = (key: string, value: Uint8Array): Operation => ({ type: 'put', key, value });
-const deleteRun = (index: number): Operation => ({ type: 'del', key: toEntryKey(index) });
+const deleteEntryRecord = (index: number): Operation => ({ type: 'del', key: toEntryKey(index) });
 
 /**
  * A key may seal only a limited number of records, and is then rotated. The stored count is higher than the real one by
@@ -56,7 +56,7 @@ const deleteRun = (index: number): Operation => ({ type: 'del', key: toEntryKey(
  */
 const SEAL_RESERVATION_SHARE = 1 / 1024;
 /** Bytes of entries in one record. One large entry may exceed it. */
-const RUN_BYTES = 1024 * 1024;
+const ENTRY_RECORD_BYTES = 1024 * 1024;
 const toError = (error: unknown): Error => (error instanceof Error ? error : new Error(getErrorMessage(error)));
 const getFirstIndex = (run: readonly RaftLogEntry[]): number => must(run[0], 'an entry of a run').index;
 
@@ -65,7 +65,7 @@ function splitIntoRuns(entries: readonly RaftLogEntry[]): RaftLogEntry[][] {
   const runs: RaftLogEntry[][] = [];
   let bytes = Infinity;
   for (const entry of entries) {
-    if (bytes >= RUN_BYTES) {
+    if (bytes >= ENTRY_RECORD_BYTES) {
       runs.push([]);
       bytes = 0;
     }
@@ -136,7 +136,7 @@ export class LevelStorage implements RaftStorage {
       if (hardState) operations.push(this.#putSealed('hard-state', encodeHardState(hardState)));
       let kept = this.#runStarts;
       if (snapshot) {
-        operations.push(...kept.map(deleteRun));
+        operations.push(...kept.map(deleteEntryRecord));
         kept = [];
       }
       const [next] = entries;
@@ -159,7 +159,7 @@ export class LevelStorage implements RaftStorage {
   }
   /** Returns the operations that remove the stored entries from `index` on. A run that starts earlier is shortened. */
   async #truncateFrom(index: number): Promise<Operation[]> {
-    const operations = this.#runStarts.filter((first) => first >= index).map(deleteRun);
+    const operations = this.#runStarts.filter((first) => first >= index).map(deleteEntryRecord);
     const before = this.#runStarts.findLast((first) => first < index);
     if (before === undefined || this.#runStarts.includes(index)) return operations;
     const key = toEntryKey(before);
@@ -177,7 +177,7 @@ export class LevelStorage implements RaftStorage {
       const isCovered = (_: number, position: number): boolean =>
         must(ends[position], 'the end of a run') <= snapshot.index;
       const covered = this.#runStarts.filter(isCovered);
-      await this.#write([...covered.map(deleteRun), ...(await this.#prepareSnapshot(snapshot))]);
+      await this.#write([...covered.map(deleteEntryRecord), ...(await this.#prepareSnapshot(snapshot))]);
       this.#runStarts = this.#runStarts.slice(covered.length);
     });
   }
@@ -197,7 +197,7 @@ export class LevelStorage implements RaftStorage {
     const unused = (await this.#db.keys(PART_KEY_RANGE).all()).filter((key) => !keys.includes(key));
     return [
       ...unused.map((key): Operation => ({ type: 'del', key })),
-      put('format', Buffer.from(keys.length > 0 ? FORMAT_PARTS : FORMAT)),
+      put('format', Buffer.from(keys.length > 0 ? FORMAT_WITH_SNAPSHOT_PARTS : FORMAT)),
       await this.#putSealedPieces('snapshot', keys.length > 0 ? [encodeParts(parts)] : record),
     ];
   }
@@ -266,16 +266,18 @@ export class LevelStorage implements RaftStorage {
       return undefined;
     }
     const formatText = Buffer.from(format).toString();
-    const isUnsealed = FORMATS_PLAIN.includes(formatText);
-    if (!isUnsealed && formatText !== FORMAT && formatText !== FORMAT_PARTS)
-      throw swarmError('RAFT_STORAGE_FORMAT', { dir: this.dir, found: formatText, known: FORMAT_PARTS });
+    const isUnsealed = UNENCRYPTED_FORMATS.includes(formatText);
+    if (!isUnsealed && formatText !== FORMAT && formatText !== FORMAT_WITH_SNAPSHOT_PARTS)
+      throw swarmError('RAFT_STORAGE_FORMAT', { dir: this.dir, found: formatText, known: FORMAT_WITH_SNAPSHOT_PARTS });
     const unseal = (key: string, value: Uint8Array): Uint8Array => (isUnsealed ? value : this.#cipher.open(key, value));
     const [hardStateValue, snapshotValue, seals] = await this.#db.getMany(['hard-state', 'snapshot', 'seals']);
     if (!hardStateValue || !snapshotValue)
       throw new DamagedValue(`the ${hardStateValue ? 'snapshot' : 'hard state'} is missing`);
     const hardState = decodeHardState(unseal('hard-state', hardStateValue));
     const openRecord = () =>
-      formatText === FORMAT_PARTS ? this.#readParts(snapshotValue) : this.#cipher.openPieces('snapshot', snapshotValue);
+      formatText === FORMAT_WITH_SNAPSHOT_PARTS
+        ? this.#readParts(snapshotValue)
+        : this.#cipher.openPieces('snapshot', snapshotValue);
     const snapshot = await decodeSnapshot(isUnsealed ? [snapshotValue] : await openRecord());
     const stored = { hardState, snapshot, entries: [] as RaftLogEntry[] };
     const runs: number[] = [];

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getErrorMessage } from '../lib/errors.js';
-import { advisoriesFor } from './bundle-audit.js';
+import { fetchAdvisories } from './bundle-audit.js';
 import { ROOT } from './tidy/project.js';
 
 const folders = readFileSync(join(ROOT, 'dist/bundled-packages.txt'), 'utf8').trim().split('\n');
 try {
-  const advisories = await advisoriesFor(ROOT, folders);
+  const advisories = await fetchAdvisories(ROOT, folders);
   for (const line of advisories) console.log(line);
   console.log(`${advisories.length} advisories for the ${folders.length} packages in the bundle`);
   if (advisories.length > 0) process.exitCode = 1;

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { advisoriesFor } from './bundle-audit.js';
+import { fetchAdvisories } from './bundle-audit.js';
 
 /** Runs the real npm on a project with two packages, against a registry on loopback that has this answer for audits. */
 async function audit(t: TestContext, status: number, answer: object): Promise<string[]> {
@@ -32,7 +32,7 @@ async function audit(t: TestContext, status: number, answer: object): Promise<st
     npm_config_registry: url,
     npm_config_update_notifier: 'false',
   };
-  return advisoriesFor(project, ['node_modules/bundled'], env);
+  return fetchAdvisories(project, ['node_modules/bundled'], env);
 }
 
 test('audit: reports only the packages in the bundle', async (t) => {

@@ -18,7 +18,11 @@ interface Advisory {
  * Returns one line for each advisory. `folders`: the bundled packages, such as "node_modules/yaml". For npm they are
  * all tools of development, so it cannot tell them from the linter's. Throws if npm gets no report from its registry.
  */
-export async function advisoriesFor(project: string, folders: readonly string[], env = process.env): Promise<string[]> {
+export async function fetchAdvisories(
+  project: string,
+  folders: readonly string[],
+  env = process.env,
+): Promise<string[]> {
   const { message, vulnerabilities } = await npmAudit(project, env);
   if (!vulnerabilities) throw new Error(`npm got no audit from its registry: ${message ?? 'it gave no reason'}`);
   return Object.values(vulnerabilities)

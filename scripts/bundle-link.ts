@@ -11,7 +11,7 @@ const EXPORT = /^export \{([^}]*)\};$/m;
 const VARIABLE = /^var ([\w$]+)(?=[ ;,])/gm;
 
 /** Parses "a, b as c". */
-function bindingsOf(list = ''): { from: string; to: string }[] {
+function parseBindings(list = ''): { from: string; to: string }[] {
   return [...list.matchAll(/([\w$]+)(?: as ([\w$]+))?/g)].map(([, from = '', to = from]) => ({ from, to }));
 }
 
@@ -20,12 +20,12 @@ function bindingsOf(list = ''): { from: string; to: string }[] {
  * it exports, since other chunks would keep the first value.
  */
 export async function linked(name: string, module: string): Promise<string> {
-  const exported = bindingsOf(EXPORT.exec(module)?.[1]);
+  const exported = parseBindings(EXPORT.exec(module)?.[1]);
   const isExported = (variable: string): boolean => exported.some(({ from }) => from === variable);
   const body = module
     .replace(/^#!.*/, '')
     .replace(IMPORT, (_, list: string | undefined, path: string) => {
-      const pattern = bindingsOf(list).map(({ from, to }) => `${from}: ${to}`);
+      const pattern = parseBindings(list).map(({ from, to }) => `${from}: ${to}`);
       return `const { ${pattern.join()} } = __loadChunk(${path});`;
     })
     .replace(VARIABLE, (declaration, variable: string) => (isExported(variable) ? `const ${variable}` : declaration))

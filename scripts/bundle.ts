@@ -61,7 +61,7 @@ writeFileSync(join(ROOT, RELEASE_FILE), `${JSON.stringify(release)}\n`);
 copyNativeCode();
 cpSync(STATIC_FOLDER, join(ROOT, OUT, 'static'), { recursive: true });
 const ofPage = JSON.parse(readFileSync(join(ROOT, 'dist/page-inputs.json'), 'utf8')) as string[];
-const packages = packagesIn([...Object.keys({ ...daemon.inputs, ...plain.inputs }), ...ofPage]);
+const packages = listBundledPackages([...Object.keys({ ...daemon.inputs, ...plain.inputs }), ...ofPage]);
 writeFileSync(join(ROOT, OUT, 'licences.txt'), licences(packages));
 writeFileSync(join(ROOT, 'dist/bundled-packages.txt'), `${packages.join('\n')}\n`); // for audit.ts
 
@@ -145,7 +145,7 @@ function copyNativeCode(): void {
 }
 
 /** Returns the folders of the packages in the bundle. */
-function packagesIn(inputs: readonly string[]): string[] {
+function listBundledPackages(inputs: readonly string[]): string[] {
   const folders = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
   return [...new Set(folders)].sort();
 }

@@ -8,7 +8,7 @@ import type { Costs } from './test-costs.js';
 import { TestFile, type Outcome } from './test-file.js';
 import { Progress } from './test-progress.js';
 import type { Journal, TimeRecord } from './test-record.js';
-import type { Told } from './test-reporter.js';
+import type { TestReport } from './test-reporter.js';
 
 export interface Tally {
   passed: number;
@@ -37,7 +37,7 @@ const LOOK_MS = 3000;
 /** The first measurement is short, because only one file runs until then. */
 const FIRST_LOOK_MS = 200;
 
-const nameOf = (path: string): string =>
+const getTestFileName = (path: string): string =>
   relative(CHECKOUT, path)
     .replace(/^dist\//, '')
     .replace(/\.js$/, '.ts');
@@ -47,15 +47,15 @@ export async function runTests(run: TestRun): Promise<Tally> {
   const { files: all, perCore, verbose, record, journal, skipsFail, onCosts } = run;
   const tally = { passed: 0, failed: 0, skipped: 0 };
   const files = all
-    .filter((path) => !journal?.hasPassed(nameOf(path)))
-    .sort((a, b) => record.expected(nameOf(b)) - record.expected(nameOf(a)));
+    .filter((path) => !journal?.hasPassed(getTestFileName(path)))
+    .sort((a, b) => record.expected(getTestFileName(b)) - record.expected(getTestFileName(a)));
   if (files.length < all.length) console.log(`${all.length - files.length} of ${all.length} files have passed before`);
   if (files.length === 0) return tally;
   const progress = new Progress(files.length, verbose);
   const failures: string[] = [];
   const skips: { path: string; name: string; reason: string }[] = [];
-  const note = (path: string, told: Told): void => {
-    const where = `${nameOf(path)}: `;
+  const note = (path: string, told: TestReport): void => {
+    const where = `${getTestFileName(path)}: `;
     switch (told.type) {
       case 'begun':
         return;
@@ -80,11 +80,11 @@ export async function runTests(run: TestRun): Promise<Tally> {
   };
   const start = (path: string): TestFile => new TestFile(path, verbose, (told) => note(path, told));
   await runAll(files, new Room(availableParallelism(), perCore), start, (path, { times, costs, hasPassed }) => {
-    progress.add(nameOf(path), times);
-    onCosts?.(nameOf(path), costs);
+    progress.add(getTestFileName(path), times);
+    onCosts?.(getTestFileName(path), costs);
     if (!hasPassed) return;
-    record.add(nameOf(path), times);
-    journal?.add(nameOf(path));
+    record.add(getTestFileName(path), times);
+    journal?.add(getTestFileName(path));
   });
   // A failure skips the rest of its scenario, and reporting those tests too would bury it.
   if (!skipsFail || tally.failed > 0) tally.skipped = skips.length;

@@ -22,7 +22,7 @@ const PROGRAMS_SHOWN = 12;
 const sum = <Key extends string>(items: readonly Record<Key, number>[], key: Key): number =>
   items.reduce((total, item) => total + item[key], 0);
 
-function rowOf(name: string, { total, own, polls, programs }: Costs): (string | number)[] {
+function buildRow(name: string, { total, own, polls, programs }: Costs): (string | number)[] {
   const ofKind = (kind: RegExp): ProgramUse[] => programs.filter(({ program }) => kind.test(program));
   const known = [...Object.values(KINDS).map((kind) => sum(ofKind(kind), 'seconds')), own];
   const other = known.reduce((left, seconds) => left - seconds, total);
@@ -38,6 +38,6 @@ export function costTable(scenarios: ReadonlyMap<string, Costs>): string {
   const each = [...scenarios.values()];
   const programs = each.flatMap((costs) => costs.programs);
   const all = { total: sum(each, 'total'), own: sum(each, 'own'), polls: sum(each, 'polls'), programs };
-  const rows = [...scenarios].sort(([, a], [, b]) => b.total - a.total).map(([name, costs]) => rowOf(name, costs));
-  return [HEAD, rowOf('all', all), ...rows].map((row) => `${row.join('\t')}\n`).join('');
+  const rows = [...scenarios].sort(([, a], [, b]) => b.total - a.total).map(([name, costs]) => buildRow(name, costs));
+  return [HEAD, buildRow('all', all), ...rows].map((row) => `${row.join('\t')}\n`).join('');
 }

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { PATIENCE_S } from '../e2e/lab/patience.js';
 import { TestFile } from './test-file.js';
-import type { Told } from './test-reporter.js';
+import type { TestReport } from './test-reporter.js';
 
 /** Runs a file whose test "endless" has this body, and returns when the test has begun. */
-async function started(t: TestContext, body: string): Promise<{ file: TestFile; told: Told[] }> {
+async function started(t: TestContext, body: string): Promise<{ file: TestFile; told: TestReport[] }> {
   const dir = mkdtempSync(join(tmpdir(), 'swarm-test-file-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const path = join(dir, 'some.mjs');
   writeFileSync(path, `import test from 'node:test';\ntest('endless', async () => { ${body} });\n`);
-  const told: Told[] = [];
+  const told: TestReport[] = [];
   const file = await new Promise<TestFile>((resolve) => {
     const made: TestFile = new TestFile(path, false, (each) => {
       told.push(each);

@@ -6,7 +6,7 @@ import { withoutExtraRoots } from '../e2e/lab/extra-roots.js';
 import { NO_DOWNLOADS } from '../e2e/lab/no-downloads.js';
 import type { Costs } from './test-costs.js';
 import type { Times } from './test-record.js';
-import type { Told, Used } from './test-reporter.js';
+import type { TestReport, Used } from './test-reporter.js';
 
 const REPORTER = join(import.meta.dirname, 'test-reporter.js');
 /**
@@ -34,12 +34,12 @@ export interface Outcome {
   hasPassed: boolean;
 }
 
-type Message = Told | Waiting | Used | UsedByLab;
+type Message = TestReport | Waiting | Used | UsedByLab;
 
 /** Runs one test file in its own process, and ends it when it hangs: see e2e/lab/patience.ts. */
 export class TestFile {
   readonly #child: ChildProcess;
-  readonly #onTold: (told: Told) => void;
+  readonly #onTold: (told: TestReport) => void;
   readonly #silence = new Silence();
   /** The test that began last. */
   #test = '';
@@ -53,7 +53,7 @@ export class TestFile {
   readonly ended: Promise<Outcome>;
 
   /** `output`: whether to show what the file prints. */
-  constructor(path: string, output: boolean, onTold: (told: Told) => void) {
+  constructor(path: string, output: boolean, onTold: (told: TestReport) => void) {
     this.#onTold = onTold;
     const begin = performance.now();
     const flags = [...FLAGS, `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];

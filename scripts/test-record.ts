@@ -8,11 +8,11 @@ export interface Times {
 }
 
 const TIMES = 'test-times.tsv';
-const linesOf = (path: string): string[] =>
+const readLines = (path: string): string[] =>
   existsSync(path) ? readFileSync(path, 'utf8').split('\n').filter(Boolean) : [];
 
 function readTimes(path: string): Map<string, Times> {
-  const rows = linesOf(path).map((line) => line.split('\t'));
+  const rows = readLines(path).map((line) => line.split('\t'));
   return new Map(rows.map(([wall, used, name = '']) => [name, { wall: Number(wall), processor: Number(used) }]));
 }
 
@@ -66,7 +66,7 @@ export class Journal {
     return new Journal(path, new Set());
   }
   static resume(path: string): Journal {
-    return new Journal(path, new Set(linesOf(path)));
+    return new Journal(path, new Set(readLines(path)));
   }
 
   /** Returns the journal of a part of the run that repeats files under other conditions. */

@@ -7,7 +7,7 @@ import { processTimes, TICKS_PER_SECOND } from '../e2e/lab/processes.js';
  * Runs in a test process as its reporter, and sends the results to the process that started it (test-file.ts).
  */
 
-export type Told =
+export type TestReport =
   | { type: 'begun'; name: string }
   | { type: 'passed'; name: string; seconds: number }
   | { type: 'failed'; name: string; reason: string }
@@ -27,7 +27,7 @@ export default async function* report(events: AsyncIterable<TestEvent>): AsyncGe
   process.on('disconnect', () => process.exit(1)); // no process reads the results any more
   process.channel?.unref();
   for await (const event of events) {
-    const told = toldOf(event);
+    const told = toTestReport(event);
     if (told) process.send?.(told);
   }
   const { user, system } = process.cpuUsage();
@@ -36,14 +36,14 @@ export default async function* report(events: AsyncIterable<TestEvent>): AsyncGe
   yield ''; // no output for people: the other process prints the results
 }
 
-function toldOf({ type, data }: TestEvent): Told | undefined {
+function toTestReport({ type, data }: TestEvent): TestReport | undefined {
   switch (type) {
     case 'test:dequeue':
       return { type: 'begun', name: data.name };
     case 'test:fail': {
       const { name, details } = data;
       if (isSuite(details) || isOfSubtests(details.error)) return undefined;
-      return { type: 'failed', name, reason: reasonOf(details.error) };
+      return { type: 'failed', name, reason: describeFailure(details.error) };
     }
     case 'test:pass': {
       const { name, skip, details } = data;
@@ -63,15 +63,15 @@ const isSuite = (details: object): boolean => 'type' in details && details.type 
 /** A test whose subtests failed says no more than the subtests. */
 const isOfSubtests = (error: Error): boolean => 'failureType' in error && error.failureType === 'subtestsFailed';
 
-function reasonOf(error: Error): string {
+function describeFailure(error: Error): string {
   const { cause } = error;
-  if (cause instanceof Error) return stackOf(cause);
+  if (cause instanceof Error) return formatStack(cause);
   return typeof cause === 'string' ? cause : inspect(cause ?? error.message);
 }
 
 /** Includes the causes, because "fetch failed" alone says nothing. */
-function stackOf(error: Error): string {
+function formatStack(error: Error): string {
   const lines = (error.stack ?? error.message).split('\n').filter((line) => !/\bnode:/.test(line));
-  if (error.cause instanceof Error) lines.push(`caused by ${stackOf(error.cause)}`);
+  if (error.cause instanceof Error) lines.push(`caused by ${formatStack(error.cause)}`);
   return lines.join('\n');
 }

@@ -21,10 +21,10 @@ import { unit, type Selection } from './unit.js';
 type Part = [name: string, run: () => Promise<Tally>];
 
 const NOTHING: Tally = { passed: 0, failed: 0, skipped: 0 };
-const tallyOf = (status: number | null): Tally => (status === 0 ? NOTHING : { ...NOTHING, failed: 1 });
+const toTally = (status: number | null): Tally => (status === 0 ? NOTHING : { ...NOTHING, failed: 1 });
 
 const shell = (line: string) => (): Promise<Tally> =>
-  Promise.resolve(tallyOf(spawnSync('bash', ['-c', line], { cwd: CHECKOUT, stdio: 'inherit' }).status));
+  Promise.resolve(toTally(spawnSync('bash', ['-c', line], { cwd: CHECKOUT, stdio: 'inherit' }).status));
 
 /** Scenarios wait for a part of their time. The long simulations, one for every two cores, use that time. */
 async function together(selection: Selection): Promise<Tally> {
@@ -32,7 +32,7 @@ async function together(selection: Selection): Promise<Tally> {
   return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
 }
 
-function partsOf(command: 'main' | 'promises' | 'all', journal: Journal, shard?: Shard): Part[] {
+function listParts(command: 'main' | 'promises' | 'all', journal: Journal, shard?: Shard): Part[] {
   const tiers: readonly Tier[] = command === 'all' ? TIERS : [command];
   if (command === 'promises') return [['unit tests and end-to-end tests', () => together({ tiers, journal, shard })]];
   const parts: Part[] = [['types', shell('npm run --silent bundle')]];
@@ -52,7 +52,7 @@ const journalPath = join(CHECKOUT, `dist/passed-${command}${shard ? `-${shard.nu
 
 const begin = performance.now();
 const total = { ...NOTHING };
-for (const [name, part] of partsOf(
+for (const [name, part] of listParts(
   command,
   values.continue ? Journal.resume(journalPath) : Journal.begin(journalPath),
   shard,

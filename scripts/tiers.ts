@@ -18,7 +18,7 @@ export function declared(source: string, key: 'Tier' | 'Promise' | 'Failure'): s
 }
 
 /** A file without a valid tier is in the first, so that a typo takes no test out of any run. */
-export function tierOf(source: string): Tier {
+export function parseTier(source: string): Tier {
   const [name] = declared(source, 'Tier');
   return TIERS.find((tier) => tier === name) ?? 'main';
 }

@@ -8,7 +8,7 @@ import { runTests } from './run-tests.js';
 import { inShard, type Shard } from './shards.js';
 import { inBatches } from './test-batches.js';
 import { committedTimes, TimeRecord, type Journal } from './test-record.js';
-import { tierOf, TIERS, type Tier } from './tiers.js';
+import { parseTier, TIERS, type Tier } from './tiers.js';
 
 /*
  * Runs the unit tests: `npm run unit`, or some of them: `npm run unit -- raft manager/store/store.test.ts`.
@@ -31,14 +31,14 @@ export function compiledFiles(suffix: string, { words: wanted = [], tiers = TIER
   const dist = join(CHECKOUT, 'dist');
   const all = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith(suffix));
   const current = all.filter((path) => {
-    if (existsSync(sourceOf(path))) return true;
+    if (existsSync(getSourcePath(path))) return true;
     for (const file of [path, `${path}.map`]) rmSync(join(dist, file), { force: true });
     return false;
   });
   const words = wanted.map((path) => path.replace(/^(\.\/)?(dist\/)?/, '').replace(/\.[tj]s$/, ''));
   const chosen = current
     .filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
-    .filter((path) => tiers.includes(tierOf(readFileSync(sourceOf(path), 'utf8'))));
+    .filter((path) => tiers.includes(parseTier(readFileSync(getSourcePath(path), 'utf8'))));
   return (shard ? inShard(chosen, shard, expectedSeconds()) : chosen).sort().map((path) => join(dist, path));
 }
 
@@ -48,7 +48,7 @@ function expectedSeconds(): (compiled: string) => number {
   return (path) => times.get(path.replace(/\.js$/, '.ts'))?.wall ?? (path.endsWith('.e2e.js') ? 120 : 1);
 }
 
-const sourceOf = (compiled: string): string => join(CHECKOUT, compiled.replace(/\.js$/, '.ts'));
+const getSourcePath = (compiled: string): string => join(CHECKOUT, compiled.replace(/\.js$/, '.ts'));
 
 export async function unit(selection: Selection, perCore = FILES_PER_CORE): Promise<Tally> {
   const { words = [], journal } = selection;

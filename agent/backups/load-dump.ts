@@ -16,7 +16,7 @@ import type { BackupDeps } from './deps.js';
 import { parseHealthCommand } from './loader-config.js';
 import { checkDataLoaded } from './loader-volumes.js';
 import { withLoader } from './loader.js';
-import { streamBackupContent, createNotLoadedError, type Restorer } from './restorer.js';
+import { streamBackupContent, createNotLoadedError, type BackupRestorer } from './restorer.js';
 import { createExitHandler } from './task-commands.js';
 
 const LOG_LINES = 5;
@@ -27,7 +27,7 @@ const LOG_LINES = 5;
  * elsewhere. Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, errors from reading the dump, and the errors that would
  * reject a task.
  */
-export const loadDump: Restorer = (job) =>
+export const loadDump: BackupRestorer = (job) =>
   withLoader(job, { isIdle: false }, async ({ containerId, engine, task, volumes, ready, load: command }) => {
     const deps = { ...job.deps, engine };
     const { signal } = job.context;

@@ -79,8 +79,8 @@ async function removeExpiredSnapshots(
   snapshots: ResticSnapshot[],
   { expired, newest }: RetentionPlan,
 ): Promise<string> {
-  const spared = findExpiredChainStarts(toStoredBackups(snapshots), new Set(expired.map(({ id }) => id)));
-  const removable = expired.filter(({ id }) => !spared.includes(id));
+  const chainStartIds = findExpiredChainStarts(toStoredBackups(snapshots), new Set(expired.map(({ id }) => id)));
+  const removable = expired.filter(({ id }) => !chainStartIds.includes(id));
   const unconfirmed = snapshots.filter(({ hostname }) => hostname === UNCONFIRMED_HOST);
   // `newest` is excluded explicitly: if another node's clock is ahead, restic may take the newest backup for an expired
   // one.

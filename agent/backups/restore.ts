@@ -18,12 +18,12 @@ import { loadDump } from './load-dump.js';
 import type { PoolDeps } from './pool.js';
 import { recoverDatabase } from './postgres/recover.js';
 import { Restic } from './restic.js';
-import { RESTORE_ROOT, createStagingMount, type Restorer } from './restorer.js';
+import { RESTORE_ROOT, createStagingMount, type BackupRestorer } from './restorer.js';
 import { restoreSeed } from './seed-file.js';
 import { toStoredBackups, type ResticSnapshot } from './snapshots.js';
 import { withDiskReserve } from './disk-reserve.js';
 
-const restoreFiles: Restorer = async (job) => {
+const restoreFiles: BackupRestorer = async (job) => {
   const { restic, backup, context } = job;
   // Skip SELinux labels, since they belong to the host on which the backup was made.
   const options = ['--verify', '--sparse', '--exclude-xattr', 'security.selinux', '--target', RESTORE_ROOT];
@@ -33,7 +33,7 @@ const restoreFiles: Restorer = async (job) => {
 };
 
 /** The restorer for each kind of volume backup: plain files, a database dump, or a PostgreSQL base backup. */
-const RESTORERS: Partial<Record<StoredBackup['kind'], Restorer>> = {
+const RESTORERS: Partial<Record<StoredBackup['kind'], BackupRestorer>> = {
   files: restoreFiles,
   dump: loadDump,
   base: recoverDatabase,
@@ -77,7 +77,7 @@ export function restoreBackup(
 async function findBackupAndRestorer(
   restic: Restic,
   { snapshot, kind }: StoredBackup,
-): Promise<{ backup: StoredBackup; restore: Restorer }> {
+): Promise<{ backup: StoredBackup; restore: BackupRestorer }> {
   const findBackup = (snapshots: ResticSnapshot[] = []): StoredBackup | undefined =>
     toStoredBackups(snapshots, { withSuspect: true }).find(
       (candidate) => candidate.snapshot === snapshot && candidate.kind === kind,

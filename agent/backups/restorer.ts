@@ -28,7 +28,7 @@ export interface RestoreJob {
 }
 
 /** Turns one kind of backup into the files of the staging volume. */
-export type Restorer = (job: RestoreJob) => Promise<Omit<NodeCallResult<'backup-restore'>, 'bytes'>>;
+export type BackupRestorer = (job: RestoreJob) => Promise<Omit<NodeCallResult<'backup-restore'>, 'bytes'>>;
 
 export const RESTORE_ROOT = '/restored';
 /**

@@ -58,7 +58,7 @@ export async function shipWal(deps: BackupDeps, request: ShipRequest, signal: Ab
       await restic.init();
     }
     return Sandbox.use(deps, { image: target.image, signal, mounts: [createSpoolMount(name)] }, (sandbox) =>
-      storeChains(restic, new WalSpool(sandbox), request, toArchiveParts(snapshots)),
+      uploadChains(restic, new WalSpool(sandbox), request, toArchiveParts(snapshots)),
     );
   });
   if (request.chain === '') await engine.removeUnused(name);
@@ -73,7 +73,7 @@ export async function shipWal(deps: BackupDeps, request: ShipRequest, signal: Ab
  * empty (`awaited`), or else "". `lacksArchived` means that the target has WAL of the current chain that the spool
  * lacks, so that chain was not uploaded.
  */
-async function storeChains(
+async function uploadChains(
   restic: Restic,
   spool: WalSpool,
   request: ShipRequest,
@@ -86,7 +86,7 @@ async function storeChains(
     const { segments, awaited } = gathered;
     const storedParts = parts.filter((part) => part.chain === chain);
     const isContinuous = await continuesArchive(spool, gathered, storedParts);
-    if (isContinuous) await storePart(restic, spool, { ...gathered, chain, fingerprint }, storedParts);
+    if (isContinuous) await uploadPart(restic, spool, { ...gathered, chain, fingerprint }, storedParts);
     if (chain !== currentChain) await spool.removeChain(chain);
     else if (!isContinuous) shipped = { next: '', lacksArchived: true };
     else {
@@ -116,7 +116,7 @@ async function continuesArchive(
  * Uploads the segments as one snapshot. Its tags say up to which time (`until`) and WAL position the archive is
  * complete.
  */
-async function storePart(
+async function uploadPart(
   restic: Restic,
   spool: WalSpool,
   part: GatheredSegments & { chain: string; fingerprint: string },

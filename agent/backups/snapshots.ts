@@ -86,17 +86,17 @@ export function toStoredBackups(snapshots: readonly ResticSnapshot[], { withSusp
         ...(suspect && { suspect }),
         ...(seedBytes > 0 && { seedBytes }),
         ...(getSnapshotTag(snapshot, 'chain') !== '' && { base: parseBaseBackup(snapshot) }),
-        ...(getSnapshotTag(snapshot, 'set.id') !== '' && { set: parseSetTags(snapshot) }),
+        ...(getSnapshotTag(snapshot, 'set.id') !== '' && { set: parseBackupSetTags(snapshot) }),
       },
     ];
   });
   return backups.sort((a, b) => parseTime(a.time) - parseTime(b.time));
 }
 
-export const toSetTagOptions = (set: BackupSetTags | undefined): string[] =>
-  Object.entries(set ?? {}).flatMap(([name, value]) => toTagOptions({ [`set.${name}`]: value }));
+export const toSetTagOptions = (backupSet: BackupSetTags | undefined): string[] =>
+  Object.entries(backupSet ?? {}).flatMap(([name, value]) => toTagOptions({ [`set.${name}`]: value }));
 
-function parseSetTags(snapshot: ResticSnapshot): BackupSetTags {
+function parseBackupSetTags(snapshot: ResticSnapshot): BackupSetTags {
   const names = (snapshot.tags ?? []).flatMap((tag) => /^set\.(\w+)=/.exec(tag)?.[1] ?? []);
   return {
     id: '',
@@ -110,7 +110,7 @@ function parseSetTags(snapshot: ResticSnapshot): BackupSetTags {
  * lists the remaining backup sets of only one stack. The backup sets of all other stacks are assumed to exist.
  */
 export function isPinned(snapshot: ResticSnapshot, retainedSets: RetainedBackupSets | undefined): boolean {
-  const { id, stack } = parseSetTags(snapshot);
+  const { id, stack } = parseBackupSetTags(snapshot);
   return (
     id !== '' &&
     getSnapshotTag(snapshot, 'kind') !== 'set' &&

@@ -105,7 +105,11 @@ export class WalSpool {
   async computeFingerprint({ segments }: GatheredSegments): Promise<string> {
     // The last segment may exist without having been written to yet.
     for (const segment of segments.slice(-2).reverse()) {
-      const end = await this.#run([`${FIND_SEGMENT}; cat "$file"`, segment], SEGMENT_BYTES_MAX, measureWithoutPadding);
+      const end = await this.#run(
+        [`${FIND_SEGMENT}; cat "$file"`, segment],
+        SEGMENT_BYTES_MAX,
+        measureWithoutTrailingZeros,
+      );
       if (end > 0) return formatFingerprint({ segment, end, digest: await this.#computeDigest({ segment, end }) });
     }
     return '';
@@ -157,7 +161,7 @@ async function* limitBytes(bytesMax: number, source: AsyncIterable<Buffer>): Asy
   }
 }
 
-async function measureWithoutPadding(source: AsyncIterable<Buffer>): Promise<number> {
+async function measureWithoutTrailingZeros(source: AsyncIterable<Buffer>): Promise<number> {
   let [offset, length] = [0, 0];
   for await (const data of source) {
     if (!data.equals(Buffer.alloc(data.length))) length = offset + data.findLastIndex((byte) => byte !== 0) + 1;

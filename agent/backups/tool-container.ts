@@ -15,7 +15,7 @@ import { runExec, type ByteSource } from '../exec/exec.js';
 import { BACKUP_LABEL, type BackupDeps } from './deps.js';
 import { formatRunName } from './locks.js';
 
-const WAIT_FOR_SWARMD = `
+const WAIT_FOR_SWARMD_SCRIPT = `
 stop() {
   kill -INT $(pidof restic) 2>/dev/null
   left=${limits.restic_stop_ms / 1000}
@@ -116,7 +116,7 @@ export abstract class ToolContainer {
       Image: this.#image,
       Labels: { [BACKUP_LABEL]: this.deps.nodeId },
       User: '0:0',
-      Entrypoint: ['sh', '-c', WAIT_FOR_SWARMD],
+      Entrypoint: ['sh', '-c', WAIT_FOR_SWARMD_SCRIPT],
       OpenStdin: true,
       StdinOnce: true,
       AttachStdin: true,

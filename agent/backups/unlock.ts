@@ -45,7 +45,7 @@ async function clearLocks(restic: Restic, { exclusive }: { exclusive: boolean })
   for (;;) {
     const plan = await inspectLocks(restic, exclusive);
     if (plan.action === 'remove') {
-      for (const run of plan.runs) await unlockAs(restic, run);
+      for (const deadContainerName of plan.runs) await unlockAs(restic, deadContainerName);
       return;
     }
     if (plan.action === 'refuse' || exclusive || deps.clock.monotonic() > deadline)

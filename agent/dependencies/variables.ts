@@ -18,11 +18,11 @@ export type VariableValues = ReadonlyMap<string, string>;
  */
 export function resolveVariableValues(
   { variables }: ContainerSpec,
-  store: Pick<DependencyStore, 'secret'>,
+  secretStore: Pick<DependencyStore, 'secret'>,
 ): VariableValues {
   return new Map(
     variables.map(({ name, secret_id }) => {
-      const secret = store.secret(secret_id);
+      const secret = secretStore.secret(secret_id);
       if (!secret) throw swarmError('DEPENDENCY_MISSING', { what: `variable ${name}` });
       return [name, secret.spec.data.toString()];
     }),
@@ -53,23 +53,23 @@ export function withVariableValues(spec: ContainerSpec, values: VariableValues):
   };
 }
 
-const WITHHELD = '(hidden, since it may quote a stored variable that the node does not have at the moment)';
+const WITHHELD_TEXT = '(hidden, since it may quote a stored variable that the node does not have at the moment)';
 
 /**
  * Returns a function that redacts sealed values from a text. The function looks up the values on each call, and does
  * not keep them. The node lacks the values between a restart and its first session with a manager, and after the task
  * has terminated. Then the whole text is withheld.
  */
-export function createRedactor(spec: ContainerSpec, store: Pick<DependencyStore, 'secret'>): TextRedactor {
+export function createRedactor(spec: ContainerSpec, secretStore: Pick<DependencyStore, 'secret'>): TextRedactor {
   const { variables, env, command, args, healthcheck } = spec;
   return (text) => {
     if (variables.length === 0 || text.trim() === '') return text;
-    if (variables.some(({ secret_id }) => !store.secret(secret_id))) return WITHHELD;
+    if (variables.some(({ secret_id }) => !secretStore.secret(secret_id))) return WITHHELD_TEXT;
     const plainVariables = variables.filter(
-      ({ secret_id }) => store.secret(secret_id)?.spec.labels[PLAIN_VARIABLE_LABEL],
+      ({ secret_id }) => secretStore.secret(secret_id)?.spec.labels[PLAIN_VARIABLE_LABEL],
     );
     return redactValues(text, {
-      values: resolveVariableValues(spec, store),
+      values: resolveVariableValues(spec, secretStore),
       plainNames: new Set(plainVariables.map(({ name }) => name)),
       templates: [...env, [...command, ...args].join(' '), healthcheck?.test.slice(1).join(' ') ?? ''],
     });

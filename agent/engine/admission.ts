@@ -52,8 +52,8 @@ const VERSION_GATES: readonly VersionGate[] = [
 
 /** Throws NOT_ALLOWED, and ENGINE_TOO_OLD with the field and the version that it needs. */
 export function admitTask(spec: ContainerSpec, { allowed, apiVersion, engineVersion }: NodeCapabilities): void {
-  for (const optIn of listRequiredOptIns(spec)) {
-    if (!allowed.includes(optIn)) throw swarmError('NOT_ALLOWED', { what: optIn });
+  for (const privilege of listRequiredOptIns(spec)) {
+    if (!allowed.includes(privilege)) throw swarmError('NOT_ALLOWED', { what: privilege });
   }
   for (const [field, since, isUsed] of VERSION_GATES) {
     if (!isUsed(spec) || isVersionAtLeast(apiVersion, since)) continue;

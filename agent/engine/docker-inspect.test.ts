@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { ImageInfo } from 'dockerode';
 import test from 'node:test';
 import {
-  toContainerCheck,
+  toContainerHealthCheck,
   toEngineInfo,
   toContainerPorts,
   listUntaggedImageNames,
@@ -60,12 +60,18 @@ test('docker inspect: finds a pulled image without a tag in the listings of all 
 test('docker inspect: the command of a health check is the one that the engine runs', () => {
   const Healthcheck = { Test: ['CMD-SHELL', 'test -f /up'], StartPeriod: 9e9 };
   const times = { timeout: 30e9, startPeriod: 9e9, startInterval: 0 };
-  assert.deepEqual(toContainerCheck({ Healthcheck }, 41), { command: ['/bin/sh', '-c', 'test -f /up'], ...times });
-  assert.deepEqual(toContainerCheck({ Healthcheck, Shell: ['bash', '-ec'] }, 41).command, [
+  assert.deepEqual(toContainerHealthCheck({ Healthcheck }, 41), {
+    command: ['/bin/sh', '-c', 'test -f /up'],
+    ...times,
+  });
+  assert.deepEqual(toContainerHealthCheck({ Healthcheck, Shell: ['bash', '-ec'] }, 41).command, [
     'bash',
     '-ec',
     'test -f /up',
   ]);
-  assert.deepEqual(toContainerCheck({ Healthcheck: { Test: ['CMD', 'ping', 'db'] } }, 41).command, ['ping', 'db']);
-  assert.equal(toContainerCheck({ Healthcheck }, 46).startInterval, 5e9);
+  assert.deepEqual(toContainerHealthCheck({ Healthcheck: { Test: ['CMD', 'ping', 'db'] } }, 41).command, [
+    'ping',
+    'db',
+  ]);
+  assert.equal(toContainerHealthCheck({ Healthcheck }, 46).startInterval, 5e9);
 });

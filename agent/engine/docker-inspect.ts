@@ -122,7 +122,7 @@ export function toDistribution({ Descriptor, Platforms }: DistributionResponse):
  */
 export function toContainerDetails(
   response: ContainerInspectInfo,
-  coldStartAt: Millis,
+  engineColdStartAt: Millis,
   apiMinor: number,
 ): ContainerDetails {
   const { State: state, Config: config } = response;
@@ -136,12 +136,12 @@ export function toContainerDetails(
     hasRestartPolicy: !['', 'no'].includes(response.HostConfig.RestartPolicy?.Name ?? ''),
     exitCode: state.ExitCode,
     endedAt,
-    endedWithEngine: !state.Running && endedAt > 0 && endedAt <= coldStartAt,
+    endedWithEngine: !state.Running && endedAt > 0 && endedAt <= engineColdStartAt,
     oomKilled: state.OOMKilled,
     error: state.Error,
     health: state.Running ? toContainerHealth(state.Health?.Status) : 'none',
     ...(state.Running && state.Health?.Status === 'unhealthy' && toFailedCheck(state.Health.Log)),
-    ...(state.Running && state.Health?.Status === 'starting' && { check: toContainerCheck(config, apiMinor) }),
+    ...(state.Running && state.Health?.Status === 'starting' && { check: toContainerHealthCheck(config, apiMinor) }),
     ports: toContainerPorts(response.NetworkSettings.Ports),
     addresses: state.Running ? listAddresses(response.NetworkSettings.Networks) : [],
     ...(nameservers.length > 0 && { nameservers }),
@@ -168,7 +168,7 @@ const DEFAULT_START_INTERVAL_SINCE = 46;
  * Converts a container's health check. Durations are in nanoseconds. Unset values get the engine's defaults, such as a
  * timeout of 30 s (Docker reference: "Dockerfile", HEALTHCHECK and SHELL).
  */
-export function toContainerCheck(
+export function toContainerHealthCheck(
   { Shell, Healthcheck = {} }: HealthCheckSettings,
   apiMinor: number,
 ): ContainerHealthCheck {

@@ -49,29 +49,30 @@ const LOST_TASK_GRACE: Millis = 1_000;
  */
 export function decideDrainAction(
   closed: ClosedServer,
-  { services, gaps, lost }: DrainRecords,
+  { services, gaps: servicesWithoutTask, lost: lostTaskIds }: DrainRecords,
   now: Millis,
 ): DrainAction {
-  const { closedAt, open, streams, resetAt } = closed;
+  const { closedAt, open: openRequests, streams: openStreams, resetAt } = closed;
   const actAfter = (start: Millis, delay: Millis, action: DrainAction): DrainAction =>
     now >= start + delay ? action : 'wait';
   // The deletion is delayed so that the server's counters get into a metrics sample first.
-  if (open === 0) return actAfter(closedAt, limits.route_drain_ms, 'delete');
+  if (openRequests === 0) return actAfter(closedAt, limits.route_drain_ms, 'delete');
   const { serviceId, protocol } = parseBackendName(closed.backend);
   /** How long the service's tasks may work on their open requests. `drain: 0` selects the default. */
   const drainTimeout = decodeDrainTimeout(services.get(serviceId) ?? { drain: 0 });
-  const isLost = lost.has(closed.server.taskId);
+  const isLost = lostTaskIds.has(closed.server.taskId);
   // The connections were reset, but some are still open: some kernels cannot reset connections. HAProxy closes them
   // after a delay, in which a stopping task may close them itself.
   if (resetAt !== undefined) return actAfter(resetAt, isLost ? LOST_TASK_GRACE : drainTimeout, 'shutdown');
   if (isLost) return 'reset';
   // While the service has no serving task, all its clients are waiting for this task to exit and be replaced.
-  const isServiceWithoutTask = gaps.has(serviceId);
-  if (open <= (streams ?? 0)) return actAfter(closedAt, isServiceWithoutTask ? 0 : limits.route_drain_ms, 'shutdown');
+  const isServiceWithoutTask = servicesWithoutTask.has(serviceId);
+  if (openRequests <= (openStreams ?? 0))
+    return actAfter(closedAt, isServiceWithoutTask ? 0 : limits.route_drain_ms, 'shutdown');
   if (!isServiceWithoutTask || now >= closedAt + drainTimeout) return actAfter(closedAt, drainTimeout, 'reset');
   // The service has no other task, so this task is released early. Its program then decides whether to spend its stop
   // grace period on the open requests. If the requests may never end (HTTP/2, or streams that cannot be counted), they
   // are reset instead.
-  const mayBeEndless = protocol === 'h2c' || streams === undefined;
+  const mayBeEndless = protocol === 'h2c' || openStreams === undefined;
   return actAfter(closedAt, limits.route_drain_ms, mayBeEndless ? 'reset' : 'release');
 }

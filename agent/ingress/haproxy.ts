@@ -70,7 +70,7 @@ export class Haproxy implements LoadedProxy {
    * The firewall that blocks the proxy's ports, if any. If its `may_be_intended` is true, some clients get through, so
    * the firewall is not treated as a problem.
    */
-  #firewallObstacle: ProxyStatus['obstacle'] = null;
+  #blockingFirewall: ProxyStatus['obstacle'] = null;
   #status: ProxyStatus | undefined;
   /** The last reported ids of the removed tasks that still have open requests. */
   #drainingTaskIds: readonly string[] = [];
@@ -176,10 +176,10 @@ export class Haproxy implements LoadedProxy {
       this.#backoff.reset();
       this.#reportStatus();
       const routes = [...this.#records.services.values()].flatMap((service) => service.routes);
-      this.#firewallObstacle = await findFirewallObstacle(this.#host.commands, routes).catch(
-        () => this.#firewallObstacle,
+      this.#blockingFirewall = await findFirewallObstacle(this.#host.commands, routes).catch(
+        () => this.#blockingFirewall,
       );
-      return this.#firewallObstacle?.may_be_intended === false ? BLOCKED_RECHECK_INTERVAL : RECHECK_INTERVAL;
+      return this.#blockingFirewall?.may_be_intended === false ? BLOCKED_RECHECK_INTERVAL : RECHECK_INTERVAL;
     } catch (error) {
       if (error !== pulling.reason) this.#containerError = getErrorMessage(error);
       return this.#backoff.next();
@@ -241,14 +241,14 @@ export class Haproxy implements LoadedProxy {
     const { proxy } = this.#records;
     if (!proxy) return undefined;
     if (this.#hungContainers.size > 0)
-      return { state: 'failed', problem: HANG_PROBLEM, image: proxy.image, obstacle: this.#firewallObstacle };
+      return { state: 'failed', problem: HANG_PROBLEM, image: proxy.image, obstacle: this.#blockingFirewall };
     const { isServing, problems } = this.#workerController;
     const messages = [this.#containerError, ...problems, ...this.#records.problems].filter((message) => message !== '');
     return {
       state: isServing ? 'serving' : this.#containerError === '' ? 'starting' : 'failed',
       problem: truncateToBytes(messages.join('; '), limits.status_text_bytes_max),
       image: (isServing && this.#containers.image) || proxy.image,
-      obstacle: this.#firewallObstacle,
+      obstacle: this.#blockingFirewall,
     };
   }
 }

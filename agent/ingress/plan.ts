@@ -34,7 +34,7 @@ type PlanRecords = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoide
 
 /** `certifiedHosts` are the hosts for which the proxy has a certificate. */
 export function computeProxyPlan(
-  { proxy, services, targets, avoided, gaps }: PlanRecords,
+  { proxy, services, targets, avoided, gaps: outageStarts }: PlanRecords,
   certifiedHosts: Pick<ReadonlySet<string>, 'has'>,
 ): ProxyPlan {
   const backends = new Map<string, ServerWeights>();
@@ -43,7 +43,7 @@ export function computeProxyPlan(
    * By backend: the time until which it queues ("holds") requests, because its service has no task. A route that has
    * turned this off (`hold_off`) queues none.
    */
-  const holds = new Map<string, Millis>();
+  const queueDeadlines = new Map<string, Millis>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
   const targetsByService = groupBy(sortByKey(targets), (target) => target.service_id);
   /**
@@ -72,8 +72,8 @@ export function computeProxyPlan(
         name,
         buildServers(preferReachable(targetsByService.get(key) ?? [], service, avoided), service, route),
       );
-    const outageStart = gaps.get(key);
-    if (outageStart !== undefined && !route.hold_off) holds.set(name, outageStart + limits.route_hold_ms);
+    const outageStart = outageStarts.get(key);
+    if (outageStart !== undefined && !route.hold_off) queueDeadlines.set(name, outageStart + limits.route_hold_ms);
     return name;
   };
 
@@ -112,7 +112,7 @@ export function computeProxyPlan(
       http.set(`${host}${CHALLENGE_PATH}`, acmeChallengeResponse);
     }
   }
-  return { backends, routes: { http, https }, rules, holds };
+  return { backends, routes: { http, https }, rules, holds: queueDeadlines };
 }
 
 const buildMaintenanceResponse = (page: string): string =>
@@ -143,8 +143,12 @@ function getRulesByRoute(service: RoutedService): ReadonlyMap<Route, BackendRule
  * Omits the unreachable tasks, provided that a reachable task can take the requests. A canary task (one of a new
  * version) cannot take them if its share of the traffic (`canary_percent`) is 0.
  */
-function preferReachable(targets: RouteTarget[], service: RoutedService, avoided: ReadonlySet<string>): RouteTarget[] {
-  const reachable = targets.filter(({ key }) => !avoided.has(key));
+function preferReachable(
+  targets: RouteTarget[],
+  service: RoutedService,
+  unreachableTaskIds: ReadonlySet<string>,
+): RouteTarget[] {
+  const reachable = targets.filter(({ key }) => !unreachableTaskIds.has(key));
   return reachable.some(({ canary }) => !canary || service.canary_percent !== 0) ? reachable : targets;
 }
 

@@ -77,7 +77,7 @@ export class ProxyRecords {
   #unreachableTaskIds: ReadonlySet<string> = new Set();
   #sourceAddress = '';
   #version = 0;
-  #outageStarts: ReadonlyMap<string, Millis> = new Map();
+  #gapStarts: ReadonlyMap<string, Millis> = new Map();
   readonly #clock: Pick<Clock, 'now'>;
 
   constructor(clock: Pick<Clock, 'now'>) {
@@ -101,14 +101,14 @@ export class ProxyRecords {
     ];
     if (!changed.includes(true)) return;
     this.#version++;
-    this.#outageStarts = this.#computeOutageStarts();
+    this.#gapStarts = this.#computeGapStarts();
   }
 
   /**
    * Returns, for each service that should have a serving task but has none, the time at which that began. A canary task
    * that gets 0 percent of the requests does not count as serving.
    */
-  #computeOutageStarts(): Map<string, Millis> {
+  #computeGapStarts(): Map<string, Millis> {
     const servedServiceIds = new Set<string>();
     for (const { service_id: id, canary } of this.#targets.values())
       if (!canary || this.#servicesById.get(id)?.canary_percent !== 0) servedServiceIds.add(id);
@@ -116,7 +116,7 @@ export class ProxyRecords {
       ({ key, expects_task }) => expects_task && !servedServiceIds.has(key),
     );
     return new Map(
-      servicesWithoutTask.map(({ key }) => [key, this.#outageStarts.get(key) ?? Math.round(this.#clock.now())]),
+      servicesWithoutTask.map(({ key }) => [key, this.#gapStarts.get(key) ?? Math.round(this.#clock.now())]),
     );
   }
 
@@ -150,7 +150,7 @@ export class ProxyRecords {
    * its gap.
    */
   get gaps(): ReadonlyMap<string, Millis> {
-    return this.#outageStarts;
+    return this.#gapStarts;
   }
   /** The ids of the tasks whose nodes are down. */
   get lost(): Pick<ReadonlySet<string>, 'has'> {

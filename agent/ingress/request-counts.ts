@@ -67,7 +67,7 @@ export class RequestCounter {
   add(workers: readonly WorkerCounts[]): void {
     for (const [serviceId, counted] of this.#disruptions) this.#disruptions.set(serviceId, { ...counted, waiting: 0 });
     for (const { rows, outcomes } of workers) {
-      for (const [backend, delta] of outcomes ?? rows.map(estimateOutcome)) this.#addDisruptions(backend, delta);
+      for (const [backend, delta] of outcomes ?? rows.map(estimateDisruptions)) this.#addDisruptions(backend, delta);
       this.#addRows(rows);
     }
   }
@@ -141,7 +141,7 @@ export class RequestCounter {
  * those of its servers, since the rest come from the proxy itself. So the backend's row adds its errors, and each
  * server's row subtracts its own. A held request may be counted as failed twice.
  */
-function estimateOutcome({ backend, server, answers, errors }: StatsRow): [string, Required<DisruptionCounts>] {
+function estimateDisruptions({ backend, server, answers, errors }: StatsRow): [string, Required<DisruptionCounts>] {
   const held = server === WAITING_ROOM ? answers - errors : 0;
   return [backend, { held, lost: server === undefined ? errors : -errors, waiting: 0 }];
 }

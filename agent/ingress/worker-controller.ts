@@ -52,13 +52,13 @@ export class WorkerController implements HaproxyControl {
   readonly #mutex = new Mutex();
   readonly #workers: WorkerRegistry;
   readonly #configApplier: ProxyConfigApplier;
-  readonly #counter: RequestCounter;
+  readonly #requestCounter: RequestCounter;
   readonly #requestLog: RequestLogListener;
   readonly #loop: BackgroundWorker;
   /** Coalesces the reads, so that they do not pile up behind a hung worker. */
   readonly #statsCollection = new SingleFlight(() => this.#mutex.run(() => this.#collectStats()));
   #hasDiscardedOldCounts = false;
-  #isLoading = false;
+  #isStartingWorker = false;
   #failure = '';
 
   constructor(options: WorkerControllerOptions) {
@@ -66,7 +66,7 @@ export class WorkerController implements HaproxyControl {
     this.#options = options;
     this.#workers = new WorkerRegistry(folder, options);
     this.#configApplier = new ProxyConfigApplier(records, folder, this.#workers, clock);
-    this.#counter = new RequestCounter(records, clock.monotonic());
+    this.#requestCounter = new RequestCounter(records, clock.monotonic());
     this.#requestLog = new RequestLogListener(options);
     this.#loop = new BackgroundWorker({ clock, signal, run: () => this.#mutex.run(() => this.#reconcile()) }).start(
       'idle',
@@ -78,11 +78,11 @@ export class WorkerController implements HaproxyControl {
   }
   /** Whether a worker process is being started. HAProxy's master process may not respond meanwhile. */
   get isLoading(): boolean {
-    return this.#isLoading;
+    return this.#isStartingWorker;
   }
   /** Whether no worker runs, and the loop is blocked until the engine has started a container. */
   get isWaitingForEngine(): boolean {
-    return this.#isLoading && this.#workers.all.length === 0;
+    return this.#isStartingWorker && this.#workers.all.length === 0;
   }
   get problems(): string[] {
     return [this.#failure, ...this.#configApplier.problems, this.#requestLog.problem];
@@ -90,7 +90,7 @@ export class WorkerController implements HaproxyControl {
 
   /** Resolves when all workers have the changes that need no reload. A reload may follow. */
   sync(): Promise<void> {
-    this.#counter.updateCanaries();
+    this.#requestCounter.updateCanaries();
     return this.#loop.wakeAndWait();
   }
   async waitUntilIdle(): Promise<void> {
@@ -109,10 +109,10 @@ export class WorkerController implements HaproxyControl {
     return this.#statsCollection.request();
   }
   getRecentTotals(serviceId: string): RequestTotals {
-    return this.#counter.getRecentTotals(serviceId);
+    return this.#requestCounter.getRecentTotals(serviceId);
   }
   takeSamples(): RequestSample[] {
-    return this.#counter.takeSamples(this.#options.clock.monotonic());
+    return this.#requestCounter.takeSamples(this.#options.clock.monotonic());
   }
 
   prepareFolder(): Promise<void> {
@@ -122,13 +122,13 @@ export class WorkerController implements HaproxyControl {
   async writeFilesAndStart(start: Parameters<HaproxyControl['writeFilesAndStart']>[0]): Promise<void> {
     await this.#mutex.run(async () => {
       await this.#refreshWorkers();
-      this.#isLoading = true;
+      this.#isStartingWorker = true;
       try {
         await this.#configApplier.writeFilesAndStart(() =>
           start((containerNumber) => this.#isContainerServing(containerNumber)),
         );
       } finally {
-        this.#isLoading = false;
+        this.#isStartingWorker = false;
       }
       await this.#collectStats(); // now, because the previous container exits soon
     });
@@ -154,7 +154,7 @@ export class WorkerController implements HaproxyControl {
   async #collectStats(): Promise<void> {
     const counts: WorkerCounts[] = [];
     await this.#workers.forEach(async (worker) => void counts.push(await worker.takeCounts()));
-    this.#counter.add(counts);
+    this.#requestCounter.add(counts);
   }
 
   async #reconcile(): Promise<NextRun> {
@@ -195,7 +195,7 @@ export class WorkerController implements HaproxyControl {
   async #reload(): Promise<void> {
     const { folder, signal, log } = this.#options;
     if (signal.aborted) return;
-    this.#isLoading = true;
+    this.#isStartingWorker = true;
     try {
       await whileConnected(folder.getPath(WORKER_SOCKET), async () => {
         await this.#configApplier.reload(signal);
@@ -205,7 +205,7 @@ export class WorkerController implements HaproxyControl {
     } catch (error) {
       log.warn({ err: getErrorMessage(error) }, 'cannot reload the proxy');
     } finally {
-      this.#isLoading = false;
+      this.#isStartingWorker = false;
     }
   }
 }

@@ -29,8 +29,8 @@ export interface KeptLogGap extends StampRange, Pick<KeptLogOrigin, 'service_nam
 /**
  * What a block's index entry is assumed to cost on disk and in memory. Counting it also limits the number of entries.
  */
-const HEAD_BYTES = 2048;
-export const estimateBlockBytes = (head: BlockHead): number => head.stored + HEAD_BYTES;
+const INDEX_ENTRY_BYTES = 2048;
+export const estimateBlockBytes = (head: BlockHead): number => head.stored + INDEX_ENTRY_BYTES;
 
 /**
  * Returns the blocks to evict in order to free `excess` bytes. Each is the oldest block of the service that then uses

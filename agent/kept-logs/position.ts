@@ -39,17 +39,18 @@ export function advancePosition(position: LogReadPosition, lines: readonly KeptL
  * The filter is stateful, and must see the lines in order.
  */
 export function createNewLineFilter(position: LogReadPosition): (line: KeptLine) => boolean {
-  const unreached = {
+  const positionsToReach = {
     stdout: position.stdout && { ...position.stdout },
     stderr: position.stderr && { ...position.stderr },
   };
   return ({ stream, timestamp }) => {
-    const streamPosition = unreached[stream];
+    const streamPosition = positionsToReach[stream];
     if (!streamPosition) return true;
     const isNew = timestamp > streamPosition.stamp;
     // Once the position is reached, stop filtering this stream: all further lines are new, even if the clock is set
     // back.
-    if (isNew || (timestamp === streamPosition.stamp && --streamPosition.count === 0)) unreached[stream] = undefined;
+    if (isNew || (timestamp === streamPosition.stamp && --streamPosition.count === 0))
+      positionsToReach[stream] = undefined;
     return isNew;
   };
 }

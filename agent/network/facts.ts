@@ -98,8 +98,8 @@ export function formatAppliedFacts(
   return normalizeNetworkFacts(applied);
 }
 
-type Subnet = Pick<EngineNetworkDetails['subnets'][number], 'subnet' | 'gateway'>;
-const isSameSubnet = (a: Subnet, b: Subnet): boolean =>
+type SubnetWithGateway = Pick<EngineNetworkDetails['subnets'][number], 'subnet' | 'gateway'>;
+const isSameSubnet = (a: SubnetWithGateway, b: SubnetWithGateway): boolean =>
   canonicalizeSubnet(a.subnet) === canonicalizeSubnet(b.subnet) &&
   canonicalizeAddress(a.gateway) === canonicalizeAddress(b.gateway);
 

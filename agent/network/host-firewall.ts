@@ -71,17 +71,17 @@ export class HostFirewall {
      * The packets that other programs' input chains must accept: DNS queries, encrypted VXLAN, and replies to
      * connectivity probes.
      */
-    const openings = [
+    const packetsToAccept = [
       ...listOpenings(hasNetworks, tunnelVxlanPort),
       ...listProbeOpenings(hasNetworks, tunnelVxlanPort),
     ];
     const firewalldChains = chains.filter(({ table }) => table === FIREWALLD_TABLE);
     const otherChains = chains.filter((chain) => !firewalldChains.includes(chain));
-    const chainErrors = await reconcileInputChains(commands, otherChains, openings);
+    const chainErrors = await reconcileInputChains(commands, otherChains, packetsToAccept);
 
     // firewalld can be opened in two ways: by adding our rules to its nftables table, or by putting our interfaces into
     // its trusted zone. Both are tried. If firewalld has locked its table, only the second way works.
-    const isTableLocked = (await reconcileInputChains(commands, firewalldChains, openings)).length > 0;
+    const isTableLocked = (await reconcileInputChains(commands, firewalldChains, packetsToAccept)).length > 0;
     let trustedInterfaces = [WIREGUARD_DEVICE];
     const zoneErrors: string[] = [];
     if (firewalldChains.length > 0 && devices.length > 0)

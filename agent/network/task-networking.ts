@@ -51,10 +51,13 @@ export function buildTaskNetworking(task: Task, networks: readonly NodeNetwork[]
    * the task configures name servers that only the container can reach, they are listed after it.
    */
   const gateway = networks[0]?.ipam.find(({ subnet }) => !subnet.includes(':'))?.gateway;
-  const { byEngine } = splitUpstreams(task.spec.container_spec.dns_config?.nameservers ?? [], networks);
+  const { byEngine: containerOnlyNameservers } = splitUpstreams(
+    task.spec.container_spec.dns_config?.nameservers ?? [],
+    networks,
+  );
   return {
     mode: predefined ?? endpoints[0]?.network ?? '',
     endpoints,
-    nameservers: gateway === undefined ? [] : [gateway, ...byEngine],
+    nameservers: gateway === undefined ? [] : [gateway, ...containerOnlyNameservers],
   };
 }

@@ -33,7 +33,7 @@ import {
   ensureFile,
   ensureFolder,
   createKeepAliveMount,
-  pinBindSource,
+  refreshBindSource,
   getSubpath,
   SUBPATHS_SINCE,
 } from './subpaths.js';
@@ -100,7 +100,8 @@ export class ProjectMountManager {
     const mounts = new Map(spec.mounts.map((mount) => [mount, [mount]]));
     await forEachProjectMount(spec, async (projectMount, index) => {
       await mkdir(this.#getTaskFolder(task), { recursive: true, mode: 0o700 });
-      if (projectMount.volume === '') return void files.push(await this.#prepareCopy(task, projectMount, index));
+      if (projectMount.volume === '')
+        return void files.push(await this.#prepareReadOnlyCopy(task, projectMount, index));
       for (const [mount, engineMounts] of await this.#prepareVolume(task, projectMount, spec, host))
         mounts.set(mount, engineMounts);
     });
@@ -135,14 +136,14 @@ export class ProjectMountManager {
           await (subpath === projectMount.file ? ensureFile : ensureFolder)(tree, subpath);
           if (
             !isVersionAtLeast(host.apiVersion, SUBPATHS_SINCE) &&
-            !(await pinBindSource(tree, volume, subpath, random))
+            !(await refreshBindSource(tree, volume, subpath, random))
           )
             throw createMountError(projectMount, `${subpath} in its volume is neither a file nor a folder`);
         }
       });
     });
     await forEachProjectMount(spec, async (projectMount, index) => {
-      if (projectMount.volume === '') await this.#fillCopy(task, projectMount, index, spec, await getOwner());
+      if (projectMount.volume === '') await this.#fillReadOnlyCopy(task, projectMount, index, spec, await getOwner());
     });
   }
 
@@ -185,7 +186,7 @@ export class ProjectMountManager {
    * Creates the still empty source of a read-only mount, since the engine requires it to exist when it creates the
    * container.
    */
-  async #prepareCopy(task: Task, projectMount: ProjectMount, index: number): Promise<FileMount> {
+  async #prepareReadOnlyCopy(task: Task, projectMount: ProjectMount, index: number): Promise<FileMount> {
     const copyFolder = join(this.#getTaskFolder(task), String(index));
     await mkdir(copyFolder, { recursive: true });
     if (projectMount.digest !== '') await this.desiredFiles.getSeed(task, projectMount).read(() => undefined);
@@ -193,7 +194,7 @@ export class ProjectMountManager {
     return { source: join(copyFolder, projectMount.file), target: projectMount.target };
   }
   /** Writes the files of a read-only mount, and creates the mount points of other mounts inside it. */
-  async #fillCopy(
+  async #fillReadOnlyCopy(
     task: Task,
     projectMount: ProjectMount,
     index: number,

@@ -155,7 +155,7 @@ export class SeededVolumeManager {
   chownIfUnwritten(volume: EngineVolume, owner: FileOwnerIds, root: FileOwnerIds): Promise<void> {
     return this.#withLockedTree(volume, async (tree, record) => {
       if (owner.uid === root.uid || (await tree.stat(''))?.uid !== root.uid) return;
-      if (record && !(await holdsData(tree, record))) await chownAll(tree, owner);
+      if (record && !(await holdsTaskData(tree, record))) await chownAll(tree, owner);
     });
   }
   async #fill(volume: EngineVolume, tree: SafeTree, seed: VolumeSeed, owner: FileOwnerIds): Promise<void> {
@@ -185,7 +185,7 @@ export class SeededVolumeManager {
     if (!readSeed(volume)) return Promise.resolve(undefined);
     return this.#withLockedTree(volume, async (tree, record) => {
       if (!record || record.isWritten || record.digest === '') return record?.isWritten;
-      if (!(await holdsData(tree, record, stamps && { stamps, now: this.#clock.now() }))) return false;
+      if (!(await holdsTaskData(tree, record, stamps && { stamps, now: this.#clock.now() }))) return false;
       await this.#volumeGuard.mark(volume.Name, generateId(this.#random), '');
       await writeSeed(volume, { ...record, isWritten: true });
       return true;
@@ -257,7 +257,7 @@ async function chownAll(tree: SafeTree, owner: FileOwnerIds): Promise<void> {
   await tree.chown('', owner);
 }
 
-const holdsData = async (tree: SafeTree, record: SeedRecord, cache?: VerifiedFileCache): Promise<boolean> =>
+const holdsTaskData = async (tree: SafeTree, record: SeedRecord, cache?: VerifiedFileCache): Promise<boolean> =>
   record.isWritten || record.taskPaths.size > 0 || hasWrites(tree, record.base, cache);
 
 const planSeedMerge = async (
@@ -266,7 +266,7 @@ const planSeedMerge = async (
   desired: FilesetManifest,
   isFirst: boolean,
 ): Promise<MergePlan> =>
-  planVolumeMerge(tree, { ...record, desired, mayDelete: !isFirst || !(await holdsData(tree, record)) });
+  planVolumeMerge(tree, { ...record, desired, mayDelete: !isFirst || !(await holdsTaskData(tree, record)) });
 
 async function previewMerge(
   tree: SafeTree,
@@ -285,7 +285,10 @@ async function previewMerge(
     const deletions = steps.flatMap((step) =>
       step.do === 'remove' && isLeaf(record.base.get(step.path)) ? step.path : [],
     );
-    return { conflicts, deletions: deletions.length > 0 && (await holdsData(tree, record)) ? deletions.sort() : [] };
+    return {
+      conflicts,
+      deletions: deletions.length > 0 && (await holdsTaskData(tree, record)) ? deletions.sort() : [],
+    };
   }
   // Without a record, the next task uses the volume unchanged, so files that it lacks are reported as deleted.
   const missing = steps.filter((step) => step.do === 'put' && isLeaf(step.entry));

@@ -65,7 +65,7 @@ export const createKeepAliveMount = ({ source, volume_options }: Mount): Mount =
  * Points the bind mount's source to what the volume now has at `subpath`. Returns false if that is neither a file nor a
  * folder.
  */
-export async function pinBindSource(
+export async function refreshBindSource(
   tree: SafeTree,
   volume: EngineVolume,
   subpath: string,

@@ -51,7 +51,7 @@ export class RoutedPortWatcher {
     const { checks_ports, spec } = this.#getTask();
     if (this.#loop || !checks_ports || spec.ready || health !== 'none') return;
     this.#status = restorePortWait(status);
-    if (!isSettled(this.#status)) this.#loop = this.#run(pid);
+    if (!isProbingFinished(this.#status)) this.#loop = this.#run(pid);
   }
   /** Stops the probes permanently. Resolves when no probe is running. */
   async stop(): Promise<void> {
@@ -97,7 +97,7 @@ export class RoutedPortWatcher {
 }
 
 /** Probing continues after the wait is over for as long as a port is closed, that is, while `why` has a message. */
-const isSettled = ({ is, why }: PortWaitStatus): boolean => is === 'over' && why === '';
+const isProbingFinished = ({ is, why }: PortWaitStatus): boolean => is === 'over' && why === '';
 
 /** Continues from the task's last status, so that a restart of the daemon changes nothing. */
 function restorePortWait(status: TaskStatus): PortWaitStatus {

@@ -16,7 +16,7 @@ import { acceptsConnections, listListeners, listQueuedConnections } from './sock
 
 export function createHostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, clock: Clock): ContainerProbes {
   let client: EngineClient | undefined;
-  const load = async (target: ProbeTarget, redact: TextRedactor): Promise<ReadinessProbe> => {
+  const loadProbe = async (target: ProbeTarget, redact: TextRedactor): Promise<ReadinessProbe> => {
     if (target.check.path !== '') return (await import('./http-probe.js')).createHttpProbe(target, redact);
     client ??= new EngineClient(addr, { guard: unit?.guard });
     return (await import('./command-probe.js')).createCommandProbe(
@@ -25,7 +25,7 @@ export function createHostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, 
     );
   };
   const createProbe = (target: ProbeTarget, redact = keepText): ReadinessProbe => {
-    const probe = load(target, redact);
+    const probe = loadProbe(target, redact);
     return async (signal) => (await probe)(signal);
   };
   return { createProbe, acceptsConnections, listListeners, listQueuedConnections };

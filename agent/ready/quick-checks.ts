@@ -36,7 +36,7 @@ export type QuickCheckStatus = Pick<TaskStatus, 'unconfirmed' | 'head_start' | '
  */
 const RETRY_DELAYS: readonly Millis[] = [1_000, 2_000, 5_000, 12_000, 25_000];
 /** A check that hangs stops counting toward the node's limit of concurrent checks after this time. */
-const LIMITER_HOLD_MS: Millis = 3_000;
+const LIMITER_RELEASE_MS: Millis = 3_000;
 
 export class QuickChecker {
   readonly #deps: QuickCheckerDeps;
@@ -154,7 +154,7 @@ export class QuickChecker {
     if (target.check.path !== '') return run();
     const start = async (): Promise<{ verdict: Promise<boolean> }> => {
       const hasPassed = run();
-      await resolvesWithin(clock, LIMITER_HOLD_MS, hasPassed);
+      await resolvesWithin(clock, LIMITER_RELEASE_MS, hasPassed);
       return { verdict: hasPassed };
     };
     try {

@@ -41,7 +41,7 @@ export interface CreatedTaskContainer {
   warning: string;
 }
 
-type PullFunction = ImageCoordinator['pull'];
+type PullImage = ImageCoordinator['pull'];
 
 /**
  * Returns undefined if the task was cancelled during a pull. Throws the engine's errors, IMAGE_NOT_FOUND with a
@@ -64,7 +64,7 @@ export async function createTaskContainer(
 async function createWithPull(
   deps: ContainerCreationDeps,
   config: ContainerConfig,
-  pull: PullFunction,
+  pull: PullImage,
 ): Promise<CreatedTaskContainer | undefined> {
   /**
    * An image with a tag is pulled now. An image with a digest is not pulled yet ('not yet'), but only if the creation
@@ -105,7 +105,7 @@ const createNotCopiedError = (image: string, { expectsImage }: ContainerCreation
  * Resolves to 'called off' if the task was cancelled, and to the error if the pull failed. The error matters only if
  * the node does not have the image either.
  */
-async function pullTag(deps: ContainerCreationDeps, image: string, pull: PullFunction) {
+async function pullTag(deps: ContainerCreationDeps, image: string, pull: PullImage) {
   try {
     return (await deps.whileWanted(pull(image, selectRegistryLogin(image, deps.spec)))) ? 'pulled' : 'called off';
   } catch (error) {
@@ -154,7 +154,7 @@ async function createFromLocalImage(
 async function pullAndCreate(
   deps: ContainerCreationDeps,
   config: ContainerConfig,
-  pull: PullFunction,
+  pull: PullImage,
 ): Promise<CreatedTaskContainer | undefined> {
   try {
     if (!(await deps.whileWanted(pull(config.Image, selectRegistryLogin(config.Image, deps.spec))))) return undefined;

@@ -79,7 +79,7 @@ export class UsageSampler {
 
     const previous = this.#previous;
     this.#previous = new Map();
-    const computeUse = (key: string, counterReading: CounterReading): Use => {
+    const computeRates = (key: string, counterReading: CounterReading): Use => {
       this.#previous.set(key, counterReading);
       return computeUsageRates(previous.get(key), counterReading);
     };
@@ -88,11 +88,11 @@ export class UsageSampler {
       host: {
         ...reading.host,
         ...(volumes.length > 0 && { anonymous: { volumes } }),
-        use: computeUse(HOST_KEY, { at, totals: reading.host.use ?? {} }),
+        use: computeRates(HOST_KEY, { at, totals: reading.host.use ?? {} }),
       },
       tasks: running.flatMap(({ task, container: { id } }) => {
         const counterReading = reading.containers.get(id) ?? engineStats.get(id);
-        return counterReading ? [{ task, totals: counterReading.totals, use: computeUse(id, counterReading) }] : [];
+        return counterReading ? [{ task, totals: counterReading.totals, use: computeRates(id, counterReading) }] : [];
       }),
     };
   }

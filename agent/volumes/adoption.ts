@@ -126,9 +126,12 @@ export class StagingAdopter {
   }
 
   async #copyByEngine(from: string, to: string): Promise<void> {
-    await this.#volumeGuard.withPlaceholder(from, (reader) =>
-      this.#volumeGuard.withPlaceholder(to, async (writer) =>
-        this.#engine.unpack(writer, await openArchive(await this.#engine.pack(reader), PLACEHOLDER_MOUNT_PATH)),
+    await this.#volumeGuard.withPlaceholder(from, (sourceContainer) =>
+      this.#volumeGuard.withPlaceholder(to, async (destinationContainer) =>
+        this.#engine.unpack(
+          destinationContainer,
+          await openArchive(await this.#engine.pack(sourceContainer), PLACEHOLDER_MOUNT_PATH),
+        ),
       ),
     );
     await syncToDisk(this.#clock);
@@ -165,10 +168,10 @@ export async function ensureReplaceable(engine: VolumeEngine, name: string): Pro
   if (!isPlainVolume(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
   // Remove the containers of restic (the backup program) that still read the volume. They are leftovers: a volume has
   // one operation at a time, so their backup was cancelled, or the leader that ran it was lost.
-  const readers = (await engine.listContainers({ volume: name })).filter(
+  const resticContainers = (await engine.listContainers({ volume: name })).filter(
     (container) => classifyOwnContainer(container) === 'restic',
   );
-  await Promise.allSettled(readers.map(({ Id: id }) => engine.forceRemoveContainer(id)));
+  await Promise.allSettled(resticContainers.map(({ Id: id }) => engine.forceRemoveContainer(id)));
   await assertUnused(engine, name);
   return volume;
 }

@@ -46,7 +46,7 @@ export class HostFolderCopier {
    * The result of the latest pass, by the volume's name. `staging` is the name of the staging volume that the pass has
    * filled.
    */
-  readonly #lastPasses = new Map<string, { staging: string; manifest: VolumeManifest }>();
+  readonly #previousPasses = new Map<string, { staging: string; manifest: VolumeManifest }>();
 
   constructor(staging: StagingVolumeManager, engine: VolumeEngine, clock: Clock) {
     this.#staging = staging;
@@ -59,18 +59,18 @@ export class HostFolderCopier {
       'folder-measure': ({ path }, { signal }) => this.#measure(path, signal).catch(rethrowFileError),
       'folder-copy': async (request, { signal }) => {
         const { volume, staging } = request;
-        const lastPass = this.#lastPasses.get(volume);
-        const previousManifest = lastPass?.staging === staging ? lastPass.manifest : undefined;
+        const previousPass = this.#previousPasses.get(volume);
+        const previousManifest = previousPass?.staging === staging ? previousPass.manifest : undefined;
         const runPass = (target: EngineVolume) =>
           this.#copyPass(request, target, previousManifest, signal).catch(rethrowFileError);
         const manifest = await (previousManifest
           ? this.#staging.resume(request, runPass)
           : this.#staging.fill(request, runPass));
-        this.#lastPasses.set(volume, { staging, manifest });
+        this.#previousPasses.set(volume, { staging, manifest });
         return {};
       },
       'folder-close': ({ volume }) => {
-        this.#lastPasses.delete(volume);
+        this.#previousPasses.delete(volume);
         return Promise.resolve({});
       },
     };

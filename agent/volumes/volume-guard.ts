@@ -161,13 +161,17 @@ export class VolumeGuard {
    * says. Throws VOLUME_NOT_FILLED.
    */
   fillTemporaryVolume<Result extends { next: AfterFillAction }>(
-    from: string,
+    temporaryVolume: string,
     { name, labels }: CopyTarget,
     fill: (container: string) => Promise<Result>,
   ): Promise<Result> {
     return this.engine.withImage(async (image) => {
-      const Labels = { [DISPOSABLE_VOLUME_LABEL]: from, [TARGET_LABEL]: name, [LABELS_LABEL]: JSON.stringify(labels) };
-      const placeholder = { Id: await this.#createPlaceholder(from, image, Labels), ImageID: image, Labels };
+      const Labels = {
+        [DISPOSABLE_VOLUME_LABEL]: temporaryVolume,
+        [TARGET_LABEL]: name,
+        [LABELS_LABEL]: JSON.stringify(labels),
+      };
+      const placeholder = { Id: await this.#createPlaceholder(temporaryVolume, image, Labels), ImageID: image, Labels };
       let result: Result;
       try {
         result = await fill(placeholder.Id);

@@ -53,13 +53,13 @@ const ZSTD_MAGIC = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
 
 export class ImageSender {
   readonly nodeImages: EngineImageClient;
-  readonly #cluster: LayersClient;
+  readonly #managerLayers: LayersClient;
   readonly #io: App['io'];
   readonly #quiet: boolean;
 
   constructor(app: App, { quiet }: { quiet: boolean }) {
     this.nodeImages = new EngineImageClient(app);
-    this.#cluster = new LayersClient(app);
+    this.#managerLayers = new LayersClient(app);
     this.#io = app.io;
     this.#quiet = quiet;
   }
@@ -74,7 +74,7 @@ export class ImageSender {
       if (await this.#sendLayers(transfer)) {
         const { names, image } = transfer;
         const load = { names, config: (await image.readConfig()).text, nodes: [...pendingNodes.keys()] };
-        for await (const { node: id, error } of this.#cluster.load(load)) {
+        for await (const { node: id, error } of this.#managerLayers.load(load)) {
           yield {
             node: must(pendingNodes.get(id), `node ${id}`),
             ...(error !== undefined && { error: new Error(error) }),
@@ -98,7 +98,7 @@ export class ImageSender {
    * cannot accept layers, or a layer is compressed with zstd.
    */
   async #sendLayers({ image, names: [{ name }], nodes, layers }: ImageTransfer): Promise<boolean> {
-    const missing = await this.#cluster.listMissing({
+    const missing = await this.#managerLayers.listMissing({
       image: name,
       layers: layers ?? (await image.readConfig()).layers,
     });
@@ -109,7 +109,7 @@ export class ImageSender {
     const size = [...files.values()].reduce((sum, file) => sum + file.size, 0);
     const config = await image.readConfig();
     /** Has the nodes load the finished layers while the next ones are uploaded. */
-    const preloader = new LayerPreloader(this.#cluster, {
+    const preloader = new LayerPreloader(this.#managerLayers, {
       image: name,
       config: config.text,
       nodes: nodes.map(({ nodeId }) => nodeId),
@@ -120,7 +120,11 @@ export class ImageSender {
       // Layers are sent one at a time from the lowest, so that an interrupted upload has completed as many as possible.
       for (const [id, file] of files) {
         if (remainingBytes >= limits.preload_bytes_min) preloader.offer(config.layers.indexOf(id));
-        await this.#cluster.send(name, id, Readable.from(readGzippedLayer(file, progress), { objectMode: false }));
+        await this.#managerLayers.send(
+          name,
+          id,
+          Readable.from(readGzippedLayer(file, progress), { objectMode: false }),
+        );
         sentLayers++;
         remainingBytes -= file.size;
       }

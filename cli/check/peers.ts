@@ -90,7 +90,7 @@ async function checkPeer(prober: NetworkProber, peer: PeerNode): Promise<HostChe
       unchecked.push(`${port} cannot be checked until ${name} has tasks in a network that is not encrypted`);
     else if (networkState?.err === '' && networkState.facts === 0)
       unchecked.push(`${port} cannot be checked until ${name} has an overlay network`);
-    else addResult(`${port} fails: ${failure}. ${buildAdvice(name, data.port, networkState)}`, false);
+    else addResult(`${port} fails: ${failure}. ${buildUdpPortAdvice(name, data.port, networkState)}`, false);
   }
   if (encrypted) {
     const { host, port } = encrypted;
@@ -110,7 +110,7 @@ async function checkPeer(prober: NetworkProber, peer: PeerNode): Promise<HostChe
  * Returns what to do about a failed port. `networkState` is set if the node refused the datagram. A node with an
  * overlay network keeps the port open, so the refusal must then come from a firewall.
  */
-function buildAdvice(name: string, port: number, networkState: PeerNetworkState | undefined): string {
+function buildUdpPortAdvice(name: string, port: number, networkState: PeerNetworkState | undefined): string {
   if (!networkState) return `Check that ${name} is up, and that its firewall opens UDP port ${port} to all nodes`;
   if (networkState.err !== '')
     return `The managers cannot tell whether ${name} has overlay networks: ${networkState.err}. "swarm node ls" shows its state`;

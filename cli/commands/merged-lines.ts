@@ -57,11 +57,11 @@ const BACKLOG_MS: Millis = 500;
  * Passes on the messages of a followed log stream, and yields the marker 'end of past' once, when the backlog has
  * probably arrived.
  */
-export async function* markEndOfBacklog<Part>(
-  parts: AsyncIterable<Part>,
+export async function* markEndOfBacklog<Message>(
+  messages: AsyncIterable<Message>,
   clock: Clock,
-): AsyncIterable<Part | 'end of past'> {
-  const stream = parts[Symbol.asyncIterator]();
+): AsyncIterable<Message | 'end of past'> {
+  const stream = messages[Symbol.asyncIterator]();
   let next = await stream.next();
   let cancel: Cancel | undefined;
   let backlogEnd: Promise<'end of past'> | undefined = new Promise((resolve) => {

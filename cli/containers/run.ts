@@ -22,7 +22,7 @@ export class OneOffTaskFollower {
   /** Set when the task can no longer be followed. */
   #failure: Error | undefined;
   #isStartRequested = false;
-  #ending: Promise<void> | undefined;
+  #removalRequest: Promise<void> | undefined;
   #interruptCount = 0;
   readonly #closeController = new AbortController();
   /** The last progress message. Undefined while it is too early to print progress. */
@@ -72,7 +72,7 @@ export class OneOffTaskFollower {
 
   #requestRemoval(): Promise<void> {
     const { cluster, io } = this.#app;
-    return (this.#ending ??= cluster.endRun({ id: this.#task.id }, { isIdempotent: true }).then(
+    return (this.#removalRequest ??= cluster.endRun({ id: this.#task.id }, { isIdempotent: true }).then(
       () => undefined,
       (error: unknown) => io.err(`Warning: ${getErrorMessage(error)}. The swarm removes the task within a minute.\n`),
     ));

@@ -44,8 +44,8 @@ export class ManagerSelector implements RouteSelector {
   }
 
   /** Forgets the selection, so that the next connection probes again. The order of the routes stays. */
-  markClosed(choice: RouteSelection): void {
-    if (choice === this.#current) this.#current = undefined;
+  markClosed(closedSelection: RouteSelection): void {
+    if (closedSelection === this.#current) this.#current = undefined;
   }
 
   close(): void {

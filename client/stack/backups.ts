@@ -91,8 +91,8 @@ export async function warnAboutOtherClusterBackups(
     const responses = Promise.all([cluster.listBackupSets({ stack, target }, shortCall), cluster.getCluster({}, call)]);
     if (!(await resolvesWithin(clock, timeoutMs, Promise.allSettled([responses]))))
       return [describeUnknown(`it has not answered within ${formatSpan(timeoutMs)}`)];
-    const [{ sets, warnings }, { id }] = await responses;
-    const latestForeignBackup = sets.findLast(({ cluster_id }) => cluster_id !== id);
+    const [{ sets: stackBackups, warnings }, { id }] = await responses;
+    const latestForeignBackup = stackBackups.findLast(({ cluster_id }) => cluster_id !== id);
     if (!latestForeignBackup) return warnings.map(describeUnknown);
     return [
       `the target ${target} has backups of ${stack} from another cluster (${latestForeignBackup.cluster_id}), the last from ${truncateToSecond(latestForeignBackup.time)}. ` +

@@ -15,7 +15,7 @@ import { sendFilesets } from './filesets.js';
 import { followRevision, type FollowProgress } from '../follow.js';
 import { submitRevision, type DeployOptions } from './submit-revision.js';
 import type { PlannedDeploy } from './make-plan.js';
-import { prepareObjects, removeUnusedPayloads } from './objects.js';
+import { prepareObjects, removeUnusedSecretsAndConfigs } from './objects.js';
 import { predictPlanImpact } from './impact.js';
 import { applyStepByStep } from './step-by-step.js';
 
@@ -62,7 +62,7 @@ export async function deploy(
       ? await deployThroughLeader(context, planned, operations, options, report)
       : undefined) ?? (await deployFromClient(context, operations, options, report));
   const isStored = result.revision ? result.isStored : !result.interrupted;
-  if (isStored) await removeUnusedPayloads(context, plan, report);
+  if (isStored) await removeUnusedSecretsAndConfigs(context, plan, report);
   return result;
 }
 

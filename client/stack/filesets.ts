@@ -44,9 +44,9 @@ export async function withFileChanges(
    * Asks the managers which files a mount would change. There is nothing to preview if the mount has no files, if it is
    * a data folder that is new or was one before, or if it has no volume and its files are unchanged or new.
    */
-  const fetchPreview = ({ digest, volume, is_data }: ProjectMount, before: ProjectMount | undefined) => {
-    const { digest: deployed_digest = '', is_data: wasData = true } = before ?? {};
-    if (digest === '' || (is_data && wasData) || (volume === '' && [digest, ''].includes(deployed_digest)))
+  const fetchPreview = ({ digest, volume, is_data }: ProjectMount, deployedMount: ProjectMount | undefined) => {
+    const { digest: deployed_digest = '', is_data: wasDataFolder = true } = deployedMount ?? {};
+    if (digest === '' || (is_data && wasDataFolder) || (volume === '' && [digest, ''].includes(deployed_digest)))
       return undefined;
     const key = `${digest} ${deployed_digest} ${volume}`;
     const manifestText = digest === deployed_digest ? '' : filesets.find((item) => item.digest === digest)?.manifest;
@@ -64,22 +64,22 @@ export async function withFileChanges(
   const specs = plan.operations.flatMap((item) => (item.kind === 'service' && item.spec) || []);
   const warnings = new Map<string, string[]>();
   /** The volumes whose previously deployed fileset the managers no longer have. */
-  const lostVolumes = new Set<string>();
+  const volumesWithLostFileset = new Set<string>();
   const addFileChanges = async (operation: PlanOperation): Promise<PlanOperation> => {
     if (operation.kind !== 'service' || !operation.spec) return operation;
     const { spec, current } = operation;
     const lines = getProjectMounts(withFolderVersions(spec, folders)).map(async (mount) => {
-      const before = getProjectMounts(current?.spec).find(
+      const deployedMount = getProjectMounts(current?.spec).find(
         ({ path, volume }) => path === mount.path && volume === mount.volume,
       );
-      const preview = await fetchPreview(mount, before);
+      const preview = await fetchPreview(mount, deployedMount);
       if (preview && !warnings.has(mount.path))
         warnings.set(mount.path, [
-          ...listConflictWarnings(specs, mount, before, preview),
+          ...listConflictWarnings(specs, mount, deployedMount, preview),
           ...listDeletionWarnings(stack, mount, preview),
         ]);
-      if (preview?.is_deployed_lost && mount.volume !== '') lostVolumes.add(mount.volume);
-      return describeMountChange(mount, before, preview);
+      if (preview?.is_deployed_lost && mount.volume !== '') volumesWithLostFileset.add(mount.volume);
+      return describeMountChange(mount, deployedMount, preview);
     });
     const files = [...new Set(await Promise.all(lines)), ...describeHostMounts(spec, current?.spec, onHosts)].filter(
       (line) => line !== undefined,
@@ -91,7 +91,7 @@ export async function withFileChanges(
   return {
     ...plan,
     operations,
-    ...(lostVolumes.size > 0 && { lostFolders: [...lostVolumes] }),
+    ...(volumesWithLostFileset.size > 0 && { lostFolders: [...volumesWithLostFileset] }),
     ...(newWarnings.length > 0 && { warnings: [...(plan.warnings ?? []), ...newWarnings] }),
   };
 }

@@ -101,14 +101,14 @@ async function matchSealedValues(
   const matching = new Set<string>();
   const sealed = locals.filter(({ name }) => stored.get(name)?.is_plain === false);
   for (let index = 0; sealed.some(({ readings }) => index < readings.length); index++) {
-    const set = sealed.flatMap(({ name, readings: { [index]: value } }) =>
+    const trialSettings = sealed.flatMap(({ name, readings: { [index]: value } }) =>
       value === undefined || matching.has(name) || Buffer.byteLength(value) > limits.variable_bytes_max
         ? []
         : { name, value, generate: false, visibility: 'as_before' as const, derived_from: [] },
     );
-    if (set.length === 0) continue;
-    const { variables } = await previewVariableChanges(context, stack, set);
-    const requestedNames = new Set(set.map(({ name }) => name));
+    if (trialSettings.length === 0) continue;
+    const { variables } = await previewVariableChanges(context, stack, trialSettings);
+    const requestedNames = new Set(trialSettings.map(({ name }) => name));
     for (const { name, secret_id } of variables)
       if (requestedNames.has(name) && secret_id === stored.get(name)?.secret_id) matching.add(name);
   }

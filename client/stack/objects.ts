@@ -79,7 +79,7 @@ async function recoverRemovedObjects(
  * deploy, kept for rollbacks) needs. What the revisions need (`payloads`) is fetched again here, because there may be a
  * new revision: after the plan was made, the managers may have saved the stack's previous state as a revision.
  */
-export async function removeUnusedPayloads(
+export async function removeUnusedSecretsAndConfigs(
   context: DeployContext,
   { operations }: DeployPlan,
   report: DeployReporter,

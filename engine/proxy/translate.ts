@@ -9,7 +9,7 @@ import type { EngineReply } from '../client.js';
 import type { EngineProxy } from './proxy.js';
 
 /** Removes what the client must not see from a response body, in place. Returns whether anything was removed. */
-export type Redaction = (body: unknown) => Promise<boolean> | boolean;
+export type EngineResponseRedactor = (body: unknown) => Promise<boolean> | boolean;
 
 /** The parts of a request that are needed to query the engine. */
 export interface EngineQueryContext {
@@ -20,7 +20,7 @@ export interface EngineQueryContext {
   /** The minor API version that the client requests, if any. */
   apiVersion: number | undefined;
   call: { readonly signal: AbortSignal };
-  redact?: Redaction | undefined;
+  redact?: EngineResponseRedactor | undefined;
 }
 
 /**

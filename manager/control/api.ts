@@ -135,8 +135,8 @@ export function createClusterApi(options: ClusterApiOptions): ClusterApi {
  * write. Since this happens for each call, any state that must outlive a call has to come in through the options.
  */
 function createMethod(options: ClusterApiOptions, { name, method }: ControlCallInfo): AnyMethod {
-  const specialMethods: Partial<ClusterMethods> = createSpecialMethods(options);
-  if (method in specialMethods) return specialMethods[method] as AnyMethod;
+  const selfAuthorizing: Partial<ClusterMethods> = createSelfAuthorizingMethods(options);
+  if (method in selfAuthorizing) return selfAuthorizing[method] as AnyMethod;
   const handle = createHandlers(options)[method as keyof Handlers] as (request: object, call: ClusterCall) => unknown;
   return async (request, call) => {
     await syncAndAuthorize(options, call, isAllowedForReaders(name) ? 'readers' : 'managers');
@@ -162,7 +162,7 @@ async function syncAndAuthorize(
 
 /** A handler may be synchronous. It returns nothing if its response has no fields. */
 type Handlers = {
-  [Method in Exclude<ClusterMethod, keyof SpecialMethods>]: (
+  [Method in Exclude<ClusterMethod, keyof SelfAuthorizingMethods>]: (
     request: MethodRequest<Method>,
     call: ClusterCall,
   ) => keyof MethodResponse<Method> extends never
@@ -188,11 +188,11 @@ function createHandlers(options: ClusterApiOptions): Handlers {
   const tasks = new TaskApi(store);
   const secrets = createSecretApi(options);
   const configs = createConfigApi(options);
-  const targets = new BackupTargetApi(options);
+  const backupTargets = new BackupTargetApi(options);
   const silences = new SilenceApi(options);
   const grants = new GrantApi(options);
-  const channels = new AlertChannelApi(options);
-  const zones = new DnsZoneApi(options);
+  const alertChannels = new AlertChannelApi(options);
+  const dnsZones = new DnsZoneApi(options);
   const backups = new BackupApi(options);
   const backupSets = new BackupSetApi(options);
   const networks = new NetworkApi(options);
@@ -300,18 +300,18 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     listRoutes: (_, { signal }) => runInSlices(listRoutes(store.view, clock.now()), clock, signal),
     setMaintenance: (request) => setMaintenance(options, request),
 
-    addDnsZone: (request, call) => zones.add(request, call),
-    updateDnsZone: (request, call) => zones.update(request, call),
-    getDnsZone: ({ ref }) => zones.get(ref),
-    listDnsZones: () => zones.list(),
-    removeDnsZone: ({ ref }, call) => zones.remove(ref, call),
-    takeDnsName: (request, call) => zones.take(request, call),
+    addDnsZone: (request, call) => dnsZones.add(request, call),
+    updateDnsZone: (request, call) => dnsZones.update(request, call),
+    getDnsZone: ({ ref }) => dnsZones.get(ref),
+    listDnsZones: () => dnsZones.list(),
+    removeDnsZone: ({ ref }, call) => dnsZones.remove(ref, call),
+    takeDnsName: (request, call) => dnsZones.take(request, call),
 
-    addAlertChannel: (request, call) => channels.add(request, call),
-    listAlertChannels: () => channels.list(),
-    getAlertChannel: ({ ref }) => channels.get(ref),
-    testAlertChannel: ({ ref }, call) => channels.test(ref, call),
-    removeAlertChannel: ({ ref }, call) => channels.remove(ref, call),
+    addAlertChannel: (request, call) => alertChannels.add(request, call),
+    listAlertChannels: () => alertChannels.list(),
+    getAlertChannel: ({ ref }) => alertChannels.get(ref),
+    testAlertChannel: ({ ref }, call) => alertChannels.test(ref, call),
+    removeAlertChannel: ({ ref }, call) => alertChannels.remove(ref, call),
     setSilence: (request, { author }) => silences.set(request, author),
     listSilences: () => ({ silences: silences.list() }),
     endSilence: ({ target }, { author }) => silences.end(target, author),
@@ -320,12 +320,12 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     addCertificate: ({ grant, csr }, { author }) => grants.addCertificate(grant, csr, author),
     revokeGrants: async (request) => ({ grants: await grants.revoke(request) }),
 
-    createBackupTarget: (request, { signal }) => targets.create(request, signal),
-    listBackupTargets: () => ({ targets: targets.list() }),
-    getBackupTarget: ({ ref }) => targets.get(ref),
-    updateBackupTarget: (request, { signal }) => targets.update(request, signal),
-    checkBackupTarget: (request, { signal }) => targets.check(request, signal),
-    removeBackupTarget: ({ ref }) => targets.remove(ref),
+    createBackupTarget: (request, { signal }) => backupTargets.create(request, signal),
+    listBackupTargets: () => ({ targets: backupTargets.list() }),
+    getBackupTarget: ({ ref }) => backupTargets.get(ref),
+    updateBackupTarget: (request, { signal }) => backupTargets.update(request, signal),
+    checkBackupTarget: (request, { signal }) => backupTargets.check(request, signal),
+    removeBackupTarget: ({ ref }) => backupTargets.remove(ref),
     backupVolume: ({ ref, accept }) => backups.backUp(ref, accept),
     restoreVolume: (request, { signal }) => backups.restore(request, signal),
     previewVolumeBackup: ({ ref }) => backups.previewBackup(ref),
@@ -357,7 +357,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
   };
 }
 
-type SpecialMethods = Pick<
+type SelfAuthorizingMethods = Pick<
   ClusterMethods,
   'getHealth' | 'listGrants' | 'watch' | 'timeline' | 'getUsage' | 'serviceLogs' | 'searchLogs'
 >;
@@ -366,7 +366,7 @@ type SpecialMethods = Pick<
  * Returns the streaming calls, and the calls that can answer without a quorum. Each of them authorizes its caller
  * itself.
  */
-function createSpecialMethods(options: ClusterApiOptions): SpecialMethods {
+function createSelfAuthorizingMethods(options: ClusterApiOptions): SelfAuthorizingMethods {
   const { store, clock, barrier } = options;
   /**
    * A request with `own_copy` accepts this manager's possibly stale state, so it skips the barrier and works without a
@@ -416,7 +416,7 @@ function createTaskContainers(options: ClusterApiOptions): TaskContainerAccess {
     findVolumeRefusal: (name) => explainVolumeCopyDenial(store.view, name),
     findNode: (ref) => findNode(store.view, ref),
     dial: options.dial,
-    publishAuditEvent: (visit) => options.visits.publishAuditEvent(visit),
+    publishAuditEvent: (event) => options.visits.publishAuditEvent(event),
     recordImageLoad: (load) => options.visits.recordImageLoad(load),
     onAuditEvent: (listener) => options.visits.onAuditEvent(listener),
   };

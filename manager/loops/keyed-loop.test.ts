@@ -6,7 +6,7 @@ import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import { SlowClock } from '../../lib/testing/slow-clock.js';
 import { makeSecret } from '../../proto/objects.js';
-import type { Watches } from '../store/watches.js';
+import type { StoreEventHandlers } from '../store/watches.js';
 import { localStore } from '../testing/store.js';
 import { KeyedLoop } from './keyed-loop.js';
 
@@ -35,7 +35,7 @@ function setUp(
     protected enqueueAll(): void {
       this.enqueueEach(this.options.store.view.secrets.values(), ({ id }) => this.enqueue(id));
     }
-    protected readonly watches: Watches = { secret: ({ object }) => this.enqueue(object.id) };
+    protected readonly watches: StoreEventHandlers = { secret: ({ object }) => this.enqueue(object.id) };
   }
   const random = new SeededRandom(1);
   const onFatal = (error: unknown) => fatal.push(error);

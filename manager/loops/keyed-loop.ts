@@ -7,7 +7,7 @@ import type { Random } from '../../lib/random.js';
 import { forEachInSteps, TimeSlicer, type PausableWork } from '../../lib/slices.js';
 import { withOrigin } from '../store/origin.js';
 import type { LeaderLoop, Store } from '../store/types.js';
-import { dispatchStoreEvent, type Watches } from '../store/watches.js';
+import { dispatchStoreEvent, type StoreEventHandlers } from '../store/watches.js';
 import { BackgroundJobs } from './background-jobs.js';
 
 const RETRY_FIRST_MS = 100;
@@ -81,7 +81,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   /** Enqueues every key that may need work: at the start, and after the whole store was replaced. */
   protected abstract enqueueAll(): void;
   /** A handler for each relevant kind of object, which enqueues the keys that a change affects. */
-  protected abstract readonly watches: Watches;
+  protected abstract readonly watches: StoreEventHandlers;
 
   /** Schedules the key for reconciliation. A loop that is not started only queues the key. */
   enqueue(key: string): void {

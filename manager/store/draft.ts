@@ -4,7 +4,7 @@
  */
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
-import { listStableVolumeNames } from '../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../model/volume/names.js';
 import type { Node, Secret, Service, Task, Volume } from '../../proto/types.js';
 import { listClaimedPortKeys } from './ports.js';
 import { listIdsInEitherSpec } from './references.js';
@@ -97,7 +97,7 @@ class DraftTaskTable extends DraftTable<Task, StoreView['tasks']> {
     return this.byService(serviceId).filter((task) => task.slot === slot);
   }
   byVolume(name: string): Task[] {
-    return this.select(this.stored.byVolume(name), (task) => listStableVolumeNames(task).includes(name));
+    return this.select(this.stored.byVolume(name), (task) => listNodeIndependentVolumeNames(task).includes(name));
   }
 }
 

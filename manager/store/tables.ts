@@ -5,7 +5,7 @@
  */
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
-import { listStableVolumeNames } from '../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../model/volume/names.js';
 import type {
   RemovedObject,
   Service,
@@ -64,7 +64,10 @@ export class TaskTable extends ObjectTable<Task> {
     (task) => (task.slot === 0 ? '' : `${task.service_id}/${task.slot}`),
     (a, b) => a.slot === b.slot && a.service_id === b.service_id,
   );
-  readonly #byVolume = this.addMultiIndex(listStableVolumeNames, (a, b) => a.spec === b.spec && a.slot === b.slot);
+  readonly #byVolume = this.addMultiIndex(
+    listNodeIndependentVolumeNames,
+    (a, b) => a.spec === b.spec && a.slot === b.slot,
+  );
 
   byService(serviceId: string): Iterable<Task> {
     return this.#byService.get(serviceId);

@@ -35,7 +35,7 @@ export const WEB_UI_FLAGS = {
 
 export type WebUiFlags = Partial<Record<keyof typeof WEB_UI_FLAGS, string>>;
 
-export interface Subnet {
+export interface TrustedProxySubnet {
   address: string;
   prefix: number;
 }
@@ -46,7 +46,10 @@ export interface WebUiSettings {
   /** The names that browsers use, in addition to the host's own names. */
   names: readonly string[];
   /** Where TLS comes from: a certificate of the swarm's root CA, the user's files, or a reverse proxy. */
-  tls: { by: 'swarm' } | { by: 'files'; cert: string; key: string } | { by: 'proxy'; subnets: readonly Subnet[] };
+  tls:
+    | { by: 'swarm' }
+    | { by: 'files'; cert: string; key: string }
+    | { by: 'proxy'; subnets: readonly TrustedProxySubnet[] };
 }
 
 /** Returns the flags that are set, with their values. */
@@ -90,7 +93,7 @@ function parseTlsFlags({ uiName, uiCert: cert, uiKey: key, uiProxy: proxy }: Web
   return { by: 'swarm' };
 }
 
-function parseSubnet(text: string): Subnet {
+function parseSubnet(text: string): TrustedProxySubnet {
   const [, address = '', length] = /^([^/%]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
   const bits = isIP(address) === 4 ? 32 : 128;
   const prefix = Number(length ?? bits);

@@ -26,7 +26,7 @@ import { findRollbackScope } from './paused.js';
 export function assessCanaries(service: Service, tasks: readonly Task[], isSynced: boolean): ConvergenceVerdict {
   const replicas = service.spec.mode.replicated?.replicas ?? 0;
   /** The number of canaries. If the spec sets none (0), every replica gets one. */
-  const wanted = Math.min(service.spec.canary?.tasks || replicas, replicas);
+  const wantedCanaries = Math.min(service.spec.canary?.tasks || replicas, replicas);
   const canaries = pickBestPerSlot(tasks.filter((task) => task.canary));
   const stableTasks = pickBestPerSlot(tasks.filter((task) => !task.canary));
   const running = canaries.filter(isTaskUp).length;
@@ -35,7 +35,7 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
     state: getApparentState(task),
     err: task.status.err || describeDependencyWait(task),
   }));
-  const verdict = { running, wanted, slots, ofCanaries: true, rollingBack: false } as const;
+  const verdict = { running, wanted: wantedCanaries, slots, ofCanaries: true, rollingBack: false } as const;
   // The command may also have scaled the service. Do not wait for old tasks that fail: the canaries may be the fix.
   const isStarting = (task: Task): boolean => !isTaskUp(task) && task.crashes === 0 && task.status.err === '';
   const filledSlots = new Set(tasks.filter((task) => !task.canary && task.desired_state !== 'remove').map(getSlotKey));

@@ -27,7 +27,7 @@ export class DrainMonitor {
   /** The tasks that were serving on the node before the drain, by task name. */
   readonly #initiallyServing = new Map<string, Task>();
   /** When each replacement was first seen serving, by task id. */
-  readonly #upSince = new Map<string, Millis>();
+  readonly #servingSince = new Map<string, Millis>();
   #blockedSince: Millis | undefined;
 
   /** `remaining`: the tasks on the node before the drain. */
@@ -90,8 +90,8 @@ export class DrainMonitor {
     // If the old task's record changed after its replacement began to run, both ran side by side. In that case the
     // managers monitored the replacement before they stopped the old task, so no further wait is needed.
     if (tasks.some(({ id, updated_at }) => id === task.id && updated_at > replacement.running_since)) return true;
-    const since = this.#upSince.get(replacement.id) ?? now;
-    this.#upSince.set(replacement.id, since);
+    const since = this.#servingSince.get(replacement.id) ?? now;
+    this.#servingSince.set(replacement.id, since);
     return now - since >= limits.move_trial_ms;
   }
 }

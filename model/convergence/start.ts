@@ -18,15 +18,15 @@ export function assessStart(observed: ObservedState, before: Service): Convergen
   const service = observed.services.get(before.id);
   if (!service) return evaluateConvergence(observed, before.id);
   const runsUpdate = before.update_status === null || (isUpdating(before) && !isUpdateDeferred(before));
-  if (!runsUpdate) return assessSlots(observed, service);
-  const progressWithoutCanaries = isInCanaryTrial(service) ? assessSlots(observed, service) : undefined;
+  if (!runsUpdate) return assessIgnoringUpdate(observed, service);
+  const progressWithoutCanaries = isInCanaryTrial(service) ? assessIgnoringUpdate(observed, service) : undefined;
   return progressWithoutCanaries?.phase === 'waiting'
     ? progressWithoutCanaries
     : evaluateConvergence(observed, before.id, isRollingBack(before));
 }
 
 /** Assesses the service as if it had no update, and all its tasks had the current version. Canaries do not count. */
-function assessSlots(observed: ObservedState, service: Service): ConvergenceVerdict {
+function assessIgnoringUpdate(observed: ObservedState, service: Service): ConvergenceVerdict {
   const { id, spec_version } = service;
   const stableTasks = [...(observed.tasks.get(id)?.values() ?? [])].filter((task) => !task.canary);
   const tasks = new Map([[id, new Map(stableTasks.map((task) => [task.id, { ...task, spec_version }]))]]);

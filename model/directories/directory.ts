@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Mount } from '../../proto/types.js';
 import { isUserPath, isWithin } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
-import { resolveStableVolumeName, type MountingTask } from '../volume/names.js';
+import { resolveNodeIndependentVolumeName, type MountingTask } from '../volume/names.js';
 
 export interface DataDirectory {
   /** The volume's name, "TYPE:SERVER" for an export of a file server, or "" for a folder of the host. */
@@ -31,7 +31,7 @@ const REMOTE_TYPES = new Set(['nfs', 'nfs4', 'cifs', 'smb3']);
 /** Omits system paths, anonymous volumes, and sources that depend on the node or on the task's id. */
 export function listDirectoryMounts(task: MountingTask): DirectoryMount[] {
   return task.spec.container_spec.mounts.flatMap((mount) => {
-    const name = mount.type === 'tmpfs' ? undefined : resolveStableVolumeName(mount.source, task);
+    const name = mount.type === 'tmpfs' ? undefined : resolveNodeIndependentVolumeName(mount.source, task);
     if (!name || (mount.type === 'bind' && !isUserPath(cleanPath(name)))) return [];
     const { source, target, read_only, volume_options } = mount;
     const named =

@@ -63,7 +63,7 @@ export function forecastDowntime(
   input: DowntimeContext,
 ): ServiceDowntime | undefined {
   const mustStopFirst = input.lacksRoom && assessDisruption(spec, ACTION_EFFECTS[action], input).kind === 'start_first';
-  const context = mustStopFirst ? withoutRoom(spec, action, input) : input;
+  const context = mustStopFirst ? toStopFirstContext(spec, action, input) : input;
   const disruption = assessDisruption(spec, ACTION_EFFECTS[action], context);
   const { affectedTasks, affectedMembers = affectedTasks, members = 0 } = context;
   if (!isDowntime(disruption)) return undefined;
@@ -88,7 +88,7 @@ export function forecastDowntime(
  * Returns the context for a start-first update that has to stop tasks first, because no node has resources for a second
  * task. If the update would replace all tasks at once (`parallelism` 0), it stops only one task at a time.
  */
-function withoutRoom(spec: ServiceSpec, action: DowntimeAction, context: DowntimeContext): DowntimeContext {
+function toStopFirstContext(spec: ServiceSpec, action: DowntimeAction, context: DowntimeContext): DowntimeContext {
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
   const exclusiveResource = findExclusiveResource(spec, context);
   return {

@@ -27,8 +27,8 @@ export function findQuorumGroup(
 ): QuorumGroup | undefined {
   const { name, labels, quorum } = spec;
   if (quorum?.group) return { key: `${labels[STACK_LABEL] ?? ''}/${quorum.group}`, name: quorum.group };
-  const isRecognized = looksClustered(spec) && cluster !== undefined && hasDefault(cluster, 'slots_are_members');
-  return isRecognized ? { key: name, name } : undefined;
+  const isGuessedGroup = looksClustered(spec) && cluster !== undefined && hasDefault(cluster, 'slots_are_members');
+  return isGuessedGroup ? { key: name, name } : undefined;
 }
 
 /** Whether the user has named a group, or each of several replicas writes to a volume of its own. */

@@ -12,7 +12,7 @@ import { isUpdating } from '../service/update-state.js';
 import { isDesiredToRun } from '../task/state.js';
 import { isUpToDate } from '../task/up-to-date.js';
 import { isRelocating } from '../volume/activity.js';
-import { listStableVolumeNames } from '../volume/names.js';
+import { listNodeIndependentVolumeNames } from '../volume/names.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 import { cannotBeScheduled, type ServiceHealth } from './slots.js';
 import { findEarliest, REASON_BYTES_MAX, adviseOnUnscheduledTask } from './tasks.js';
@@ -94,4 +94,4 @@ function findUnscheduledReplacement(
 /** Whether the task waits for a volume, and no move or restore of that volume is about to end the wait. */
 const isBlockedFromData = (task: Task, { view }: HealthContext): boolean =>
   getTaskReason(task.status) === 'awaits_volume' &&
-  !listStableVolumeNames(task).some((name) => [...view.volumes.byName(name)].some(isRelocating));
+  !listNodeIndependentVolumeNames(task).some((name) => [...view.volumes.byName(name)].some(isRelocating));

@@ -16,7 +16,7 @@ import { STACK_LABEL } from '../labels.js';
 import { FAULT_CODES } from '../node/faults.js';
 import { isRevisionInProgress } from '../revision/stack-history.js';
 import { shouldHaveNoTasks } from '../service/stopped.js';
-import { listStableVolumeNames } from '../volume/names.js';
+import { listNodeIndependentVolumeNames } from '../volume/names.js';
 import { isLockedOutByClock } from './clocks.js';
 import { findExternalCause, toExternalCauseKey, isServiceStranded, type ExternalCause } from './external-cause.js';
 import { listTasksLostWithNode } from './nodes.js';
@@ -42,7 +42,7 @@ const TASK_TOPICS = ['tasks', 'failures'];
  * paths.
  */
 const START_BLOCKING_CODES = ['disk_exhausted', 'runtime_unavailable', 'engine_rules_missing'];
-const PATH_BREAKING_CODES = ['route_diverted', 'firewall_refused'];
+const NETWORK_BREAKING_CODES = ['route_diverted', 'firewall_refused'];
 /**
  * A "fault" is a problem that a node reports about itself. By the rule code of a fault: the codes of that node's other
  * problems that would explain it.
@@ -237,7 +237,7 @@ class CauseTracer {
     if (problem.rule.topic === 'visitors')
       return this.#findFirstSimilar(problem, ({ advice }) => advice === problem.advice);
     // One firewall or router can break the network paths of many nodes.
-    if (problem.rule.topic === 'paths') return this.#findPathFault(id) ?? this.#findFirstSimilar(problem);
+    if (problem.rule.topic === 'paths') return this.#findNetworkPathFault(id) ?? this.#findFirstSimilar(problem);
     if (isHostFault(problem)) return this.#explainHostFault(problem);
     // A certificate authority that is down affects all sites in the same way.
     if (isCertificateProblem(problem)) return this.#findFirstSimilarCertificate(problem);
@@ -291,10 +291,10 @@ class CauseTracer {
    * cause, but a node at either end may report it. A path is skipped if small packets still get through (`carried` is
    * the largest size that does).
    */
-  #findPathFault(id: string): HealthProblem | undefined {
+  #findNetworkPathFault(id: string): HealthProblem | undefined {
     const broken = this.#context.view.nodes.get(id)?.description?.paths?.broken ?? [];
     const ends = broken.flatMap(({ node_id, carried }) => (carried > 0 ? [] : [id, node_id]));
-    return ends.flatMap((end) => this.#findNodeProblem(end, PATH_BREAKING_CODES) ?? [])[0];
+    return ends.flatMap((end) => this.#findNodeProblem(end, NETWORK_BREAKING_CODES) ?? [])[0];
   }
 
   /** Hosts are usually set up alike, so one mistake shows on many of them. */
@@ -329,7 +329,9 @@ class CauseTracer {
 
   /** Returns the problem of a volume for which a task of the service waits. */
   #findVolumeProblem({ service, slots }: ServiceHealth): HealthProblem | undefined {
-    const names = slots.flatMap(({ state, task }) => (state === 'awaits_data' ? listStableVolumeNames(task) : []));
+    const names = slots.flatMap(({ state, task }) =>
+      state === 'awaits_data' ? listNodeIndependentVolumeNames(task) : [],
+    );
     return names
       .flatMap((name) => [...this.#context.view.volumes.byName(name)])
       .filter(({ services }) => services.includes(service.spec.name))

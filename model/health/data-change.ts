@@ -13,7 +13,7 @@ import { findLastTaskChange } from '../revision/service-history.js';
 import { isDesiredToRun } from '../task/state.js';
 import { volumeAllows } from '../volume/arbiter.js';
 import { isServiceBoundTo } from '../volume/copies.js';
-import { listStableVolumeNames } from '../volume/names.js';
+import { listNodeIndependentVolumeNames } from '../volume/names.js';
 import { formatCopyRef, createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isClone } from '../volume/standby.js';
 import type { HealthContext, HealthProblem } from './problem.js';
@@ -50,7 +50,9 @@ export function findDataChange(
   // Only the volumes of the failed tasks count, if there are any: the restore of one replica's volume does not explain
   // the failure of another replica.
   const failed = tasks.filter((task) => hasExitedOnItsOwn(task) && parseTime(task.updated_at) >= since);
-  const names = new Set((failed.length > 0 ? failed : tasks.filter(isDesiredToRun)).flatMap(listStableVolumeNames));
+  const names = new Set(
+    (failed.length > 0 ? failed : tasks.filter(isDesiredToRun)).flatMap(listNodeIndependentVolumeNames),
+  );
   const stack = service.spec.labels[STACK_LABEL];
   /** Whether the service of this name is in the same stack. */
   const isInStack = (name: string): boolean =>

@@ -10,7 +10,7 @@ import { fitsPlacement } from '../service/placement.js';
 import { isDesiredToRun } from '../task/state.js';
 import { hasCurrentContainerSpec } from '../task/up-to-date.js';
 import { getVolumeActivity } from '../volume/activity.js';
-import { listStableVolumeNames } from '../volume/names.js';
+import { listNodeIndependentVolumeNames } from '../volume/names.js';
 import type { HealthContext } from './problem.js';
 import { cannotBeScheduled, type ServiceHealth, type SlotHealth } from './slots.js';
 
@@ -134,7 +134,7 @@ const getConstraints = ({ spec }: Task): readonly string[] => spec.placement?.co
  * skipped, since any node may reach them.
  */
 function findNeededVolume(task: Task, { view }: HealthContext): Volume | undefined {
-  const volumes = listStableVolumeNames(task)
+  const volumes = listNodeIndependentVolumeNames(task)
     .flatMap((name) => [...view.volumes.byName(name)])
     .filter(
       ({ services, node_id, has_driver }) => !has_driver && node_id !== '' && services.includes(task.service_name),

@@ -50,7 +50,7 @@ export function buildDegradationNotes(nodes: readonly Node[]): string[] {
       words: `${text}. ${advice}`,
     })),
   );
-  return [...groupBy(entries, ({ words }) => words)]
+  return [...groupBy(entries, ({ words: message }) => message)]
     .slice(0, NOTES_MAX)
-    .map(([words, group]) => `On ${formatShortList(group.map(({ name }) => name).sort())}, ${words}`);
+    .map(([message, group]) => `On ${formatShortList(group.map(({ name }) => name).sort())}, ${message}`);
 }

@@ -15,7 +15,7 @@ import type { ServiceHealth } from './slots.js';
  * The time for the proxies to start, and for the certificate authority to issue the first certificate. A missing
  * certificate is not reported before that.
  */
-const FIRST_ORDER_GRACE_MS: Millis = 2 * 60_000;
+const FIRST_CERTIFICATE_GRACE_MS: Millis = 2 * 60_000;
 
 type BadState = Exclude<CertificateReport['state'], 'valid'>;
 
@@ -39,7 +39,7 @@ export const createCertificateRule =
       const report = buildCertificateReport(route, view, now);
       if (report?.state !== state) return [];
       const requestedAt = parseTime(view.certificates.byHost(route.host)?.created_at ?? service.updated_at);
-      if (state === 'pending' && now < requestedAt + FIRST_ORDER_GRACE_MS) return [];
+      if (state === 'pending' && now < requestedAt + FIRST_CERTIFICATE_GRACE_MS) return [];
       const end = parseTime(report.not_after);
       return [{ ...report, host: route.host, end, since: { pending: requestedAt, overdue: now, expired: end }[state] }];
     });

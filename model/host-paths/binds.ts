@@ -2,7 +2,7 @@
 import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { SHARED_PATHS_LABEL } from '../labels.js';
 import { isSoleUser } from '../volume/binding.js';
-import { resolveStableVolumeName, type MountingTask } from '../volume/names.js';
+import { resolveNodeIndependentVolumeName, type MountingTask } from '../volume/names.js';
 import { cleanPath } from './entries.js';
 
 /**
@@ -63,7 +63,7 @@ export function listHostBinds(task: MountingTask): HostBind[] {
   if (!mounts.some(({ type }) => type === 'bind')) return [];
   const binds = new Map<string, HostBind>();
   for (const { type, source, read_only, bind_options } of mounts) {
-    const expanded = type === 'bind' ? resolveStableVolumeName(source, task) : undefined;
+    const expanded = type === 'bind' ? resolveNodeIndependentVolumeName(source, task) : undefined;
     if (!expanded?.startsWith('/') || expanded.includes('\0')) continue;
     const path = cleanPath(expanded);
     const existing = binds.get(path);

@@ -67,19 +67,19 @@ function findAmbiguousNames(
         aliases,
       })),
     }));
-  const claims = attachedServices.flatMap(({ service, stack, attached }) =>
+  const dnsNames = attachedServices.flatMap(({ service, stack, attached }) =>
     attached.flatMap(({ network, aliases }) =>
       [service, ...aliases].map((name): ServiceDnsName => ({ name: name.toLowerCase(), network, service, stack })),
     ),
   );
-  const claimsOfSharedNames = [...groupBy(claims, ({ name }) => name).values()].filter(spansStacks).flat();
+  const namesInSeveralStacks = [...groupBy(dnsNames, ({ name }) => name).values()].filter(spansStacks).flat();
   const byNetwork = new Map<string, Map<string, ServiceDnsName[]>>();
-  for (const [network, all] of groupBy(claimsOfSharedNames, (claim) => claim.network))
+  for (const [network, all] of groupBy(namesInSeveralStacks, (dnsName) => dnsName.network))
     byNetwork.set(
       network,
       groupBy(all, ({ name }) => name),
     );
-  const byStack = groupBy(claimsOfSharedNames, ({ stack, network, name }) => `${stack} ${network} ${name}`);
+  const byStack = groupBy(namesInSeveralStacks, ({ stack, network, name }) => `${stack} ${network} ${name}`);
 
   /**
    * Keyed by the name and the networks that have it. A value of undefined means that the name is not ambiguous there.
@@ -100,7 +100,7 @@ function findAmbiguousNames(
       const key = [name, ...networks].join(' ');
       if (!ambiguousByKey.has(key)) {
         const all = networks.flatMap((network) => byNetwork.get(network)?.get(name) ?? []);
-        const services = sortUnique(all.map((claim) => claim.service));
+        const services = sortUnique(all.map((dnsName) => dnsName.service));
         ambiguousByKey.set(key, spansStacks(all) ? { name, networks, services, callers: [] } : undefined);
       }
       const ambiguous = ambiguousByKey.get(key);
@@ -112,8 +112,8 @@ function findAmbiguousNames(
   );
 }
 
-const spansStacks = (claims: readonly ServiceDnsName[]): boolean =>
-  claims.some(({ stack }) => stack !== claims[0]?.stack);
+const spansStacks = (dnsNames: readonly ServiceDnsName[]): boolean =>
+  dnsNames.some(({ stack }) => stack !== dnsNames[0]?.stack);
 const sortUnique = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 
 /** Returns one text for each network, or set of networks. */

@@ -51,7 +51,7 @@ export interface RouteDefinition {
  * The options that restrict access. An empty value is rejected: it may come from an unset variable, and would leave the
  * route open.
  */
-export const GUARD_KEYS = ['allow', 'users', 'rate'];
+export const ACCESS_RESTRICTION_KEYS = ['allow', 'users', 'rate'];
 const FLAG_KEYS = ['log', 'strip', 'retry', 'hold'] as const;
 const KEYS = [
   'host',
@@ -62,10 +62,10 @@ const KEYS = [
   'certificate',
   'tls',
   'timeout',
-  ...GUARD_KEYS,
+  ...ACCESS_RESTRICTION_KEYS,
   ...FLAG_KEYS,
 ];
-export const describeEmptyGuard = (key: string): string => `"${key}" is empty: give it a value, or leave it out`;
+export const describeEmptyRestriction = (key: string): string => `"${key}" is empty: give it a value, or leave it out`;
 /** The same spellings of booleans as in stack files. */
 const [TRUE_PATTERN, FALSE_PATTERN] = [/^(true|y|yes|on)$/i, /^(false|n|no|off)$/i];
 const QUOTED_BYTES_MAX = 300;
@@ -103,7 +103,8 @@ export function parseShortForm(text: string): RouteDefinition {
         `unknown option "${key}"${suggestWord(key, KEYS) || `: use one of ${KEYS.join(', ')}`}`,
       );
     if (fields.has(key)) throw createInvalidRouteError(text, `"${key}" is given twice`);
-    if (value.trim() === '' && GUARD_KEYS.includes(key)) throw createInvalidRouteError(text, describeEmptyGuard(key));
+    if (value.trim() === '' && ACCESS_RESTRICTION_KEYS.includes(key))
+      throw createInvalidRouteError(text, describeEmptyRestriction(key));
     if (key === 'allow') allow.push(value);
     else if (value.trim() !== '') fields.set(key, value.trim());
   }
@@ -204,7 +205,7 @@ function normalizeNetworks(written: readonly string[], refuse: (why: string) => 
           `"${token}" may mean one address or its network: leave out "/${cidr.prefix}", or write ${formatBlock(block)}`,
         );
   });
-  return networks.length > 0 ? [...new Set(networks)] : refuse(describeEmptyGuard('allow'));
+  return networks.length > 0 ? [...new Set(networks)] : refuse(describeEmptyRestriction('allow'));
 }
 
 /**

@@ -14,8 +14,8 @@ export interface PlacementConstraint {
   value: string;
 }
 
-const KEYS = ['node.id', 'node.hostname', 'node.ip', 'node.role', 'node.platform.os', 'node.platform.arch'];
-const PREFIXES = ['node.labels.', 'engine.labels.'];
+const ATTRIBUTE_KEYS = ['node.id', 'node.hostname', 'node.ip', 'node.role', 'node.platform.os', 'node.platform.arch'];
+const LABEL_KEY_PREFIXES = ['node.labels.', 'engine.labels.'];
 const KEY_PATTERN = /^[a-z_][a-z0-9\-_./]+$/i;
 // The characters that swarmkit allows. Characters that a future operator may need are excluded.
 const VALUE_PATTERN = /^[a-z0-9:\-_\s.*()?+[\]\\^$|/]+$/i;
@@ -30,7 +30,10 @@ export function parseConstraint(text: string): PlacementConstraint {
   const key = (parts[1] ?? '').trim();
   const value = (parts[3] ?? '').trim();
   if (!KEY_PATTERN.test(key))
-    throw createConstraintError(text, `one of ${[...KEYS, ...PREFIXES.map((p) => `${p}NAME`)].join(', ')}`);
+    throw createConstraintError(
+      text,
+      `one of ${[...ATTRIBUTE_KEYS, ...LABEL_KEY_PREFIXES.map((p) => `${p}NAME`)].join(', ')}`,
+    );
   if (!VALUE_PATTERN.test(value))
     throw createConstraintError(text, 'a value of letters, digits and :-_.*()?+[]\\^$|/ after the operator');
   return { key: validateKey(text, key), equal: parts[2] === '==', value: validateValue(text, key, value) };
@@ -93,9 +96,13 @@ function isInNetwork(addr: string, addressOrCidr: string): boolean {
 
 function validateKey(text: string, key: string): string {
   const lower = key.toLowerCase();
-  if (KEYS.includes(lower)) return lower;
-  const prefix = PREFIXES.find((p) => lower.startsWith(p) && lower.length > p.length);
-  if (!prefix) throw createConstraintError(text, `one of ${[...KEYS, ...PREFIXES.map((p) => `${p}NAME`)].join(', ')}`);
+  if (ATTRIBUTE_KEYS.includes(lower)) return lower;
+  const prefix = LABEL_KEY_PREFIXES.find((p) => lower.startsWith(p) && lower.length > p.length);
+  if (!prefix)
+    throw createConstraintError(
+      text,
+      `one of ${[...ATTRIBUTE_KEYS, ...LABEL_KEY_PREFIXES.map((p) => `${p}NAME`)].join(', ')}`,
+    );
   return prefix + key.slice(prefix.length);
 }
 

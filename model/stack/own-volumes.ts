@@ -5,7 +5,7 @@
 import type { ServiceSpec, Volume } from '../../proto/types.js';
 import { hasStackPrefix } from '../access/volume-owners.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
-import { resolveStableVolumeName } from '../volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { listKnownCopies } from '../volume/refs.js';
 
@@ -96,6 +96,8 @@ export function listMountedVolumes(spec: ServiceSpec): (readonly [name: string, 
   return spec.task_template.container_spec.mounts
     .filter(({ type, source }) => type === 'volume' && source !== '')
     .flatMap(({ source, volume_options: options }) =>
-      tasks.map((task) => [resolveStableVolumeName(source, task) ?? source, options?.labels[STACK_LABEL]] as const),
+      tasks.map(
+        (task) => [resolveNodeIndependentVolumeName(source, task) ?? source, options?.labels[STACK_LABEL]] as const,
+      ),
     );
 }

@@ -9,7 +9,12 @@ import { VOLUMES_LEVEL } from '../features/table.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob, getJobSize } from '../service/mode.js';
-import { isNamedBySlot, resolveStableVolumeName, listStableVolumeNames, type MountingTask } from './names.js';
+import {
+  isNamedBySlot,
+  resolveNodeIndependentVolumeName,
+  listNodeIndependentVolumeNames,
+  type MountingTask,
+} from './names.js';
 
 /** The parts of the store that these rules read. */
 export interface VolumeLookup {
@@ -55,7 +60,9 @@ export const isSharedBy = ({ mode, volumes }: ServiceSpec, source: string): bool
 
 /** Like `isSharedBy`, but takes the volume's name in the engine instead of the mount source. */
 export const sharesVolumeName = (spec: ServiceSpec, name: string, task: MountingTask): boolean =>
-  spec.volumes.some(({ source }) => isSharedBy(spec, source) && resolveStableVolumeName(source, task) === name);
+  spec.volumes.some(
+    ({ source }) => isSharedBy(spec, source) && resolveNodeIndependentVolumeName(source, task) === name,
+  );
 
 /**
  * Whether the service's tasks must run where the true copy is. Otherwise each node has its own copy, and tasks run on
@@ -68,7 +75,7 @@ export const isBoundToVolume = (spec: ServiceSpec, source: string, task: Mountin
 export function listBoundVolumeNames(task: MountingTask, spec: ServiceSpec): string[] {
   if (task.spec.container_spec.mounts.length === 0) return [];
   const sources = listLocalVolumes(task.spec).filter((source) => isBoundToVolume(spec, source, task));
-  return [...new Set(sources.flatMap((source) => resolveStableVolumeName(source, task) ?? []))];
+  return [...new Set(sources.flatMap((source) => resolveNodeIndependentVolumeName(source, task) ?? []))];
 }
 
 /**
@@ -96,7 +103,7 @@ export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: st
 export function listVolumeBindings(task: MountingTask, spec: ServiceSpec, view: VolumeLookup): VolumeBinding[] {
   if (task.spec.container_spec.mounts.length === 0 || !tracksVolumes(view.cluster())) return [];
   const boundNames = listBoundVolumeNames(task, spec);
-  return listStableVolumeNames(task).flatMap((name): VolumeBinding[] => {
+  return listNodeIndependentVolumeNames(task).flatMap((name): VolumeBinding[] => {
     const records = [...view.volumes.byName(name)];
     if (records.length === 0 && isReproducibleVolume(task, spec, name) && !mayMissWrites(task, view)) return [];
     const isServiceBound = boundNames.includes(name);
@@ -111,7 +118,7 @@ export function listVolumeBindings(task: MountingTask, spec: ServiceSpec, view: 
 /** Returns the records whose true copies the task uses on its node, whether it is bound to them or not. */
 export function listVolumesUsedByTask(task: Task, view: Pick<VolumeLookup, 'volumes'>): Volume[] {
   if (task.node_id === '') return [];
-  return listStableVolumeNames(task).flatMap((name) =>
+  return listNodeIndependentVolumeNames(task).flatMap((name) =>
     [...view.volumes.byName(name)].filter(({ node_id }) => node_id === task.node_id),
   );
 }

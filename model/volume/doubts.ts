@@ -22,7 +22,7 @@ import {
   type ServiceLookup,
   type DataStoreMembership,
 } from './membership.js';
-import { listStableVolumeNames, type MountingTask } from './names.js';
+import { listNodeIndependentVolumeNames, type MountingTask } from './names.js';
 import { createNodeNameLookup, formatVolumeRef } from './refs.js';
 import { truncateToSecond } from './spans.js';
 import { isClone } from './standby.js';
@@ -246,7 +246,7 @@ class VolumeAdviceFormatter {
       ...(isUsable ? [`go on with the copy on ${this.formatNode(node_id)} by ${this.formatUseCommand(node_id)}`] : []),
       ...downStandbys.map(
         (candidate) =>
-          `bring back ${this.formatNode(candidate.nodeId)}, whose standby has ${this.#describeDataAge(candidate)}`,
+          `bring back ${this.formatNode(candidate.nodeId)}, whose standby has ${this.#describeFallbackAge(candidate)}`,
       ),
       ...fallbacks.map((candidate) => this.#describeFallback(candidate)),
       ...(membership ? this.#listMemberOptions(membership) : [this.#startEmptyAdvice]),
@@ -283,7 +283,7 @@ class VolumeAdviceFormatter {
   #describeMemberRecovery(membership: DataStoreMembership): string {
     const [volume, view] = [this.#volume, this.#view];
     const hasData = (member: MountingTask): boolean =>
-      listStableVolumeNames(member)
+      listNodeIndependentVolumeNames(member)
         .flatMap((name) => [...view.volumes.byName(name)])
         .filter(({ services }) => services.includes(member.service_name))
         .every((candidate) => candidate.id !== volume.id && !isTrueCopyLost(candidate, view));
@@ -305,7 +305,7 @@ class VolumeAdviceFormatter {
    * shrunk, so the command names the last good one.
    */
   #describeFallback(fallback: VolumeFallback, needsAloneFlag = false): string {
-    const data = this.#describeDataAge(fallback);
+    const data = this.#describeFallbackAge(fallback);
     if (fallback.kind === 'backup') {
       const { suspect, last_snapshot } = this.#volume.backup_status;
       const flags = `${needsAloneFlag ? '--alone ' : ''}${suspect ? `--snapshot ${last_snapshot} ` : ''}`;
@@ -323,7 +323,7 @@ class VolumeAdviceFormatter {
    * `asOf` is the time of the fallback's data: Infinity if it has every confirmed write, and -Infinity if the time is
    * unknown.
    */
-  #describeDataAge({ asOf }: VolumeFallback): string {
+  #describeFallbackAge({ asOf }: VolumeFallback): string {
     if (!Number.isFinite(asOf)) return asOf > 0 ? 'every confirmed commit' : 'data of unknown age';
     return `the data of ${this.#now === undefined ? truncateToSecond(formatRfc3339(asOf)) : `${formatSpan(Math.max(0, this.#now - asOf))} ago`}`;
   }

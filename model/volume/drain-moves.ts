@@ -25,7 +25,7 @@ import {
 } from '../warnings/volume-context.js';
 import { isBeingMoved } from './activity.js';
 import { resolveOnLossPolicy, tracksVolumes } from './binding.js';
-import { formatExactVolumeRef, listStableVolumeNames, writesToVolume } from './names.js';
+import { formatExactVolumeRef, listNodeIndependentVolumeNames, writesToVolume } from './names.js';
 import { getDataNodeId } from './sharing.js';
 
 /** The API client (`cluster`) with the methods that a drain needs, and the context (`call`) to pass to each of them. */
@@ -67,7 +67,7 @@ export async function ensureReplicasFollowMoves(
     (task) => isDesiredToRun(task) && !isTerminal(task.status.state) && getDataNodeId(task) !== '',
   );
   for (const { name, services } of volumesWithData) {
-    const mountingTasks = tasks.filter((task) => listStableVolumeNames(task).includes(name));
+    const mountingTasks = tasks.filter((task) => listNodeIndependentVolumeNames(task).includes(name));
     /**
      * The tasks of replicated services. Tasks of global services (slot 0), of jobs, and of `swarm run` are left out.
      */

@@ -21,27 +21,30 @@ export type MountingTask = Pick<Task, 'service_id' | 'service_name' | 'service_l
  * Returns the volume name that a mount's source expands to for the task. Returns undefined if the name depends on the
  * node or on the task's id: another node, or the next task, would get a different volume anyway.
  */
-export function resolveStableVolumeName(source: string, task: MountingTask): string | undefined {
+export function resolveNodeIndependentVolumeName(source: string, task: MountingTask): string | undefined {
   if (!source.includes('{{')) return source;
   const [first, second] = ['a', 'b'].map((id) => tryExpandSource(source, task, id));
   return first === second ? first : undefined;
 }
 
 /** Returns the names of the task's local volumes, except those that depend on the node or on the task's id. */
-export function listStableVolumeNames(task: MountingTask): string[] {
+export function listNodeIndependentVolumeNames(task: MountingTask): string[] {
   if (task.spec.container_spec.mounts.length === 0) return [];
-  return [...new Set(listLocalVolumes(task.spec).flatMap((source) => resolveStableVolumeName(source, task) ?? []))];
+  return [
+    ...new Set(listLocalVolumes(task.spec).flatMap((source) => resolveNodeIndependentVolumeName(source, task) ?? [])),
+  ];
 }
 
 /** Whether the task mounts the volume for writing. */
 export const writesToVolume = (task: MountingTask, name: string): boolean =>
   task.spec.container_spec.mounts.some(
-    ({ type, source, read_only }) => type === 'volume' && !read_only && resolveStableVolumeName(source, task) === name,
+    ({ type, source, read_only }) =>
+      type === 'volume' && !read_only && resolveNodeIndependentVolumeName(source, task) === name,
   );
 
 /** Whether each slot of a replicated service has another name for the source, as with "data-{{.Task.Slot}}". */
 export function isNamedBySlot(source: string, task: MountingTask): boolean {
-  const [first, second] = [1, 2].map((slot) => resolveStableVolumeName(source, { ...task, slot }));
+  const [first, second] = [1, 2].map((slot) => resolveNodeIndependentVolumeName(source, { ...task, slot }));
   return first !== undefined && second !== undefined && first !== second;
 }
 

@@ -7,7 +7,7 @@
 import { isSameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
-import { resolveStableVolumeName, type MountingTask } from './names.js';
+import { resolveNodeIndependentVolumeName, type MountingTask } from './names.js';
 
 /** Returns the sources of the mounts that a policy can name. */
 export function listNamedVolumeSources({ container_spec: { mounts } }: TaskSpec): string[] {
@@ -81,7 +81,9 @@ export const UNTRACKED_REASONS = {
 /** Returns why the cluster does not track on which node a mounted volume has its data, or undefined if it does. */
 export function findUntrackedReason(spec: ServiceSpec, source: string): string | undefined {
   if (!listLocalVolumes(spec.task_template).includes(source)) return UNTRACKED_REASONS.driver;
-  return resolveStableVolumeName(source, buildFirstSlotTask(spec)) === undefined ? UNTRACKED_REASONS.name : undefined;
+  return resolveNodeIndependentVolumeName(source, buildFirstSlotTask(spec)) === undefined
+    ? UNTRACKED_REASONS.name
+    : undefined;
 }
 
 /**

@@ -6,7 +6,7 @@
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Mount } from '../../proto/types.js';
 import { formatCacheLabelAdvice, isLabeledAsCache, normalizeMountTarget } from './anonymous.js';
-import { resolveStableVolumeName, type MountingTask } from './names.js';
+import { resolveNodeIndependentVolumeName, type MountingTask } from './names.js';
 
 export const isWithinFolder = (path: string, folder: string): boolean =>
   `${normalizeMountTarget(path)}/`.startsWith(`${normalizeMountTarget(folder)}/`);
@@ -32,7 +32,9 @@ export const isTaskCachePath = ({ service_labels, spec }: MountingTask, path: st
  */
 export function shadowsVolume(task: MountingTask, path: string, name: string): boolean {
   const mount = findShadowedMount(task.spec.container_spec.mounts, path);
-  return mount !== undefined && resolveStableVolumeName(mount.source, task) === name && !isTaskCachePath(task, path);
+  return (
+    mount !== undefined && resolveNodeIndependentVolumeName(mount.source, task) === name && !isTaskCachePath(task, path)
+  );
 }
 
 /** Data that a task has written to an anonymous volume. */

@@ -102,7 +102,7 @@ export function findPasswordSharingProblem(
     : undefined;
 }
 
-export const describeReservation = ({ name }: BackupTargetSpec, reservingTarget: BackupTargetSpec): string =>
+export const describePasswordReservation = ({ name }: BackupTargetSpec, reservingTarget: BackupTargetSpec): string =>
   name === reservingTarget.name
     ? `the target ${name} has the managers' backups`
     : `the target ${name} has the same password as ${reservingTarget.name}, which has the managers' backups`;

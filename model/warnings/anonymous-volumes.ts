@@ -75,9 +75,9 @@ export async function listAnonymousVolumeWarnings(
  * so its data paths are not trusted.
  */
 function mayHoldData({ task_template: { container_spec: container } }: ServiceSpec, target: string): boolean {
-  const server = recognizeServer({ ...container, words: [...container.command, ...container.args] });
-  if (!server || server.isGuess) return true;
-  return server.dataPaths.some((path) => `${path}/`.startsWith(`${target}/`) || target.startsWith(`${path}/`));
+  const database = recognizeServer({ ...container, words: [...container.command, ...container.args] });
+  if (!database || database.isGuess) return true;
+  return database.dataPaths.some((path) => `${path}/`.startsWith(`${target}/`) || target.startsWith(`${path}/`));
 }
 
 const getImage = ({ task_template }: ServiceSpec): string => task_template.container_spec.image;

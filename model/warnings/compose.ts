@@ -15,7 +15,7 @@ import { listComposeDataWarnings, type ComposeWarningContext } from './compose-d
 import type { ProposedChanges } from './proposal.js';
 
 /** A resource that a service and a Compose container cannot both use. */
-interface ResourceClaim {
+interface UsedResource {
   kind: 'volume' | 'folder' | 'port';
   name: string;
   isReadOnly: boolean;
@@ -32,22 +32,24 @@ export async function listComposeWarnings(
 ): Promise<string[]> {
   const stack = services[0]?.spec.labels[STACK_LABEL];
   if (!forecast || stack === undefined) return [];
-  const claims = services.flatMap(({ spec }) => listClaims(spec));
-  const previousClaims = new Set(services.flatMap(({ before }) => (before ? listClaims(before) : [])).map(formatClaim));
-  const addedClaims = claims.filter((claim) => !previousClaims.has(formatClaim(claim)));
+  const resources = services.flatMap(({ spec }) => listUsedResources(spec));
+  const previousResources = new Set(
+    services.flatMap(({ before }) => (before ? listUsedResources(before) : [])).map(formatResource),
+  );
+  const addedResources = resources.filter((resource) => !previousResources.has(formatResource(resource)));
   const hasNewService = services.some(({ before }) => !before);
-  if (claims.length === 0 && !hasNewService) return [];
-  const volumes = [...new Set(addedClaims.filter(({ kind }) => kind === 'volume').map(({ name }) => name))];
+  if (resources.length === 0 && !hasNewService) return [];
+  const volumes = [...new Set(addedResources.filter(({ kind }) => kind === 'volume').map(({ name }) => name))];
   try {
     /** If nothing is new, the managers wait only briefly for the nodes' answers. */
-    const is_quick = addedClaims.length === 0 && !hasNewService;
+    const is_quick = addedResources.length === 0 && !hasNewService;
     const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
     const missing = volumes.filter((name) => !existing_volumes.includes(name) && !filled.includes(name));
     const context: ComposeWarningContext = { stack, services, projects, added: volumes, missing };
     // The Compose project with the stack's name is checked against all resources that the services use. Another project
     // may share a folder on purpose, so it is checked only against the resources that this deploy adds.
     const running = projects.flatMap((project) =>
-      listRunningProjectWarnings(project, project.name === stack ? claims : addedClaims, context),
+      listRunningProjectWarnings(project, project.name === stack ? resources : addedResources, context),
     );
     return [...running, ...listComposeDataWarnings(context)];
   } catch (error) {
@@ -56,56 +58,60 @@ export async function listComposeWarnings(
   }
 }
 
-const formatClaim = ({ kind, name }: ResourceClaim): string => `the ${kind} ${name}`;
+const formatResource = ({ kind, name }: UsedResource): string => `the ${kind} ${name}`;
 
-function toMountClaims({ type, source: name, read_only: isReadOnly }: Omit<ComposeMount, 'target'>): ResourceClaim[] {
+function toMountResources({ type, source: name, read_only: isReadOnly }: Omit<ComposeMount, 'target'>): UsedResource[] {
   if (type === 'volume' && name !== '') return [{ kind: 'volume', name, isReadOnly }];
   return type === 'bind' && mayHaveData(name) ? [{ kind: 'folder', name, isReadOnly }] : [];
 }
 
 /** `port` has the form "tcp/8080". */
-const toPortClaim = (port: string): ResourceClaim => ({
+const toPortResource = (port: string): UsedResource => ({
   kind: 'port',
   name: port.split('/').reverse().join('/'),
   isReadOnly: false,
 });
 
-const listClaims = ({ task_template, endpoint_spec }: ServiceSpec): ResourceClaim[] => [
-  ...task_template.container_spec.mounts.flatMap(toMountClaims),
+const listUsedResources = ({ task_template, endpoint_spec }: ServiceSpec): UsedResource[] => [
+  ...task_template.container_spec.mounts.flatMap(toMountResources),
   ...(endpoint_spec?.ports ?? [])
     .filter(({ published_port }) => published_port > 0)
-    .map(({ protocol, published_port }) => toPortClaim(`${protocol}/${published_port}`)),
+    .map(({ protocol, published_port }) => toPortResource(`${protocol}/${published_port}`)),
 ];
 
-function claimsConflict(a: ResourceClaim, b: ResourceClaim): boolean {
+function doResourcesConflict(a: UsedResource, b: UsedResource): boolean {
   if (a.kind !== b.kind || (a.isReadOnly && b.isReadOnly)) return false;
   if (a.kind !== 'folder') return a.name === b.name;
   // A read-only mount of a whole tree, as for a backup, does not conflict with mounts inside it.
-  const covers = (outer: ResourceClaim, inner: ResourceClaim): boolean =>
+  const covers = (outer: UsedResource, inner: UsedResource): boolean =>
     !outer.isReadOnly && isWithin(inner.name, outer.name);
   return covers(a, b) || covers(b, a);
 }
 
 function listRunningProjectWarnings(
   project: ComposeProject,
-  claims: readonly ResourceClaim[],
+  resources: readonly UsedResource[],
   { stack, services }: ComposeWarningContext,
 ): string[] {
   const { name, node, folder, containers } = project;
   const running = containers.filter(({ is_running }) => is_running);
-  const composeClaims = running.flatMap(({ mounts, ports }) => [
-    ...mounts.flatMap(toMountClaims),
-    ...ports.map(toPortClaim),
+  const composeResources = running.flatMap(({ mounts, ports }) => [
+    ...mounts.flatMap(toMountResources),
+    ...ports.map(toPortResource),
   ]);
-  const conflictingClaims = [
-    ...new Set(claims.filter((claim) => composeClaims.some((other) => claimsConflict(claim, other))).map(formatClaim)),
+  const conflictingResources = [
+    ...new Set(
+      resources
+        .filter((resource) => composeResources.some((other) => doResourcesConflict(resource, other)))
+        .map(formatResource),
+    ),
   ];
   const serviceNames = name === stack ? services.map(({ spec }) => stripStackPrefix(stack, spec.name)) : [];
   const duplicates = serviceNames.filter((key) => running.some(({ service }) => service === key));
-  if (conflictingClaims.length + duplicates.length === 0) return [];
+  if (conflictingResources.length + duplicates.length === 0) return [];
   const what =
-    conflictingClaims.length > 0
-      ? `which also uses ${formatShortList(conflictingClaims)}`
+    conflictingResources.length > 0
+      ? `which also uses ${formatShortList(conflictingResources)}`
       : `so ${formatShortList(duplicates)} would run twice`;
   const downCommand =
     folder === '' ? `"docker compose -p ${shellQuote(name)} down"` : `"docker compose down" in ${folder}`;

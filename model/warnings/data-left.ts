@@ -265,11 +265,11 @@ function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeRe
     (candidate) => willBeReplaced(candidate) && !isWalReceiver(candidate.service_labels),
   )) {
     const boundVolumes = listBoundVolumes(node, task, records);
-    const isSafe = (name: string): boolean =>
+    const isDataSafe = (name: string): boolean =>
       boundVolumes.some((volume) => volume.name === name && (isMoving(volume, records) || reachesOtherNodes(volume))) ||
       records.volumes.some((volume) => volume.name === name && volume.node_id === node.id && volume.has_driver);
     const staying = listVolumeNamesOnNode(node, task).filter(
-      (name) => !isSafe(name) && !hasOnlyProjectFiles(name, task, node, records),
+      (name) => !isDataSafe(name) && !hasOnlyUploadedFiles(name, task, node, records),
     );
     const bound = boundVolumes.filter(({ name }) => staying.includes(name));
     if (staying.length === 0) continue;
@@ -284,7 +284,7 @@ function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeRe
  * Whether the volume has only files that a deploy has uploaded, so that any node can recreate it. The managers keep a
  * record of such a volume only after a task has written to it.
  */
-const hasOnlyProjectFiles = (name: string, { spec }: Task, node: Node, { volumes }: VolumeRecords): boolean =>
+const hasOnlyUploadedFiles = (name: string, { spec }: Task, node: Node, { volumes }: VolumeRecords): boolean =>
   spec.container_spec.project_mounts.some((mount) => mount.volume === name && mayBeReproducible(mount)) &&
   !volumes.some((volume) => volume.name === name && volume.node_id === node.id);
 

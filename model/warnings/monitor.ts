@@ -18,9 +18,9 @@ export function listMonitorWarnings({ name, update_config, task_template: task }
     { kind: 'health', rounds: getHealthCheckTiming(task), becomes: 'becomes unhealthy' },
     { kind: 'readiness', rounds: task.ready && withReadyDefaults(task.ready), becomes: 'stops being ready' },
   ];
-  return checks.flatMap(({ kind, rounds, becomes }) =>
-    rounds && computeDetectionTime(rounds) > finalWait
-      ? `${name}: its ${kind} check takes ${formatDuration(computeDetectionTime(rounds))} to fail, but updates watch a new task only for ${formatDuration(finalWait)}: if it ${becomes} later, nothing is rolled back. Use a longer update monitor`
+  return checks.flatMap(({ kind, rounds: timing, becomes }) =>
+    timing && computeDetectionTime(timing) > finalWait
+      ? `${name}: its ${kind} check takes ${formatDuration(computeDetectionTime(timing))} to fail, but updates watch a new task only for ${formatDuration(finalWait)}: if it ${becomes} later, nothing is rolled back. Use a longer update monitor`
       : [],
   );
 }

@@ -24,12 +24,12 @@ export function listNodeRemovalWarnings(
   /** The cluster as it is without the node, from which the recovery options are derived. */
   const adviceContext = createDoubtView(volumes, remaining, services, cluster);
   const volumesOnNode = volumes.filter((volume) => volume.node_id === node.id && hasLocalData(volume));
-  const awaitedVolumes = volumesOnNode.filter(
+  const volumesThatBlockTasks = volumesOnNode.filter(
     (volume) => volume.in_use && hasBoundServices(volume) && resolveOnLossPolicy(volume, cluster) !== 'empty',
   );
   const forgottenVolumes = [
     ...volumesOnNode
-      .filter((volume) => !awaitedVolumes.includes(volume))
+      .filter((volume) => !volumesThatBlockTasks.includes(volume))
       .map((volume) => `${volume.name} (${describeDataLoss(volume)})`),
     ...volumes.flatMap((volume) =>
       volume.copies
@@ -37,9 +37,9 @@ export function listNodeRemovalWarnings(
         .map((copy) => `${copy.name || volume.name} (${describeSplitCopy(copy)})`),
     ),
   ];
-  if (awaitedVolumes.length + forgottenVolumes.length === 0) return [];
+  if (volumesThatBlockTasks.length + forgottenVolumes.length === 0) return [];
   return [
-    ...awaitedVolumes.map((volume) => {
+    ...volumesThatBlockTasks.map((volume) => {
       const consequence =
         volume.services.length > 0 ? 'its tasks wait' : 'its service waits when it has one replica again';
       return `the volume ${volume.name} has its data on ${name}. Without that node, ${consequence}. To end the wait, ${listRecoveryOptions(volume, adviceContext).join(', or ')}`;

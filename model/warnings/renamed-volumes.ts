@@ -14,7 +14,7 @@ import { stripStackPrefix, STACK_LABEL } from '../labels.js';
 import { getNodeName } from '../node/name.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { hasBoundServices, isServiceBoundTo } from '../volume/copies.js';
-import { resolveStableVolumeName } from '../volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { computeMountPurpose } from '../volume/purpose.js';
 import { hasLocalData, type VolumeWarningContext } from './volume-context.js';
@@ -162,15 +162,15 @@ function listRenamedServiceWarnings(
 /** Returns the data in the `old` volumes, unless the managers already know of data under the name `newName`. */
 function listLeftBehindData(
   old: readonly Volume[],
-  next: string | undefined,
+  newName: string | undefined,
   { volumes, nodes }: VolumeWarningContext,
 ): LeftBehindData[] {
   const isFilled = ({ name, has_data, has_driver, copies }: Volume): boolean =>
-    name === next && (has_data || has_driver || copies.length > 0);
-  if (next === undefined || volumes.some(isFilled)) return [];
+    name === newName && (has_data || has_driver || copies.length > 0);
+  if (newName === undefined || volumes.some(isFilled)) return [];
   return old.filter(hasLocalData).flatMap(({ name, node_id }) => {
     const dataNode = nodes.find(({ id }) => id === node_id);
-    return dataNode ? [{ name, node: getNodeName(dataNode), next }] : [];
+    return dataNode ? [{ name, node: getNodeName(dataNode), next: newName }] : [];
   });
 }
 
@@ -189,7 +189,7 @@ function listSlotNumbers({ mode, task_template: task }: ServiceSpec): number[] {
   return Array.from({ length: count || 1 }, (_, index) => index + 1);
 }
 const resolveSlotVolumeName = (spec: ServiceSpec, source: string, slot: number): string | undefined =>
-  resolveStableVolumeName(source, { ...buildFirstSlotTask(spec), slot });
+  resolveNodeIndependentVolumeName(source, { ...buildFirstSlotTask(spec), slot });
 
 const formatLocations = (leftData: readonly LeftBehindData[]): string =>
   formatShortList([...new Set(leftData.map(({ name, node }) => `${name} on ${node}`))]);

@@ -19,7 +19,7 @@ import { formatTaskName } from '../task/name.js';
 import { isTerminal, isDesiredToRun } from '../task/state.js';
 import { isSharedBy, sharesVolumeName } from '../volume/binding.js';
 import { isServiceBoundTo } from '../volume/copies.js';
-import { resolveStableVolumeName, listStableVolumeNames, writesToVolume } from '../volume/names.js';
+import { resolveNodeIndependentVolumeName, listNodeIndependentVolumeNames, writesToVolume } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { chooseSharedRecord, type MountingService } from '../volume/sharing.js';
 import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
@@ -52,7 +52,7 @@ function listNewlySharedVolumes(spec: ServiceSpec, before: ServiceSpec | null): 
   if (isJob(spec)) return [];
   return listLocalVolumes(spec.task_template)
     .filter((source) => isSharedBy(spec, source) && !(before && isSharedBy(before, source)))
-    .flatMap((source) => resolveStableVolumeName(source, buildFirstSlotTask(spec)) ?? []);
+    .flatMap((source) => resolveNodeIndependentVolumeName(source, buildFirstSlotTask(spec)) ?? []);
 }
 
 async function fetchServicesUsingVolume(
@@ -61,12 +61,12 @@ async function fetchServicesUsingVolume(
   context: VolumeWarningContext,
   { cluster, call }: WarningRuleAccess,
 ): Promise<PlaceableService[]> {
-  const specs = allSpecs.filter((spec) => listStableVolumeNames(buildFirstSlotTask(spec)).includes(name));
+  const specs = allSpecs.filter((spec) => listNodeIndependentVolumeNames(buildFirstSlotTask(spec)).includes(name));
   const isKnown = context.volumes.some((volume) => volume.name === name);
   const filters = { 'desired-state': { values: ['ready', 'running'] } };
   const tasks = isKnown ? await collectItems((await cluster.listTasks({ filters }, call)).tasks) : [];
   const byService = groupBy(
-    tasks.filter((task) => isDesiredToRun(task) && listStableVolumeNames(task).includes(name)),
+    tasks.filter((task) => isDesiredToRun(task) && listNodeIndependentVolumeNames(task).includes(name)),
     ({ service_name }) => service_name,
   );
   return specs.map((spec) => ({

@@ -11,7 +11,7 @@ import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isBoundToVolume, isSharedBy } from '../volume/binding.js';
 import { hasBoundServices, isServiceBoundTo } from '../volume/copies.js';
-import { resolveStableVolumeName, listStableVolumeNames, writesToVolume } from '../volume/names.js';
+import { resolveNodeIndependentVolumeName, listNodeIndependentVolumeNames, writesToVolume } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
 import { hasLocalData, listAllowedNodes, fetchVolumeContext, type VolumeWarningContext } from './volume-context.js';
@@ -62,7 +62,7 @@ function listUnsharedVolumes(spec: ServiceSpec, before: ServiceSpec | null): Uns
   if (spec.mode.global ?? spec.mode.global_job) return [];
   const first = buildFirstSlotTask(spec);
   return listLocalVolumes(spec.task_template).flatMap((source) => {
-    const name = resolveStableVolumeName(source, first);
+    const name = resolveNodeIndependentVolumeName(source, first);
     return name === undefined || isBoundToVolume(spec, source, first) || isSettingsFile(spec, source)
       ? []
       : [{ spec, before, source, name }];
@@ -145,4 +145,4 @@ const isDispensable = ({ volumes }: ServiceSpec, source: string): boolean =>
   volumes.some((policy) => policy.source === source && policy.on_loss === 'empty');
 const specWritesVolume = (spec: ServiceSpec, name: string): boolean => writesToVolume(buildFirstSlotTask(spec), name);
 const specMountsVolume = (spec: ServiceSpec, name: string): boolean =>
-  listStableVolumeNames(buildFirstSlotTask(spec)).includes(name);
+  listNodeIndependentVolumeNames(buildFirstSlotTask(spec)).includes(name);

@@ -14,7 +14,7 @@ import { listLocalVolumes } from '../service/local-volumes.js';
 import { getEffectiveVolumePolicy } from '../stack/backup.js';
 import { isBoundToVolume, resolveOnLossPolicy, tracksVolumes } from '../volume/binding.js';
 import { isServiceBoundTo } from '../volume/copies.js';
-import { resolveStableVolumeName } from '../volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../volume/names.js';
 import { buildFirstSlotTask, hasExplicitPolicy } from '../volume/policy.js';
 
 export interface VolumeWarningContext {
@@ -87,7 +87,7 @@ export function listRequiredVolumes(spec: ServiceSpec, { cluster, volumes }: Vol
     volumes.filter((volume) => isServiceBoundTo(volume, spec.name)).map((volume) => [volume.name, volume]),
   );
   return sources.flatMap((source) => {
-    const names = new Set(slots.flatMap((slot) => resolveStableVolumeName(source, { ...first, slot }) ?? []));
+    const names = new Set(slots.flatMap((slot) => resolveNodeIndependentVolumeName(source, { ...first, slot }) ?? []));
     return [...names].flatMap((name): RequiredVolume[] => {
       const record = records.get(name);
       if (record?.has_driver) return [];

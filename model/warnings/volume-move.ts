@@ -11,7 +11,7 @@ import type { ClusterAccess } from '../cluster-access.js';
 import { getNodeName } from '../node/name.js';
 import { listLocalVolumes, expandVolumeName } from '../service/local-volumes.js';
 import { formatTaskName } from '../task/name.js';
-import { resolveStableVolumeName } from '../volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../volume/names.js';
 import { listLeftFolderWarnings } from './host-folders.js';
 import { hasLocalData } from './volume-context.js';
 
@@ -55,7 +55,7 @@ function listStayingVolumes(task: Task, { from, moving, volumes }: PlannedVolume
     const [name = source, nameForNextTask] = ['a', 'b'].map((id) => expandVolumeName(source, { ...task, id }, from));
     if (name !== nameForNextTask || moving.some((volume) => volume.name === name)) return [];
     const hasDataOnNode = (volume: Volume): boolean => volume.node_id === from.id && hasLocalData(volume);
-    return resolveStableVolumeName(source, task) === undefined || [...volumes.byName(name)].some(hasDataOnNode)
+    return resolveNodeIndependentVolumeName(source, task) === undefined || [...volumes.byName(name)].some(hasDataOnNode)
       ? [name]
       : [];
   });

@@ -17,11 +17,11 @@ const TIMEOUT_MS = 3_000;
  * 'nobody'`). The result must therefore only be used to explain an error.
  */
 export async function compareClocks(
-  { addr, shows }: { addr: string; shows?: LiveIdentity },
+  { addr, shows: clientIdentity }: { addr: string; shows?: LiveIdentity },
   clock: Clock,
   signal?: AbortSignal,
 ): Promise<SwarmError | 'same' | 'unknown'> {
-  const client = connect(NodeCa, { addr, trust: 'nobody', shows });
+  const client = connect(NodeCa, { addr, trust: 'nobody', shows: clientIdentity });
   try {
     const options = { timeoutMs: TIMEOUT_MS, ...(signal && { signal }) };
     const { time } = await unary(client, 'CompareClocks', { time: clock.now() }, options);

@@ -31,7 +31,7 @@ interface Group {
 
 export async function commandPages(): Promise<[path: string, text: string][]> {
   const program = await loadProgram();
-  const groups = groupsOf(program);
+  const groups = listCommandGroups(program);
   const pages: [file: string, text: string][] = [
     ['README.md', indexPage(program, groups)],
     ['swarmd.md', page('# swarmd', BACK, codeBlock(daemonHelp()))],
@@ -61,14 +61,14 @@ function daemonHelp(): string {
 
 const subcommands = ({ commands }: Command): Command[] => commands.filter((command) => command.name() !== 'help');
 /** Returns the commands of a group, and of the groups within it. A group with flags of its own is a command too. */
-const leavesOf = (command: Command): Command[] => [
+const listLeafCommands = (command: Command): Command[] => [
   ...(command.commands.length === 0 || command.options.length > 0 ? [command] : []),
-  ...subcommands(command).flatMap(leavesOf),
+  ...subcommands(command).flatMap(listLeafCommands),
 ];
 const fullName = (command: Command): string =>
   command.parent ? `${fullName(command.parent)} ${command.name()}` : command.name();
 
-function groupsOf(program: Command): Group[] {
+function listCommandGroups(program: Command): Group[] {
   const isGroup = (command: Command): boolean => command.commands.length > 0;
   const general = subcommands(program).filter((command) => !isGroup(command));
   const forContainers = general.filter((one) => FOR_CONTAINERS.has(one.name()));
@@ -78,12 +78,12 @@ function groupsOf(program: Command): Group[] {
     { file: 'swarm.md', title: 'General commands', commands: others },
     { file: 'diagnostics.md', title: 'Commands for diagnostics', commands: forDiagnosis },
     { file: 'containers.md', title: 'Commands for containers', commands: forContainers },
-    ...subcommands(program).filter(isGroup).flatMap(pagesOf),
+    ...subcommands(program).filter(isGroup).flatMap(splitIntoPages),
   ];
 }
 
-function pagesOf(group: Command): Group[] {
-  const [name, title, all] = [group.name(), fullName(group), leavesOf(group)];
+function splitIntoPages(group: Command): Group[] {
+  const [name, title, all] = [group.name(), fullName(group), listLeafCommands(group)];
   const topics = Object.entries(TOPICS).map(([topic, names]) => ({
     file: `${name}-${topic}.md`,
     title: `${title}: ${topic}`,
@@ -101,7 +101,7 @@ function indexPage(program: Command, groups: readonly Group[]): string {
     `${GENERATED}\nThe daemon has a page of its own: [swarmd](swarmd.md).`,
     codeBlock(program.createHelp().commandUsage(program)),
     'Every command has `--help`. These flags come before the command:',
-    ...flagTables(program, flagsOf(program)),
+    ...flagTables(program, listFlags(program)),
     ...groups.flatMap(({ file, title, commands }) => [
       `## ${title}`,
       table(
@@ -126,13 +126,13 @@ function commandSection(command: Command, groups: readonly Group[]): string[] {
     codeBlock(`${fullName(command)} ${command.usage()}`),
     table(['operand', 'meaning'], operands),
     ...flagBlocks(command, groups),
-    ...notesOf(command).map((note) =>
+    ...listHelpNotes(command).map((note) =>
       note === TIMES ? `See the ${link('time formats', TIMES_HEADING, 'README.md')}.` : note,
     ),
   ];
 }
 
-function flagsOf(command: Command): FlagHelp[] {
+function listFlags(command: Command): FlagHelp[] {
   const help = command.createHelp();
   return help
     .visibleOptions(command)
@@ -148,13 +148,13 @@ function flagsOf(command: Command): FlagHelp[] {
 /** Names every flag, also one that another command describes, so that a search of the page finds it. */
 function flagBlocks(command: Command, groups: readonly Group[]): string[] {
   const name = DESCRIBED_AT[fullName(command)];
-  if (name === undefined) return flagTables(command, flagsOf(command));
+  if (name === undefined) return flagTables(command, listFlags(command));
   const all = groups.flatMap(({ file, commands }) => commands.map((other) => ({ file, other })));
   const { file, other } = must(
     all.find((one) => fullName(one.other) === name),
     name,
   );
-  const { own, same, withoutDefault } = divideFlags(flagsOf(command), flagsOf(other));
+  const { own, same, withoutDefault } = divideFlags(listFlags(command), listFlags(other));
   const list = (flags: FlagHelp[], remark = ''): string =>
     flags.length === 0
       ? ''
@@ -176,7 +176,7 @@ function flagTables(command: Command, flags: readonly FlagHelp[]): string[] {
 }
 
 /** Converts the text that the help has after the flags. Indented lines in it are examples. */
-function notesOf(command: Command): string[] {
+function listHelpNotes(command: Command): string[] {
   let text = '';
   command.configureHelp({ ...command.configureHelp(), formatHelp: () => '' });
   command.configureOutput({ writeOut: (more) => (text += more) }).outputHelp();

@@ -33,7 +33,7 @@ const REQUESTS: Record<DataRequest, string> = {
 };
 const VERDICTS: readonly ConflictDecision[] = ['allow', 'preempt', 'wait', 'refuse'];
 
-function rowOf(request: DataRequest): string {
+function renderRow(request: DataRequest): string {
   const lists = VERDICTS.map((verdict) =>
     ACTIVITIES.flatMap(([name]) => (decideConflict(request, name) === verdict ? name : [])),
   );
@@ -55,5 +55,5 @@ ${ACTIVITIES.map(([name, words]) => `| ${name} | ${words} |`).join('\n')}
 
 | request | runs beside | cancels | waits for | is refused during |
 | --- | --- | --- | --- | --- |
-${DATA_REQUESTS.map(rowOf).join('\n')}
+${DATA_REQUESTS.map(renderRow).join('\n')}
 `;

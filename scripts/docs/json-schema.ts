@@ -25,19 +25,20 @@ export function jsonSchema(file: RecordForm): Schema {
     $schema: 'http://json-schema.org/draft-07/schema#',
     $comment: '`npm run docs` makes this file from stackfiles/schema/.',
     title: 'Stack file of swarm-ts',
-    ...schemaOf(file),
+    ...buildSchema(file),
   };
 }
 
 /**
- * The choices of a form differ in their types. So they fit into one schema, which gives clearer errors than `anyOf`.
+ * The choices of a form differ in their types. So they fit into one schema, which gives clearer errors than
+ * `formatAlternatives`.
  */
-function schemaOf(form: ValueForm): Schema {
+function buildSchema(form: ValueForm): Schema {
   const choices = listAlternatives(form);
   const known = choices.filter(({ kind }) => kind === 'record');
   // Editors still suggest the keys of the record.
   if (choices.some(({ kind }) => kind === 'anything'))
-    return known.length > 0 ? { anyOf: [...known.map(schemaOf), {}] } : {};
+    return known.length > 0 ? { anyOf: [...known.map(buildSchema), {}] } : {};
   const scalars = choices.filter((choice) => choice.kind === 'scalar');
   const parts = [textPart(scalars), numberPart(scalars), ...choices.map(otherPart)].filter(
     (part) => part !== undefined,
@@ -78,11 +79,11 @@ function numberPart(scalars: readonly ScalarForm[]): Part | undefined {
 function otherPart(form: ValueForm): Part | undefined {
   if (form.kind === 'empty') return { types: ['null'] };
   if (form.kind === 'scalar' && form.booleans) return { types: ['boolean'] };
-  if (form.kind === 'list') return { types: ['array'], keywords: { items: schemaOf(form.item) } };
+  if (form.kind === 'list') return { types: ['array'], keywords: { items: buildSchema(form.item) } };
   if (form.kind === 'record') return { types: ['object'], keywords: recordKeywords(form) };
   if (form.kind !== 'map') return undefined;
   const names = form.keys && { propertyNames: { pattern: form.keys.source } };
-  return { types: ['object'], keywords: { ...names, additionalProperties: schemaOf(form.value) } };
+  return { types: ['object'], keywords: { ...names, additionalProperties: buildSchema(form.value) } };
 }
 
 function recordKeywords({ fields }: RecordForm): Schema {
@@ -97,7 +98,7 @@ function recordKeywords({ fields }: RecordForm): Schema {
 }
 
 function fieldSchema({ form, about, isIgnored }: FieldForm): Schema {
-  const schema = schemaOf(either(form, nothing));
+  const schema = buildSchema(either(form, nothing));
   if (isIgnored) return { description: `Ignored. ${sentence(about)}`, doNotSuggest: true, ...schema };
   if (form.kind !== 'refused') return { description: about, ...schema };
   const description = `Refused. ${sentence(about)}`;

@@ -47,11 +47,11 @@ interface Section {
 }
 
 export function stackKeysPage(file: RecordForm): string {
-  const sections = sectionsOf(file);
+  const sections = buildSections(file);
   return page(
     INTRODUCTION,
     ...[...sections.values()].flatMap(({ path, also, shared, keys }) => [
-      `## ${headingOf(path)}`,
+      `## ${formatHeading(path)}`,
       also.map((other) => `The same keys are in ${code(other)}.`).join('\n'),
       shared.length > 0
         ? paragraph(`These keys of the level above also work here: ${shared.sort().map(code).join(', ')}.`)
@@ -71,7 +71,7 @@ export function stackKeysPage(file: RecordForm): string {
 }
 
 export function unsupportedKeysPage(file: RecordForm): string {
-  const all = [...sectionsOf(file).values()].flatMap(({ keys }) => keys);
+  const all = [...buildSections(file).values()].flatMap(({ keys }) => keys);
   // Keys with the same reason share a row.
   const reasons = (keys: Key[]): string[][] =>
     [...new Set(keys.map(({ about }) => about))].map((reason) => [
@@ -98,10 +98,10 @@ export const sentence = (text: string): string =>
   text.replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, '.');
 
 const isRefused = ({ form }: Key): boolean => form.kind === 'refused';
-const headingOf = (path: string): string => (path === '' ? 'Top level' : code(path));
+const formatHeading = (path: string): string => (path === '' ? 'Top level' : code(path));
 
 /** A record that several keys share gets one section, under the first of them. */
-function sectionsOf(file: RecordForm): Map<RecordForm, Section> {
+function buildSections(file: RecordForm): Map<RecordForm, Section> {
   const sections = new Map<RecordForm, Section>();
   const addSection = (record: RecordForm, path: string, outer: RecordForm['fields'] = {}): void => {
     const known = sections.get(record);
@@ -118,7 +118,7 @@ function sectionsOf(file: RecordForm): Map<RecordForm, Section> {
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .flatMap(([name, field]) => {
         const path = parent === '' ? name : `${parent}.${name}`;
-        const inner = recordsIn(field.form, path).flatMap(([record, at]) => {
+        const inner = listNestedRecords(field.form, path).flatMap(([record, at]) => {
           if (Object.keys(record.fields).length < SECTION_KEYS_MIN) return keysOf(record, at);
           addSection(record, at, fields);
           return [];
@@ -130,17 +130,17 @@ function sectionsOf(file: RecordForm): Map<RecordForm, Section> {
 }
 
 /** Returns the outermost records in a form, with their paths. */
-function recordsIn(form: ValueForm, path: string): [RecordForm, string][] {
+function listNestedRecords(form: ValueForm, path: string): [RecordForm, string][] {
   return listAlternatives(form).flatMap((choice): [RecordForm, string][] => {
-    if (choice.kind === 'list') return recordsIn(choice.item, `${path}[]`);
-    if (choice.kind === 'map') return recordsIn(choice.value, `${path}.*`);
+    if (choice.kind === 'list') return listNestedRecords(choice.item, `${path}[]`);
+    if (choice.kind === 'map') return listNestedRecords(choice.value, `${path}.*`);
     return choice.kind === 'record' ? [[choice, path]] : [];
   });
 }
 
 function formInWords(form: ValueForm, sections: ReadonlyMap<RecordForm, Section>): string {
   const names = (outer: ValueForm): string[] => [...new Set(listAlternatives(outer).flatMap(namesOf))];
-  const inner = (outer: ValueForm): string => anyOf(names(outer)).replace(/^.* or .*$/, '($&)');
+  const inner = (outer: ValueForm): string => formatAlternatives(names(outer)).replace(/^.* or .*$/, '($&)');
   const namesOf = (choice: ValueForm): readonly string[] => {
     if (choice.kind === 'scalar') return typeof choice.shown === 'string' ? [choice.shown] : choice.shown.map(code);
     if (choice.kind === 'list') return [`list of ${inner(choice.item)}`];
@@ -148,10 +148,10 @@ function formInWords(form: ValueForm, sections: ReadonlyMap<RecordForm, Section>
     if (choice.kind === 'anything') return ['any value'];
     if (choice.kind !== 'record') return [];
     const section = sections.get(choice);
-    return [section ? link('keys', headingOf(section.path)) : 'keys below'];
+    return [section ? link('keys', formatHeading(section.path)) : 'keys below'];
   };
-  return anyOf(names(form));
+  return formatAlternatives(names(form));
 }
 
-const anyOf = (names: readonly string[]): string =>
+const formatAlternatives = (names: readonly string[]): string =>
   names.length > 1 ? `${names.slice(0, -1).join(', ')} or ${names.at(-1)}` : names.join('');

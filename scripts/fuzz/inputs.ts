@@ -19,7 +19,7 @@ const LONG_EVERY = 200;
 const MUTATIONS_MAX = 4;
 
 /** Returns an input, and the source of chance for its check. */
-export function inputOf(target: Target, seed: number, index: number): { input: Buffer; random: Random } {
+export function generateInput(target: Target, seed: number, index: number): { input: Buffer; random: Random } {
   const random = new SeededRandom(Math.imul(seed, 0x2545f491) + index);
   let input = target.sample(random);
   const mutations = random.int(2) * (1 + random.int(MUTATIONS_MAX));
@@ -28,7 +28,7 @@ export function inputOf(target: Target, seed: number, index: number): { input: B
 }
 
 export async function checkInput(target: Target, seed: number, index: number): Promise<void> {
-  const { input, random } = inputOf(target, seed, index);
+  const { input, random } = generateInput(target, seed, index);
   await target.check(input, random);
 }
 
@@ -42,7 +42,7 @@ function mutated(input: Buffer, { words }: Target, random: Random): Buffer {
     () => replace(1, random.bytes(1)),
     () => replace(1, Buffer.of((input[at] ?? 0) ^ (1 << random.int(8)))),
     () => replace(random.int(3), Buffer.from(pick(random, words))),
-    () => replace(0, pieceOf(input, random.int(input.length + 1), random)),
+    () => replace(0, pickSlice(input, random.int(input.length + 1), random)),
   ])();
 }
 
@@ -51,7 +51,7 @@ function lengthened(input: Buffer, { words, longBytes }: Target, random: Random)
   const inside = random.int(input.length + 1);
   const [at, piece] = pick<[number, Buffer]>(random, [
     [inside, Buffer.from(pick(random, words))],
-    [inside, pieceOf(input, inside, random)],
+    [inside, pickSlice(input, inside, random)],
     [0, input],
   ]);
   if (piece.length === 0) return input;
@@ -59,7 +59,7 @@ function lengthened(input: Buffer, { words, longBytes }: Target, random: Random)
   return Buffer.concat([input.subarray(0, at), middle, input.subarray(random.int(2) === 0 ? at : input.length)]);
 }
 
-const pieceOf = (input: Buffer, at: number, random: Random): Buffer => input.subarray(at, at + 1 + random.int(32));
+const pickSlice = (input: Buffer, at: number, random: Random): Buffer => input.subarray(at, at + 1 + random.int(32));
 
 export const pick = <T>(random: Random, items: readonly T[]): T => items[random.int(items.length)] as T;
 
@@ -71,7 +71,7 @@ export const drawn = <T>(random: Random, arbitrary: fc.Arbitrary<T>): T =>
   must(fc.sample(fc.tuple(arbitrary), { seed: random.int(2 ** 31), numRuns: 1 })[0], 'a sample')[0];
 
 /** Splits the bytes into chunks of any size. */
-export function chunksOf(bytes: Buffer, random: Random): Buffer[] {
+export function splitRandomly(bytes: Buffer, random: Random): Buffer[] {
   const most = Math.max(pick(random, [1, 3, 20, 1_000, 65_536]), Math.ceil(bytes.length / 50_000));
   const chunks: Buffer[] = [];
   for (let at = 0; at < bytes.length; at += chunks.at(-1)?.length ?? 0)

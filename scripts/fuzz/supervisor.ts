@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { inputOf } from './inputs.js';
+import { generateInput } from './inputs.js';
 import { loadTarget } from './targets.js';
 import type { Job } from './worker.js';
 
@@ -53,7 +53,7 @@ async function supervise(job: Job, minutes: number): Promise<void> {
 
 async function reportFailure({ name, seed, index }: Job, error: unknown): Promise<void> {
   const number = Atomics.load(index, 0);
-  const { input } = inputOf(await loadTarget(name), seed, number);
+  const { input } = generateInput(await loadTarget(name), seed, number);
   const file = join(mkdtempSync(join(tmpdir(), 'fuzz-')), name);
   writeFileSync(file, input);
   console.error(`${name}: FAILED with seed ${seed} at input ${number} (${input.length} bytes, saved as ${file})`);

@@ -12,8 +12,8 @@ import {
 import { LAUNCHERS } from '../../cli/hosts/runtime/layout.js';
 import { RUNTIME_FILE } from '../../host/runtime-file.js';
 import { installerWith } from './installer.js';
-import { downloadsOf } from './notes.js';
-import { sbomOf, type BundledPackage } from './sbom.js';
+import { buildDownloadsUrl } from './notes.js';
+import { buildSbom, type BundledPackage } from './sbom.js';
 
 export interface Contents {
   version: string;
@@ -47,9 +47,9 @@ export async function writeRelease(folder: string, contents: Contents): Promise<
     write(`${top}.tar.gz`, await packPackage(whole, top));
   }
   const checksums = (): string => [...sums].map(([name, sum]) => `${sum}  ${name}\n`).join('');
-  const URL = repository && downloadsOf(repository, version);
+  const URL = repository && buildDownloadsUrl(repository, version);
   write('install.sh', Buffer.from(installerWith({ VERSION: version, URL, CHECKSUMS: checksums() })));
-  write('sbom.cdx.json', Buffer.from(sbomOf(version, packages, runtimes)));
+  write('sbom.cdx.json', Buffer.from(buildSbom(version, packages, runtimes)));
   writeFileSync(join(folder, 'SHA256SUMS'), checksums());
   return [...sums.keys(), 'SHA256SUMS'];
 }

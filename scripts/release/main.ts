@@ -13,7 +13,7 @@ import { PINNED } from '../../cli/hosts/runtime/pinned.js';
 import { VERSION } from '../../lib/version.js';
 import { ROOT } from '../tidy/project.js';
 import { writeRelease } from './archives.js';
-import { notesOf, tagOf } from './notes.js';
+import { buildReleaseNotes, formatReleaseTag } from './notes.js';
 import type { BundledPackage } from './sbom.js';
 import { CWD, IO, runScript } from './script.js';
 
@@ -32,14 +32,15 @@ await runScript(async () => {
     allowPositionals: true,
     options: {
       repository: { type: 'string', default: '' },
-      tag: { type: 'string', default: tagOf(VERSION) },
+      tag: { type: 'string', default: formatReleaseTag(VERSION) },
       out: { type: 'string' },
       mirror: { type: 'string', default: getNodejsOrigin(process.env) },
     },
   });
-  if (values.tag !== tagOf(VERSION)) throw new Error(`the tag is ${values.tag}, but this commit is ${tagOf(VERSION)}`);
+  if (values.tag !== formatReleaseTag(VERSION))
+    throw new Error(`the tag is ${values.tag}, but this commit is ${formatReleaseTag(VERSION)}`);
   const repository = values.repository.replace(/(\.git)?\/*$/, '');
-  const notes = repository && notesOf(read('CHANGELOG.md'), VERSION, repository);
+  const notes = repository && buildReleaseNotes(read('CHANGELOG.md'), VERSION, repository);
   const runtimes =
     positionals.length > 0
       ? positionals.flatMap((path) => findArchives(resolve(CWD, path), PINNED))

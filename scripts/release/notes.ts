@@ -1,23 +1,23 @@
 /** The page of a release on the forge. Pure. */
 
-export const tagOf = (version: string): string => `v${version}`;
+export const formatReleaseTag = (version: string): string => `v${version}`;
 
 /** `repository`: its URL. */
-export const downloadsOf = (repository: string, version: string): string =>
-  `${repository}/releases/download/${tagOf(version)}`;
+export const buildDownloadsUrl = (repository: string, version: string): string =>
+  `${repository}/releases/download/${formatReleaseTag(version)}`;
 
-export function notesOf(changelog: string, version: string, repository: string): string {
+export function buildReleaseNotes(changelog: string, version: string, repository: string): string {
   const section = changelog.split(`\n## ${version}\n`)[1]?.split('\n## ')[0]?.trim();
   if (!section) throw new Error(`CHANGELOG.md has no section "${version}"`);
   const notes = `\`\`\`sh
-curl -fsSL ${downloadsOf(repository, version)}/install.sh | sh
+curl -fsSL ${buildDownloadsUrl(repository, version)}/install.sh | sh
 \`\`\`
 
 See [other ways to install, and how to verify a release](docs/guides/install.md#install-the-program). Before you upgrade past an earlier release, read [its notes](docs/reference/upgrade-notes.md).
 
 ${unwrapped(section)}
 `;
-  return notes.replace(/\]\((?!\w+:)/g, () => `](${repository}/blob/${tagOf(version)}/`);
+  return notes.replace(/\]\((?!\w+:)/g, () => `](${repository}/blob/${formatReleaseTag(version)}/`);
 }
 
 /** The forge would show each line end of a list item. */

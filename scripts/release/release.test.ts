@@ -10,7 +10,7 @@ import { folderFor, listOf, publish, serveMirror } from '../../cli/hosts/testing
 import { VERSION } from '../../lib/version.js';
 import { ROOT } from '../tidy/project.js';
 import { writeRelease } from './archives.js';
-import { notesOf } from './notes.js';
+import { buildReleaseNotes } from './notes.js';
 import { signedChecksums, withPins } from './pins.js';
 import { IO } from './script.js';
 
@@ -53,10 +53,10 @@ test('a release has an archive for each platform that it is given, which runs an
 test('the notes are those of this version, with links into its tag', () => {
   const changelog =
     '# Changelog\n\n## 2.0.0\n\n- A [guide](docs/a.md), and\n  [more](https://b.test).\n\n## 1.0.0\n\n- Old.\n';
-  const last = notesOf(changelog, '2.0.0', 'https://a.test/us').split('\n').at(-2);
+  const last = buildReleaseNotes(changelog, '2.0.0', 'https://a.test/us').split('\n').at(-2);
   assert.equal(last, '- A [guide](https://a.test/us/blob/v2.0.0/docs/a.md), and [more](https://b.test).');
-  assert.throws(() => notesOf(changelog, '2.0.1', ''), /has no section "2.0.1"/);
-  assert.match(notesOf(readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8'), VERSION, ''), /^- /m);
+  assert.throws(() => buildReleaseNotes(changelog, '2.0.1', ''), /has no section "2.0.1"/);
+  assert.match(buildReleaseNotes(readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8'), VERSION, ''), /^- /m);
 });
 
 const skip = spawnSync('gpg', ['--version']).status !== 0 && 'gpg is not installed';

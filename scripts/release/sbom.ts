@@ -7,7 +7,7 @@ export interface BundledPackage {
   license: string;
 }
 
-export function sbomOf(
+export function buildSbom(
   version: string,
   packages: readonly BundledPackage[],
   runtimes: readonly NodejsArchive[],
@@ -17,7 +17,12 @@ export function sbomOf(
     metadata: { component: { type: 'application', name: 'swarm-ts', version } },
     components: [...new Map(all.map((component) => [component.purl, component])).values()],
   };
-  const head = { bomFormat: 'CycloneDX', specVersion: '1.6', serialNumber: `urn:uuid:${uuidOf(content)}`, version: 1 };
+  const head = {
+    bomFormat: 'CycloneDX',
+    specVersion: '1.6',
+    serialNumber: `urn:uuid:${deriveUuid(content)}`,
+    version: 1,
+  };
   return `${JSON.stringify({ ...head, ...content }, undefined, 2)}\n`;
 }
 
@@ -40,5 +45,5 @@ const runtime = ({ version }: NodejsArchive) => ({
 });
 
 /** Of version 8 (RFC 9562), since a random one would differ between two builds. */
-const uuidOf = (content: object): string =>
+const deriveUuid = (content: object): string =>
   computeSha256(Buffer.from(JSON.stringify(content))).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');

@@ -1,5 +1,5 @@
 import ts from 'typescript';
-import { isTypeScript, lineOf, parse, walk, type Finding, type ProjectFile } from './project.js';
+import { isTypeScript, getLineNumber, parse, walk, type Finding, type ProjectFile } from './project.js';
 
 const MESSAGE = 'passes for an empty list: use assertEvery (lib/testing/every.ts)';
 const ASSERTS = /^assert(\.(ok|equal))?$/;
@@ -13,7 +13,8 @@ export function checkAssertions(files: readonly ProjectFile[]): Finding[] {
     walk(source, (node) => {
       if (!ts.isCallExpression(node) || !ASSERTS.test(node.expression.getText(source))) return;
       const [claim] = node.arguments;
-      if (claim && claimsEvery(claim)) findings.push({ path: file.path, line: lineOf(source, node), message: MESSAGE });
+      if (claim && claimsEvery(claim))
+        findings.push({ path: file.path, line: getLineNumber(source, node), message: MESSAGE });
     });
   }
   return findings;

@@ -1,6 +1,6 @@
 import ts from 'typescript';
 import type { Finding, ProjectFile } from './project.js';
-import { isGenerated, isTypeScript, lineOf, parse, walk } from './project.js';
+import { isGenerated, isTypeScript, getLineNumber, parse, walk } from './project.js';
 
 const CLOCK = 'take a Clock (lib/clock.ts) as an argument';
 const RANDOM = 'take a Random (lib/random.ts) as an argument';
@@ -34,7 +34,7 @@ export function checkCalls(files: readonly ProjectFile[]): Finding[] {
     if (!isTypeScript(file.path) || isGenerated(file.path)) continue;
     const source = parse(file);
     const find = (node: ts.Node, message: string): number =>
-      findings.push({ path: file.path, line: lineOf(source, node), message });
+      findings.push({ path: file.path, line: getLineNumber(source, node), message });
     const banned = !ALLOWED.test(file.path);
     walk(source, (node) => {
       if (banned) {

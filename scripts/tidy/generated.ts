@@ -15,7 +15,7 @@ const CACHE = join(ROOT, 'node_modules/.cache/tidy/generated');
  */
 export function checkGeneratedTypes(files: readonly ProjectFile[]): Finding[] {
   const present = files.filter((file) => isGenerated(file.path));
-  const digest = digestOf([...files.filter((file) => INPUT.test(file.path)), ...present]);
+  const digest = computeDigest([...files.filter((file) => INPUT.test(file.path)), ...present]);
   if (existsSync(CACHE) && readFileSync(CACHE, 'utf8') === digest) return [];
   const fresh = mkdtempSync(join(tmpdir(), 'swarm-tidy-'));
   try {
@@ -57,7 +57,7 @@ function readOr(path: string): string | undefined {
   return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }
 
-function digestOf(files: readonly ProjectFile[]): string {
+function computeDigest(files: readonly ProjectFile[]): string {
   const hash = createHash('sha256');
   for (const { path, text } of files) hash.update(`${path}\0${text}\0`);
   return hash.digest('hex');

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import ts from 'typescript';
 import type { Finding, ProjectFile } from './project.js';
-import { isForTests, isGenerated, isTypeScript, lineOf, parse, folderOf, walk } from './project.js';
+import { isForTests, isGenerated, isTypeScript, getLineNumber, parse, getTopFolder, walk } from './project.js';
 
 /**
  * The folders that each folder may import besides itself (docs/architecture.md). Folders without an entry may import
@@ -65,7 +65,7 @@ interface Import {
 }
 
 /** Returns the imports between the project's own files, including `import type` and `import()`. */
-export function importsOf(file: ProjectFile): Import[] {
+export function listImports(file: ProjectFile): Import[] {
   const source = parse(file);
   const imports: Import[] = [];
   walk(source, (node) => {
@@ -75,7 +75,7 @@ export function importsOf(file: ProjectFile): Import[] {
       specifier = node.arguments[0];
     if (!specifier || !ts.isStringLiteral(specifier) || !specifier.text.startsWith('.')) return;
     const to = posix.join(posix.dirname(file.path), specifier.text).replace(/\.js$/, '.ts');
-    imports.push({ from: file.path, to, line: lineOf(source, node) });
+    imports.push({ from: file.path, to, line: getLineNumber(source, node) });
   });
   return imports;
 }
@@ -84,7 +84,7 @@ export function checkImports(files: readonly ProjectFile[]): Finding[] {
   const sources = files.filter((file) => isTypeScript(file.path) && !isGenerated(file.path));
   const paths = new Set(sources.map(({ path }) => path));
   const imports = sources
-    .flatMap((file) => importsOf(file))
+    .flatMap((file) => listImports(file))
     .map((each) => (paths.has(`${each.to}x`) ? { ...each, to: `${each.to}x` } : each));
   return [...wrongDirections(imports), ...wrongLayers(imports), ...cycles(imports)];
 }
@@ -92,14 +92,14 @@ export function checkImports(files: readonly ProjectFile[]): Finding[] {
 function wrongDirections(imports: readonly Import[]): Finding[] {
   const findings: Finding[] = [];
   for (const { from, to, line } of imports) {
-    const allowed = MAY_IMPORT[folderOf(from)];
+    const allowed = MAY_IMPORT[getTopFolder(from)];
     if (!allowed || isForTests(from)) continue;
     if (isForTests(to)) findings.push({ path: from, line, message: `imports ${to}, which is only for tests` });
     if (/^web\/(page|server)\//.test(to) && from.startsWith('web/') && from.split('/')[1] !== to.split('/')[1])
       findings.push({ path: from, line, message: `imports ${to}, but page and server share only web/protocol` });
-    if (folderOf(to) === folderOf(from) || allowed.includes(folderOf(to))) continue;
+    if (getTopFolder(to) === getTopFolder(from) || allowed.includes(getTopFolder(to))) continue;
     const others = allowed.length > 0 ? allowed.join(', ') : 'nothing else';
-    findings.push({ path: from, line, message: `imports ${to}, but ${folderOf(from)} may import ${others}` });
+    findings.push({ path: from, line, message: `imports ${to}, but ${getTopFolder(from)} may import ${others}` });
   }
   return findings;
 }
@@ -109,7 +109,8 @@ function wrongLayers(imports: readonly Import[]): Finding[] {
   const rankOf = (path: string): number =>
     posix.dirname(path) === 'manager' ? Infinity : MANAGER_ORDER.findIndex((part) => path.startsWith(part));
   return imports.flatMap(({ from: path, to, line }) => {
-    if (folderOf(path) !== 'manager' || folderOf(to) !== 'manager' || isForTests(path) || isForTests(to)) return [];
+    if (getTopFolder(path) !== 'manager' || getTopFolder(to) !== 'manager' || isForTests(path) || isForTests(to))
+      return [];
     const unplaced = [path, to].find((each) => rankOf(each) < 0);
     if (unplaced) return { path, line, message: `give ${posix.dirname(unplaced)} a place in MANAGER_LAYERS` };
     return rankOf(to) > rankOf(path) ? { path, line, message: `imports ${to}, which is in a higher layer` } : [];

@@ -7,7 +7,7 @@ const EXTERNAL = /^[a-z]+:/; // http:, mailto:
 /** Checks that every relative link in the documentation leads to an existing file, folder and heading. */
 export function checkLinks(files: readonly ProjectFile[]): Finding[] {
   const texts = new Map(files.map((file) => [file.path, file.text]));
-  const folders = new Set(files.flatMap((file) => foldersOf(file.path)));
+  const folders = new Set(files.flatMap((file) => listParentFolders(file.path)));
   const findings: Finding[] = [];
   for (const { path, text } of files) {
     if (!path.endsWith('.md')) continue;
@@ -19,7 +19,7 @@ export function checkLinks(files: readonly ProjectFile[]): Finding[] {
         const there = texts.get(target);
         const find = (message: string): number => findings.push({ path, line: index + 1, message });
         if (there === undefined && !folders.has(target)) find(`links to ${target}, which does not exist`);
-        else if (heading !== undefined && there !== undefined && !headingsOf(there).has(heading)) {
+        else if (heading !== undefined && there !== undefined && !listHeadings(there).has(heading)) {
           find(`links to "${heading}" in ${target}, which has no such heading`);
         }
       }
@@ -28,13 +28,13 @@ export function checkLinks(files: readonly ProjectFile[]): Finding[] {
   return findings;
 }
 
-function foldersOf(path: string): string[] {
+function listParentFolders(path: string): string[] {
   const parts = path.split('/').slice(0, -1);
   return ['.', ...parts.map((_, index) => parts.slice(0, index + 1).join('/'))];
 }
 
 /** Returns the names with which links refer to a page's headings, as GitHub makes them. */
-function headingsOf(text: string): Set<string> {
+function listHeadings(text: string): Set<string> {
   const names = [...text.matchAll(/^#+ +(.*?) *$/gm)].map(([, heading = '']) =>
     heading
       .toLowerCase()

@@ -1,7 +1,7 @@
 /** Finds product code that decides by the text of a message, so that rewording it would change behaviour. */
 import ts from 'typescript';
 import type { Finding, ProjectFile } from './project.js';
-import { isForTests, isGenerated, isTypeScript, lineOf, parse, walk } from './project.js';
+import { isForTests, isGenerated, isTypeScript, getLineNumber, parse, walk } from './project.js';
 
 /**
  * Tools, and the one file that knows the messages of older versions. lib/suggestion.ts recognizes its own suggestions,
@@ -56,17 +56,17 @@ export function checkMessages(files: readonly ProjectFile[]): Finding[] {
     if (!isTypeScript(path) || isGenerated(path) || isForTests(path) || EXEMPT.test(path)) continue;
     const source = parse(file);
     walk(source, (node) => {
-      const text = textComparedIn(node)?.getText(source);
+      const text = findComparedText(node)?.getText(source);
       if (text === undefined || FOREIGN.has(text)) return;
       const advice = "use a code (model/reasons.ts), or list another program's text in scripts/tidy/messages.ts";
-      findings.push({ path, line: lineOf(source, node), message: `compares a message with ${text}: ${advice}` });
+      findings.push({ path, line: getLineNumber(source, node), message: `compares a message with ${text}: ${advice}` });
     });
   }
   return findings;
 }
 
 /** Returns the fixed text or pattern with which the expression compares a message. */
-function textComparedIn(node: ts.Node): ts.Node | undefined {
+function findComparedText(node: ts.Node): ts.Node | undefined {
   if (ts.isBinaryExpression(node) && EQUALITIES.has(node.operatorToken.kind)) {
     const { left, right } = node;
     return [left, right].some(isMessage) ? [left, right].find(isFixed) : undefined;

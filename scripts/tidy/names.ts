@@ -1,7 +1,7 @@
 import ts from 'typescript';
 import { groupBy } from '../../lib/group-by.js';
 import type { Finding, ProjectFile } from './project.js';
-import { isForTests, isGenerated, isTypeScript, lineOf, parse } from './project.js';
+import { isForTests, isGenerated, isTypeScript, getLineNumber, parse } from './project.js';
 
 const NOT_PRODUCT = /^(e2e|sim|bench|scripts|site)\//;
 
@@ -45,7 +45,7 @@ function listDeclarations(file: ProjectFile): Declaration[] {
     .flatMap((node) => {
       const kind = classify(node);
       const name = kind && ts.getNameOfDeclaration(node as ts.Declaration)?.getText(source);
-      return kind && name ? [{ kind, name, path: file.path, line: lineOf(source, node) }] : [];
+      return kind && name ? [{ kind, name, path: file.path, line: getLineNumber(source, node) }] : [];
     });
 }
 

@@ -1,6 +1,6 @@
 /** Finds code that reads the operation of a volume or a stack, where it should ask model/volume/arbiter.ts. */
 import ts from 'typescript';
-import { isForTests, isTypeScript, lineOf, parse, walk, type Finding, type ProjectFile } from './project.js';
+import { isForTests, isTypeScript, getLineNumber, parse, walk, type Finding, type ProjectFile } from './project.js';
 
 const CHECKED = /^(manager|model|api)\//;
 /** Beginnings of paths, by their reason to read it. */
@@ -62,7 +62,7 @@ export function checkOperations(files: readonly ProjectFile[]): Finding[] {
       if (!owner || /\b(run|operationRun|execution)$/.test(owner.getText(source))) return;
       findings.push({
         path,
-        line: lineOf(source, node),
+        line: getLineNumber(source, node),
         message: 'reads `operation`: ask model/volume/arbiter.ts or activity.ts',
       });
     });

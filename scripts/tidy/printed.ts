@@ -15,14 +15,14 @@ export function checkPrinted(files: readonly ProjectFile[]): Finding[] {
     .flatMap(({ path, text }) => {
       const own = OWN_PAGE.exec(text)?.[1];
       return text.split('\n').flatMap((line, index) =>
-        marksIn(line, own)
+        listPrintedAnchors(line, own)
           .filter(({ page, mark }) => !texts.get(posix.join('docs/guides', page))?.includes(`${mark}\n`))
           .map(({ page, mark }) => ({ path, line: index + 1, message: `no line of ${page} ends with "${mark}"` })),
       );
     });
 }
 
-function marksIn(line: string, own: string | undefined): { page: string; mark: string }[] {
+function listPrintedAnchors(line: string, own: string | undefined): { page: string; mark: string }[] {
   const named = [...line.matchAll(OF_PAGE)].map(([, page = '', mark = '']) => ({ page, mark }));
   if (own === undefined) return named;
   return [...named, ...[...line.matchAll(OF_OWN_PAGE)].map(([, mark = '']) => ({ page: own, mark }))];

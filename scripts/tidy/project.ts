@@ -35,7 +35,7 @@ export function projectFiles(): ProjectFile[] {
 
 export const isGenerated = (path: string): boolean => path.startsWith('proto/gen/');
 export const isTypeScript = (path: string): boolean => /\.tsx?$/.test(path);
-export const folderOf = (path: string): string => path.split('/')[0] ?? '';
+export const getTopFolder = (path: string): string => path.split('/')[0] ?? '';
 
 const trees = new WeakMap<ProjectFile, ts.SourceFile>();
 const PARSING = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
@@ -47,7 +47,7 @@ export function parse(file: ProjectFile): ts.SourceFile {
   return tree;
 }
 
-export function lineOf(source: ts.SourceFile, node: ts.Node): number {
+export function getLineNumber(source: ts.SourceFile, node: ts.Node): number {
   return source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1;
 }
 

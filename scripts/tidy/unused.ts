@@ -7,7 +7,7 @@ const TABLES = [
   { files: /^lib\/limits(\/|\.ts$)/, row: /^ {2}(\w+): / },
 ];
 
-const tableOf = (path: string) => TABLES.find(({ files }) => files.test(path));
+const findTable = (path: string) => TABLES.find(({ files }) => files.test(path));
 
 /**
  * Checks that each row of these tables exists once, and is used outside of tests. An unused row claims something that
@@ -16,13 +16,13 @@ const tableOf = (path: string) => TABLES.find(({ files }) => files.test(path));
 export function checkUnused(files: readonly ProjectFile[]): Finding[] {
   const used = new Set<string>();
   for (const { path, text } of files) {
-    if (!isTypeScript(path) || isGenerated(path) || tableOf(path) || path.endsWith('.test.ts')) continue;
+    if (!isTypeScript(path) || isGenerated(path) || findTable(path) || path.endsWith('.test.ts')) continue;
     for (const [word] of text.matchAll(/\w+/g)) used.add(word);
   }
   const findings: Finding[] = [];
   const fileOfRow = new Map<string, string>();
   for (const { path, text } of files) {
-    const table = tableOf(path);
+    const table = findTable(path);
     if (!table) continue;
     for (const [index, line] of text.split('\n').entries()) {
       const name = table.row.exec(line)?.[1];

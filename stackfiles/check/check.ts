@@ -193,7 +193,7 @@ function checkMounts(
   { path, locate, locateItem, addProblem, isDefined }: ServiceChecker,
 ): void {
   const targets = new Set<string>();
-  const claimTarget = (target: string, position: SourcePosition, key: string): void => {
+  const addMountTarget = (target: string, position: SourcePosition, key: string): void => {
     const normalized = normalizeTarget(target);
     if (targets.has(normalized))
       addProblem('VALUE', position, `${path}.${key}: two mounts have the target "${target}"`);
@@ -202,7 +202,7 @@ function checkMounts(
   for (const mount of service.volumes ?? []) {
     const { type, source, target = '' } = mount;
     const position = locateItem(mount) ?? locate('volumes');
-    claimTarget(target, position, 'volumes');
+    addMountTarget(target, position, 'volumes');
     if (type !== 'volume' || source === undefined || isDefined('volumes', source)) continue;
     const remedy = source.includes('/')
       ? `: to mean a folder, write "./${source}"`
@@ -211,7 +211,7 @@ function checkMounts(
   }
   for (const spec of service.tmpfs ?? []) {
     const parsed = parseTmpfs(spec);
-    if (!('error' in parsed)) claimTarget(parsed.target, locate('tmpfs'), 'tmpfs');
+    if (!('error' in parsed)) addMountTarget(parsed.target, locate('tmpfs'), 'tmpfs');
   }
 }
 

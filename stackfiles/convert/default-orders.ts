@@ -50,10 +50,10 @@ export async function withDefaultUpdateOrders(
     const dependsOnCallers =
       shouldDefaultToStartFirst(spec, { cluster, isCalled: true }) && !shouldDefaultToStartFirst(spec, { cluster });
     const orderContext = { cluster, isCalled: dependsOnCallers && (await isCalledInStack(spec, stack)) };
-    const orders = networkOwners.has(spec.name)
+    const defaultUpdateOrders = networkOwners.has(spec.name)
       ? {}
       : computeDefaultOrders(spec, stackSpecs.chosenOrders?.[spec.name] ?? [], orderContext);
-    servicesWithUpdateOrders.push({ ...stackSpecs.services[index], ...orders });
+    servicesWithUpdateOrders.push({ ...stackSpecs.services[index], ...defaultUpdateOrders });
   }
   return servicesWithUpdateOrders;
 }

@@ -4,7 +4,7 @@
  * data) and `x-standby` (a PostgreSQL standby).
  */
 import { getBackupMethod } from '../../model/volume/methods/table.js';
-import { resolveStableVolumeName } from '../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../../model/volume/names.js';
 import { buildFirstSlotTask, UNTRACKED_REASONS } from '../../model/volume/policy.js';
 import type { BackupPolicyInput } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
@@ -69,7 +69,7 @@ export function listLongRunningUsers(volumeKey: string, project: Project): strin
  */
 export function explainUntrackedVolume({ name = '', driver = 'local', driver_opts }: VolumeConfig): string | undefined {
   if (driver !== 'local' || driver_opts) return UNTRACKED_REASONS.driver;
-  return resolveStableVolumeName(name, buildFirstSlotTask(makeServiceSpec({}))) === undefined
+  return resolveNodeIndependentVolumeName(name, buildFirstSlotTask(makeServiceSpec({}))) === undefined
     ? UNTRACKED_REASONS.name
     : undefined;
 }

@@ -18,12 +18,12 @@ export function describeBackupCoverage(
   const plannedSpecByName = new Map(
     operations.flatMap((item) => (item.kind === 'service' ? [[item.name, item.spec] as const] : [])),
   );
-  const wanted = [...plannedSpecByName.values()].flatMap((spec) => spec ?? []);
+  const plannedSpecs = [...plannedSpecByName.values()].flatMap((spec) => spec ?? []);
   const unplanned = existing.map(({ spec }) => spec).filter(({ name }) => !plannedSpecByName.has(name));
-  const data = listStackData([...unplanned, ...wanted], volumes).filter((item) => item.stack === stack);
+  const data = listStackData([...unplanned, ...plannedSpecs], volumes).filter((item) => item.stack === stack);
   /** `Infinity` is the maximum number of names to list. */
   const missingBackupLines = describeMissingBackups(data, Infinity);
-  const policy = wanted[0]?.stack_backup;
+  const policy = plannedSpecs[0]?.stack_backup;
   if (!policy) return { notes: missingBackupLines, warnings: [] };
   /**
    * A backup method is the way in which a volume is backed up, such as stopping its tasks or dumping its database. An

@@ -34,7 +34,7 @@ export class NetworkPlanner {
     this.stored = stored.filter((network) => !network.pending_delete);
     this.#subnets = this.stored.flatMap(({ spec, state }) => {
       const configs = state?.ipam.length ? state.ipam : (spec.ipam?.configs ?? []);
-      return configs.flatMap(({ subnet }) => parseSubnetClaim(subnet, spec.name));
+      return configs.flatMap(({ subnet }) => parseNetworkSubnet(subnet, spec.name));
     });
   }
 
@@ -73,7 +73,7 @@ export class NetworkPlanner {
     const { spec } = makeNetwork({ spec: input });
     const current = this.stored.find((network) => network.spec.name === name);
     if (!current) {
-      this.#claimSubnets(spec);
+      this.#reserveSubnets(spec);
       return {
         kind: 'network',
         action: 'create',
@@ -94,15 +94,15 @@ export class NetworkPlanner {
   /**
    * Refuses overlapping subnets. Managers would refuse them too, but only after the earlier networks have been created.
    */
-  #claimSubnets({ name, ipam }: NetworkSpec): void {
-    for (const claim of (ipam?.configs ?? []).flatMap(({ subnet }) => parseSubnetClaim(subnet, name))) {
-      const conflict = this.#subnets.find(({ block }) => blocksOverlap(block, claim.block));
+  #reserveSubnets({ name, ipam }: NetworkSpec): void {
+    for (const requested of (ipam?.configs ?? []).flatMap(({ subnet }) => parseNetworkSubnet(subnet, name))) {
+      const conflict = this.#subnets.find(({ block }) => blocksOverlap(block, requested.block));
       if (conflict) {
         const taken = `${formatBlock(conflict.block)} of network ${conflict.name}`;
-        const why = `network ${name} cannot have the subnet ${formatBlock(claim.block)}: it overlaps with ${taken}`;
+        const why = `network ${name} cannot have the subnet ${formatBlock(requested.block)}: it overlaps with ${taken}`;
         throw swarmError('USAGE', { why });
       }
-      this.#subnets.push(claim);
+      this.#subnets.push(requested);
     }
   }
 
@@ -115,7 +115,7 @@ export class NetworkPlanner {
   }
 }
 
-function parseSubnetClaim(subnet: string, name: string): { block: IpBlock; name: string }[] {
+function parseNetworkSubnet(subnet: string, name: string): { block: IpBlock; name: string }[] {
   const block = parseBlock(subnet);
   return block ? [{ block, name }] : [];
 }

@@ -124,21 +124,21 @@ export async function resolveProjectFiles(
 
 async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectFilesInput): Promise<ProjectFiles> {
   const { stack, project } = input;
-  const unresolved = {
+  const withoutUploads = {
     convert: (target: Project) => convertProject(target, stack),
     filesets: [],
     onHosts: new Map(),
     converted: [],
     warnings: [],
   };
-  if (listMountedPaths(project).length === 0) return unresolved;
+  if (listMountedPaths(project).length === 0) return withoutUploads;
   const { feature_level: featureLevel } = await access.cluster.getCluster({}, access.call);
   if (input.convertFolders && featureLevel < CONVERSION_LEVEL)
     throw swarmError('FOLDER_NOT_CONVERTIBLE', {
       path: 'a folder',
       why: 'first upgrade all managers ("swarm upgrade")',
     });
-  if (featureLevel < PROJECT_FILES_LEVEL) return { ...unresolved, warnings: listOldClusterWarnings(input) };
+  if (featureLevel < PROJECT_FILES_LEVEL) return { ...withoutUploads, warnings: listOldClusterWarnings(input) };
 
   const deployed = await fetchDeployedStack(access, stack);
   const existsOnThisNode = (source: string): boolean =>

@@ -7,8 +7,8 @@
 import { getErrorMessage } from '../../lib/errors.js';
 import { PROTOCOLS, TLS_MODES } from '../../model/route/check.js';
 import {
-  describeEmptyGuard,
-  GUARD_KEYS,
+  describeEmptyRestriction,
+  ACCESS_RESTRICTION_KEYS,
   normalizeRoute,
   parseShortForm,
   type RouteDefinition,
@@ -71,9 +71,9 @@ const routeKeys = record({
 const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');
 
 /**
- * Reads one route. The keys that restrict access (`GUARD_KEYS`: allow, users, rate) must not be empty, since an unset
- * variable would then leave the route open. With `skipInterpolation`, values still contain `${…}`, so they cannot be
- * validated.
+ * Reads one route. The keys that restrict access (`ACCESS_RESTRICTION_KEYS`: allow, users, rate) must not be empty,
+ * since an unset variable would then leave the route open. With `skipInterpolation`, values still contain `${…}`, so
+ * they cannot be validated.
  */
 const route = defineLocatedReader<RouteDefinition>(either(shortForm, routeKeys.form), (node, context) => {
   const validate = (read: () => RouteDefinition, displayText?: string): RouteDefinition | undefined => {
@@ -91,10 +91,10 @@ const route = defineLocatedReader<RouteDefinition>(either(shortForm, routeKeys.f
     return validate(() => parseShortForm(short), short);
   }
   if (node.kind !== 'map') return reportWrongType(node, context, 'a route such as shop.example.com:8080, or a mapping');
-  for (const key of context.skipInterpolation ? [] : GUARD_KEYS) {
+  for (const key of context.skipInterpolation ? [] : ACCESS_RESTRICTION_KEYS) {
     const value = findChild(node, key);
     const isEmpty = value && (isBlankScalar(value) || (value.kind === 'list' && value.items.length === 0));
-    if (isEmpty) return reportInvalid(value, context, describeEmptyGuard(key));
+    if (isEmpty) return reportInvalid(value, context, describeEmptyRestriction(key));
   }
   const { host, ...rest } = routeKeys(node, context) ?? {};
   if (host === undefined) return reportMissing(node, context, ['host'], '"host" must be given');

@@ -28,8 +28,8 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
   ];
   // A service may have a boolean extension field of the same name for its own purposes, so that is not an error.
   const servicePolicies = serviceNodes.flatMap(findPolicyEntries);
-  const misplacedInServices = servicePolicies.filter(({ meant }) => !BOOLEAN_KEYS.includes(meant));
-  for (const { keyAt, value } of servicePolicies.filter(({ meant }) => meant === 'x-standby'))
+  const misplacedInServices = servicePolicies.filter(({ meant: intendedKey }) => !BOOLEAN_KEYS.includes(intendedKey));
+  for (const { keyAt, value } of servicePolicies.filter(({ meant: intendedKey }) => intendedKey === 'x-standby'))
     warnAt(keyAt, context, `${value.path} has no effect here: ${VOLUME_HINT}`);
   for (const { keyAt, value } of [...misplacedInServices, ...volumeRelatedNodes.flatMap(findPolicyEntries)])
     problems.add(
@@ -38,9 +38,9 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
       `${value.path} is in the wrong place: ${isStackPolicy(value) ? TOP_LEVEL_HINT : VOLUME_HINT}`,
     );
   const volumePolicies = volumes.flatMap(findPolicyEntries);
-  for (const { key, keyAt, value, meant } of volumePolicies)
-    if (key !== meant) problems.add('UNKNOWN_KEY', keyAt, `${value.path} is misspelled: write "${meant}"`);
-  const keysUsedByVolumes = new Set(volumePolicies.map(({ meant }) => meant));
+  for (const { key, keyAt, value, meant: intendedKey } of volumePolicies)
+    if (key !== intendedKey) problems.add('UNKNOWN_KEY', keyAt, `${value.path} is misspelled: write "${intendedKey}"`);
+  const keysUsedByVolumes = new Set(volumePolicies.map(({ meant: intendedKey }) => intendedKey));
   for (const mapEntry of root.kind === 'map' ? root.entries.values() : []) {
     const reason = explainIgnoredTopLevelKey(mapEntry, keysUsedByVolumes);
     if (reason !== undefined) warnAt(mapEntry.keyAt, context, `"${mapEntry.key}" has no effect here: ${reason}`);
@@ -57,9 +57,9 @@ function explainIgnoredTopLevelKey(
 ): string | undefined {
   if (key === 'x-backup')
     return isAnchored(value) && keysUsedByVolumes.has(key) ? undefined : explainNotStackPolicy(value);
-  const meant = guessIntendedKey(key, value);
-  if (meant === 'x-backup' && isStackPolicy(value)) return 'to back up the stack, write "x-backup"';
-  return meant === undefined || keysUsedByVolumes.has(meant) ? undefined : VOLUME_HINT;
+  const intendedKey = guessIntendedKey(key, value);
+  if (intendedKey === 'x-backup' && isStackPolicy(value)) return 'to back up the stack, write "x-backup"';
+  return intendedKey === undefined || keysUsedByVolumes.has(intendedKey) ? undefined : VOLUME_HINT;
 }
 
 function listChildren(node: StackNode | undefined): StackNode[] {
@@ -70,8 +70,8 @@ function listChildren(node: StackNode | undefined): StackNode[] {
 /** Returns the entries of a mapping that look like a policy. `meant` is the correctly spelled key. */
 function findPolicyEntries(node: StackNode | undefined): (MapEntry & { meant: string })[] {
   return [...(node?.kind === 'map' ? node.entries.values() : [])].flatMap((mapEntry) => {
-    const meant = guessIntendedKey(mapEntry.key, mapEntry.value);
-    return meant === undefined ? [] : [{ ...mapEntry, meant }];
+    const intendedKey = guessIntendedKey(mapEntry.key, mapEntry.value);
+    return intendedKey === undefined ? [] : [{ ...mapEntry, meant: intendedKey }];
   });
 }
 

@@ -85,13 +85,13 @@ export const volumeHandlers: CallHandlerMap<VolumeCalls> = {
 function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
   const volumesByName = groupBy(allVolumes, (volume) => volume.name);
   const volumes = { byName: (volumeName: string) => volumesByName.get(volumeName) ?? [] };
-  const uses = [...state.tasks.values()]
+  const taskVolumePairs = [...state.tasks.values()]
     .filter((task) => isDesiredToRun(task) && !isTerminal(task.status.state))
     .flatMap((task) => listVolumesUsedByTask(task, { volumes }).map(({ id }) => ({ id, task })));
-  const usesById = groupBy(uses, ({ id }) => id);
+  const pairsByVolumeId = groupBy(taskVolumePairs, ({ id }) => id);
   // A volume's record also lists services that were removed, so those are filtered out.
   const existingServices = new Set([...state.services.values()].map(({ spec }) => spec.name));
-  const listTasks = ({ id }: Volume): Task[] => (usesById.get(id) ?? []).map(({ task }) => task);
+  const listTasks = ({ id }: Volume): Task[] => (pairsByVolumeId.get(id) ?? []).map(({ task }) => task);
   /**
    * `home` is the node with the volume's authoritative copy, and `copies` are its copies on other nodes.
    * `volume.missing` is 'present' unless the authoritative copy has disappeared. `setAsideAs` is the name under which a

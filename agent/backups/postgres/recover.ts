@@ -22,7 +22,7 @@ import {
   createNotLoadedError,
   STAGING_PATH,
   withStagingSandbox,
-  type Restorer,
+  type BackupRestorer,
   type RestoreJob,
 } from '../restorer.js';
 import type { Sandbox } from '../sandbox.js';
@@ -51,7 +51,7 @@ import { runScript, type ScriptLocation } from './run-script.js';
  * keeps the loader from running the service's own program. Throws BACKUP_NOT_LOADED, and the errors of the backup tool
  * restic.
  */
-export const recoverDatabase: Restorer = (job) =>
+export const recoverDatabase: BackupRestorer = (job) =>
   withLoader(job, { isIdle: true }, async (loader) => {
     const base = must(job.backup.base, 'its base backup');
     const { folder, path } = await locateDataFolder(job, loader, base);

@@ -151,7 +151,7 @@ export class DnsNameTable {
       this.#getEndpointIndex().byAddress.get(address) ??
       this.#getEndpointIndex().byAddress.get(normalizeAddress(address)) ??
       [];
-    if (!endpoints.some(({ lasting_names }) => lasting_names.some((stableName) => stableName.toLowerCase() === name)))
+    if (!endpoints.some(({ lasting_names }) => lasting_names.some((taskDnsName) => taskDnsName.toLowerCase() === name)))
       return false;
     return [...this.#getScope(stack).records.services.values()].some(
       (service) => networks.some(({ id }) => id === service.network_id) && mayBeTaskDnsName(service, name),

@@ -87,7 +87,7 @@ export class NetworkPathMonitor {
    */
   async test(isSelected: (path: PeerPath) => boolean): Promise<TestedPath[]> {
     if (this.#isStopped) return [];
-    this.#replan();
+    this.#refreshPaths();
     const selected = this.#paths.filter(({ path }) => isSelected(path));
     const paths = moveToFront(rotate(selected, this.#nextPathIndex), isBroken).slice(
       0,
@@ -122,7 +122,7 @@ export class NetworkPathMonitor {
   #runRound(): void {
     this.#cancelRound = undefined;
     this.#round++;
-    if (this.#isStale) this.#replan();
+    if (this.#isStale) this.#refreshPaths();
     for (const path of this.#paths) path.endRound();
     this.#finishTests();
     this.#reportAvoided();
@@ -131,7 +131,7 @@ export class NetworkPathMonitor {
     if (this.#round % ROUNDS_PER_ROUTINE_PROBE === 1) for (const path of this.#selectRoutinePaths()) path.probe();
     if (this.#paths.length > 0 || this.#status || this.#tests.size > 0) this.#schedule();
   }
-  #replan(): void {
+  #refreshPaths(): void {
     this.#isStale = false;
     const previous = new Map(this.#paths.map((watched) => [watched.path.key, watched]));
     const planned = this.#options.plan();
@@ -166,9 +166,9 @@ export class NetworkPathMonitor {
    * has no path. Otherwise, if one node were the only needed peer of all others, it would get all their probes.
    */
   #selectRoutinePaths(): WatchedPath[] {
-    const slots = Math.max(this.#paths.length, this.#options.countPeers());
-    const count = Math.min(slots, limits.network_paths_per_turn);
-    return Array.from({ length: count }).flatMap(() => this.#paths[this.#nextPathIndex++ % slots] ?? []);
+    const rotationLength = Math.max(this.#paths.length, this.#options.countPeers());
+    const count = Math.min(rotationLength, limits.network_paths_per_turn);
+    return Array.from({ length: count }).flatMap(() => this.#paths[this.#nextPathIndex++ % rotationLength] ?? []);
   }
 
   #finishTests(): void {

@@ -73,8 +73,8 @@ export function planPaths(
       const port = networksOnPath[0]?.data_path_port ?? 0;
       // Whether to probe through the ingress network. A tunnel has addresses of its own to probe, so a tunnel that
       // tasks use is probed through the ingress network only if their traffic uses that network too.
-      const isInMesh = (encrypted && neededNetworks.length > 0 ? neededNetworks : networksOnPath).some((network) =>
-        mesh.includes(network),
+      const probesViaIngress = (encrypted && neededNetworks.length > 0 ? neededNetworks : networksOnPath).some(
+        (network) => mesh.includes(network),
       );
       const sizes = (neededNetworks.length > 0 ? neededNetworks : networksOnPath).map((network) =>
         Math.min(getNetworkMtu(network), computeTcpPacketMax(network, underlay, peer)),
@@ -92,8 +92,8 @@ export function planPaths(
         port: encrypted ? getWireguardPort(port) : port,
         mtu: Math.max(...sizes),
         networkIds: neededNetworks.map(({ id }) => id),
-        via: isInMesh ? 'overlay' : encrypted ? 'tunnel' : 'underlay',
-        from: isInMesh ? ownIngressAddress : vtepAddress,
+        via: probesViaIngress ? 'overlay' : encrypted ? 'tunnel' : 'underlay',
+        from: probesViaIngress ? ownIngressAddress : vtepAddress,
       };
     });
   });

@@ -83,13 +83,13 @@ export const addCommand: AddCommand = (command, app) => {
           ...{ ref, args, user, dir, tty, env: buildEnvironment(app, options), volumes: `volumes_${volumes}` },
           entrypoint: entrypoint === undefined ? [] : [entrypoint],
         });
-        const run = new OneOffTaskFollower(app, task);
-        const removeListener = app.io.onStop(() => run.interrupt());
+        const follower = new OneOffTaskFollower(app, task);
+        const removeListener = app.io.onStop(() => follower.interrupt());
         try {
-          return await attachAndRun(app, run, terminal);
+          return await attachAndRun(app, follower, terminal);
         } finally {
           removeListener();
-          await run.close();
+          await follower.close();
         }
       }),
     );

@@ -62,14 +62,14 @@ Examples:
          * Whether this is the new zone, and the leader's first result for it is still to come: the zone has DNS names
          * to maintain, but its status shows neither names nor a failure.
          */
-        const isPending = ({ status, ...zone }: DnsZone, allZones: DnsZone[]): boolean =>
+        const awaitsFirstResult = ({ status, ...zone }: DnsZone, allZones: DnsZone[]): boolean =>
           zone.id === id &&
           !status.failure &&
           !status.names.length &&
           hosts.some((one) => findDnsZone(one, allZones)?.id === id);
         const { zones, nodes } = await waitForZones(
           app,
-          ({ zones: allZones }) => !allZones.some((one) => isPending(one, allZones)),
+          ({ zones: allZones }) => !allZones.some((one) => awaitsFirstResult(one, allZones)),
         );
         const addedZones = zones.filter((zone) => zone.id === id);
         for (const note of listZoneNotes({ zones: addedZones, nodes }, io.clock.now())) io.err(`${note}\n`);

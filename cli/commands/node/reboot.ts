@@ -61,9 +61,9 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
     throw swarmError('USAGE', { why: `name the nodes to reboot, or use --all${options.all ? ', but not both' : ''}` });
   const timeout = parseTimeout(options.timeout);
   /** The swarm's state, with all its nodes, before any host is contacted. */
-  const initialView = await fetchInitialView(app, options);
+  const initialSwarmState = await fetchInitialView(app, options);
   const [namedIds, skippedIds] = [await resolveNodeIds(app, refs), await resolveNodeIds(app, options.skip)];
-  const nodes = initialView.nodes.filter(
+  const nodes = initialSwarmState.nodes.filter(
     ({ id }) => (options.all === true || namedIds.includes(id)) && !skippedIds.includes(id),
   );
   if (nodes.length === 0) throw swarmError('USAGE', { why: '--skip leaves no node to reboot' });

@@ -10,21 +10,21 @@ import { createClusterContext } from '../../cluster-client.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import type { PayloadClient } from './kind.js';
 
-export function addPayloadRm(kind: PayloadClient): AddCommand {
+export function addPayloadRm(client: PayloadClient): AddCommand {
   return (command, app) => {
-    command.argument(`<${kind.noun}...>`, 'names, ids or beginnings of ids').action(
+    command.argument(`<${client.noun}...>`, 'names, ids or beginnings of ids').action(
       app.action(async (refs) => {
         const { payloads: payloadsInRevisions } = await fetchRevisionNeeds(createClusterContext(app));
         return runForEach(app, refs, async (ref) => {
-          const id = payloadsInRevisions.length > 0 ? (await kind.get(app, ref)).id : undefined;
-          await kind.remove(app, ref);
+          const id = payloadsInRevisions.length > 0 ? (await client.get(app, ref)).id : undefined;
+          await client.remove(app, ref);
           app.io.out(`${ref}\n`);
           const affectedRevisions = payloadsInRevisions
             .find((payload) => payload.id === id)
             ?.revisions.map(describeRevisions);
           if (affectedRevisions)
             app.io.err(
-              `Warning: without ${kind.noun} ${ref}, no rollback can restore ${affectedRevisions.join('; ')}\n`,
+              `Warning: without ${client.noun} ${ref}, no rollback can restore ${affectedRevisions.join('; ')}\n`,
             );
         });
       }),

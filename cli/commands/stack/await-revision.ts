@@ -40,23 +40,23 @@ export async function waitForRevision(
 ): Promise<ExitCode> {
   const { io } = app;
   const { stack, number } = startedRevision;
-  const view = new ConvergenceView(io, chooseDisplay(app, flags), {
+  const progressView = new ConvergenceView(io, chooseDisplay(app, flags), {
     ...flags,
     hint: `swarm stack ps ${shellQuote(stack)}`,
   });
   const report = (progress: FollowProgress): void => {
-    if (progress.type === 'reconnecting') return view.showObstacle(progress.obstacle);
+    if (progress.type === 'reconnecting') return progressView.showObstacle(progress.obstacle);
     const { revision } = progress;
     if (!revision || !isRevisionInEffect(revision)) return;
-    view.show(progress, getProgressNotes(revision));
+    progressView.show(progress, getProgressNotes(revision));
   };
   const followOptions = { revision: startedRevision, until: 'ended', deployed } as const;
   const outcome = await followRevision(createClusterContext(app), followOptions, report).catch((error: unknown) => {
-    view.printContinuesInBackground();
+    progressView.printContinuesInBackground();
     throw error;
   });
   if (outcome.interrupted) {
-    view.printContinuesInBackground(outcome);
+    progressView.printContinuesInBackground(outcome);
     return exitCodes.interrupted;
   }
   const { revision, rollback } = outcome;
@@ -83,7 +83,7 @@ export async function waitForRevision(
     const code = await waitForRevision(app, rollback, [], flags);
     return code === exitCodes.interrupted ? code : exitCodes.failed;
   }
-  const code = view.conclude(outcome);
+  const code = progressView.conclude(outcome);
   if (isRevisionInProgress(revision)) return exitCodes.awaitsPromotion;
   if (revision.state === 'failed') {
     await printFailedTaskLogs(app, deployed, failure);

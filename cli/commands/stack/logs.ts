@@ -61,13 +61,13 @@ Examples:
           tasks,
           listTasks: async () => listSelectedTasks(app, await fetchStackServices(app, stack), names),
         };
-        const source: LogTarget = {
+        const logTarget: LogTarget = {
           scope: createLogScope({ stack, service_names: names }),
           live: services.length > 0 ? live : undefined,
           /** Creates the function that puts the name of its service and task before each line. */
           createMarker: (format, origins) => createStackPrefixer(stack, origins, format, app.io.hasColours === true),
         };
-        return printLogs(app, source, query, flags);
+        return printLogs(app, logTarget, query, flags);
       }),
     );
 };

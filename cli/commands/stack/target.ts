@@ -122,19 +122,19 @@ function listDeploySources(io: Io, { services, source }: Project, { files, envFi
   const serviceEnvFiles = Object.values(services)
     .flatMap(({ env_file = [] }) => env_file)
     .flatMap((file) => (typeof file === 'string' ? file : (file.path ?? [])));
-  const { stored } = source;
+  const { stored: storedVariables } = source;
   const envFiles = [
     ...(envFile ?? [join(source.folder, '.env')].filter(exists)),
     ...serviceEnvFiles.filter(exists).sort(),
-  ].filter((path) => !stored.isImported(resolve(io.cwd, path)));
+  ].filter((path) => !storedVariables.isImported(resolve(io.cwd, path)));
   const usesShell = [...source.usedVariables].some(
-    (name) => !stored.get(name) && getVariable(io.env, name) !== undefined,
+    (name) => !storedVariables.get(name) && getVariable(io.env, name) !== undefined,
   );
   return {
     files: files.map(toDisplayName),
     absent: [...new Set(source.uses.gaps.flatMap((gap) => (gap.kind === 'file' ? [] : gap.source)))],
     variables: [
-      ...(stored.isEmpty ? [] : [STORED_VARIABLES_SOURCE]),
+      ...(storedVariables.isEmpty ? [] : [STORED_VARIABLES_SOURCE]),
       ...new Set(envFiles.map(toDisplayName)),
       ...(usesShell ? [SHELL_SOURCE] : []),
     ],

@@ -155,13 +155,13 @@ async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
     const usesWireguard = getEncryptionState(node) === 'ready';
     // Whether to probe the node's WireGuard port. A node behind NAT initiates its WireGuard tunnels itself, so it needs
     // no open port. A node that has not set up WireGuard is probed only if it runs tasks in an encrypted network.
-    const hasOpenPort = usesWireguard ? !isBehindNat(node) : nodesByEncryption?.encrypted.has(node.id);
+    const needsWireguardPort = usesWireguard ? !isBehindNat(node) : nodesByEncryption?.encrypted.has(node.id);
     return {
       name: getNodeName(node),
       networks: () => getNetworkState(node.id),
       ...(node.manager_status && { manager: node.manager_status.addr }),
       ...(host !== '' && { data: { host, port } }),
-      ...(host !== '' && hasOpenPort && { encrypted: { host, port: getWireguardPort(port) } }),
+      ...(host !== '' && needsWireguardPort && { encrypted: { host, port: getWireguardPort(port) } }),
       lacksOpenNetworks: nodesByEncryption?.open.has(node.id) === false,
     };
   });

@@ -67,13 +67,13 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
   } = await (file === undefined ? readOwnPackage(io) : readPackage(io, file));
   if (!targetRelease)
     throw createRefusedError([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
-  const initialSwarmView = await fetchInitialView(app, options);
-  const downgradeProblem = findDowngradeProblem(targetRelease, initialSwarmView);
+  const initialClusterState = await fetchInitialView(app, options);
+  const downgradeProblem = findDowngradeProblem(targetRelease, initialClusterState);
   if (downgradeProblem !== undefined) throw createRefusedError([downgradeProblem]);
 
   return HostPool.use(app, async (pool) => {
     const skipped = await resolveNodeIds(app, options.skip);
-    const nodes = initialSwarmView.nodes.filter(({ id }) => !skipped.includes(id));
+    const nodes = initialClusterState.nodes.filter(({ id }) => !skipped.includes(id));
     /**
      * Whether all nodes already run the target version. If not, the inspection below also checks whether each host
      * needs a Node.js runtime.

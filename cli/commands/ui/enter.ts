@@ -20,6 +20,6 @@ function isInBackground(): boolean {
     () => readFileSync('/proc/self/stat', 'utf8'),
     () => '',
   );
-  const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return group !== foreground;
+  const [, , processGroup, , , foregroundProcessGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return processGroup !== foregroundProcessGroup;
 }

@@ -21,8 +21,13 @@ export async function fetchVolumeDoubts(
   if (volumes.every((volume) => listDoubtKinds(volume).length === 0)) return [];
   const { nodes } = await app.cluster.listNodes({});
   const cluster = await app.cluster.getCluster({});
-  const view = createDoubtView(allVolumes ?? (await listVolumes(app)), nodes, await listAllServices(app), cluster);
-  return volumes.flatMap((volume) => listVolumeDoubts(volume, view));
+  const clusterState = createDoubtView(
+    allVolumes ?? (await listVolumes(app)),
+    nodes,
+    await listAllServices(app),
+    cluster,
+  );
+  return volumes.flatMap((volume) => listVolumeDoubts(volume, clusterState));
 }
 
 export async function listAllServices({ cluster }: App): Promise<Service[]> {

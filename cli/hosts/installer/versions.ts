@@ -91,7 +91,7 @@ export class InstalledVersions {
    * gets the launcher scripts that start its programs with that Node.js. Returns the version's build. Throws
    * PACKAGE_INVALID.
    */
-  async add(files: PackageFiles, runtime?: string): Promise<string> {
+  async add(files: PackageFiles, nodejsPath?: string): Promise<string> {
     const stagingFolder = join(this.root, '.draft');
     const prepareStagingPath = (path: string): string => {
       mkdirSync(dirname(join(stagingFolder, path)), { recursive: true });
@@ -100,8 +100,8 @@ export class InstalledVersions {
     remove(stagingFolder);
     try {
       for (const [path, data] of files) writeFileSync(prepareStagingPath(path), data, { mode: getFileMode(path) });
-      if (runtime !== undefined) {
-        linkOrCopy(runtime, prepareStagingPath(RUNTIME_FILE));
+      if (nodejsPath !== undefined) {
+        linkOrCopy(nodejsPath, prepareStagingPath(RUNTIME_FILE));
         for (const [path, text] of Object.entries(LAUNCHERS))
           writeFileSync(prepareStagingPath(path), text, { mode: getFileMode(path) });
       }
@@ -125,9 +125,9 @@ export class InstalledVersions {
       this.#moveIntoPlace(this.#installedPath, previousBuild);
     if (!isLink(this.#installedPath)) remove(this.#installedPath);
     replaceSymlink(this.#installedPath, join(this.root, build));
-    const hasRuntime = findBundledNodejs(this.#installedPath) !== undefined;
+    const hasBundledNodejs = findBundledNodejs(this.#installedPath) !== undefined;
     for (const [name, main] of Object.entries(PROGRAMS))
-      replaceSymlink(join(this.bin, name), join(this.#installedPath, hasRuntime ? `bin/${name}` : main));
+      replaceSymlink(join(this.bin, name), join(this.#installedPath, hasBundledNodejs ? `bin/${name}` : main));
     if (previousBuild === build) return;
     for (const other of this.#listBuilds())
       if (other !== build && other !== previousBuild) remove(join(this.root, other));

@@ -71,7 +71,7 @@ class NodeReboot implements RollingStepRunner {
   }
 
   createRefusalError(why: string): SwarmError {
-    return this.#stoppedError(why, 'It was not changed.', [this.#step, ...this.#laterSteps]);
+    return this.#createStoppedError(why, 'It was not changed.', [this.#step, ...this.#laterSteps]);
   }
 
   async run(view: SwarmView): Promise<void> {
@@ -80,12 +80,12 @@ class NodeReboot implements RollingStepRunner {
     if (await this.#needsReboot(view)) {
       const obstacle = (await this.#prepare()) ?? (await this.#sendReboot());
       if (obstacle !== undefined)
-        throw this.#stoppedError(obstacle, await this.#cancelReboot(), [this.#step, ...this.#laterSteps]);
+        throw this.#createStoppedError(obstacle, await this.#cancelReboot(), [this.#step, ...this.#laterSteps]);
       if (this.#step.endsCommand) return;
     } else if (this.#findNode(view)?.reboot) await this.#requestReboot();
     const startedAt = clock.monotonic();
     const problem = await this.#waitForReturn();
-    if (problem !== undefined) throw this.#stoppedError(problem, this.#describeConsequences(), this.#laterSteps);
+    if (problem !== undefined) throw this.#createStoppedError(problem, this.#describeConsequences(), this.#laterSteps);
     this.#report(`healthy again after ${formatSpan(clock.monotonic() - startedAt)}`);
   }
 
@@ -198,7 +198,7 @@ class NodeReboot implements RollingStepRunner {
     return signal.aborted ? INTERRUPTED : problem && `after ${formatSpan(timeout)}, ${problem}`;
   }
 
-  #stoppedError(why: string, consequences: string, remainingSteps: readonly RollingStep[]): SwarmError {
+  #createStoppedError(why: string, consequences: string, remainingSteps: readonly RollingStep[]): SwarmError {
     const names = remainingSteps.map(({ node }) => shellQuote(getNodeName(node))).join(' ');
     const next = remainingSteps.length > 0 ? `\nTo continue, run: swarm node reboot ${names}` : '';
     return swarmError('REBOOT_STOPPED', { node: getNodeName(this.#step.node), why, left: consequences + next });

@@ -66,14 +66,14 @@ export const getPointTime = ({ start, step_seconds }: GetUsageResponse, point: n
  * Returns a time such as "2026-01-31 22:00" in a time zone. `timeZone` is a function that returns the zone's offset
  * from UTC at an instant.
  */
-export const formatLocalMinute = (at: Millis, zone: TimeZone): string =>
-  formatRfc3339(at + zone(at))
+export const formatLocalMinute = (at: Millis, timeZone: TimeZone): string =>
+  formatRfc3339(at + timeZone(at))
     .slice(0, 16)
     .replace('T', ' ');
 
-export function describeUsageRange(usage: GetUsageResponse, zone: TimeZone): string {
+export function describeUsageRange(usage: GetUsageResponse, timeZone: TimeZone): string {
   const [from, to] = [getPointTime(usage, 0), getPointTime(usage, usage.points)];
-  return `${formatLocalMinute(from, zone)} to ${formatLocalMinute(to, zone)} UTC${formatUtcOffset(zone(to))}, in steps of ${formatStep(usage.step_seconds / 60)}`;
+  return `${formatLocalMinute(from, timeZone)} to ${formatLocalMinute(to, timeZone)} UTC${formatUtcOffset(timeZone(to))}, in steps of ${formatStep(usage.step_seconds / 60)}`;
 }
 
 function formatStep(minutes: number): string {

@@ -6,7 +6,7 @@
  * It waits for every node, however long that takes. It never begins a rotation: a user does that (control/settings.ts).
  */
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { completeRotation } from './rotation.js';
 
 /** The only key in this loop's work queue, since a cluster has one root CA. */
@@ -18,7 +18,7 @@ export class RootRotationLoop extends KeyedLoop {
   protected enqueueAll(): void {
     this.enqueue(WORK_QUEUE_KEY);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: () => this.#enqueueIfRotating(),
     cluster: () => this.#enqueueIfRotating(),
   };

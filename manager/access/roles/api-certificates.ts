@@ -38,7 +38,7 @@ export async function issueApiCertificate(
 ): Promise<IssueApiCertificateResponse> {
   const { store, clock, random, log } = options;
   const { name, csr, days, hosts, revoke } = request;
-  if (csr.length > 0) await validateRequest(request); // an invalid request must not revoke anything
+  if (csr.length > 0) await validateCertificateRequest(request); // an invalid request must not revoke anything
   const ca = await ensureApiRoot(options, revoke);
   if (revoke) log.warn({}, 'revoked all certificates for the Docker API');
   if (csr.length === 0) return { certificate: Buffer.alloc(0), root: ca.certificate };
@@ -55,7 +55,7 @@ export async function issueApiCertificate(
 }
 
 /** `name` is the name of the user or machine that will hold the certificate. */
-async function validateRequest({ name, csr, days, hosts }: IssueApiCertificateRequest): Promise<void> {
+async function validateCertificateRequest({ name, csr, days, hosts }: IssueApiCertificateRequest): Promise<void> {
   validateHolderName(name);
   if (days < 1 || days > DAYS_MAX)
     throw swarmError('INVALID_FIELD', { field: 'days', value: days, expected: `1 to ${DAYS_MAX}` });

@@ -30,7 +30,7 @@ import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.
 import { specUsesBackupTarget } from '../../../model/stack/backup.js';
 import { BASE_LABEL, isVersionName } from '../../../model/stack/payload-versions.js';
 import { isTerminal } from '../../../model/task/state.js';
-import { resolveStableVolumeName } from '../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
@@ -190,10 +190,10 @@ export class StackAuthorizer {
    * may have set them up.
    */
   #checkRouteHosts(routes: readonly Route[], stored: readonly Route[], what: string): void {
-    const toClaimKey = (route: Route): string => `${getRouteKey(route)} ${route.tls} ${getSecretBaseName(route)}`;
-    const existingClaims = new Set(stored.map(toClaimKey));
+    const toRouteIdentity = (route: Route): string => `${getRouteKey(route)} ${route.tls} ${getSecretBaseName(route)}`;
+    const storedRouteIdentities = new Set(stored.map(toRouteIdentity));
     for (const route of routes.filter(
-      (candidate) => !existingClaims.has(toClaimKey(candidate)) && !this.#isShared('host', candidate.host),
+      (candidate) => !storedRouteIdentities.has(toRouteIdentity(candidate)) && !this.#isShared('host', candidate.host),
     )) {
       const { host } = route;
       const foreignHost = this.#findOtherStacksHost(host);
@@ -306,7 +306,7 @@ export class StackAuthorizer {
   #listStoredVolumeNames({ name: prefix, source = '', isPrefix }: ResourceUse, spec: ServiceSpec): string[] {
     if (!isPrefix) return [prefix];
     const isSlotVolume = (name: string): boolean =>
-      resolveStableVolumeName(source, {
+      resolveNodeIndependentVolumeName(source, {
         ...buildFirstSlotTask(spec),
         slot: parseInt(name.slice(prefix.length), 10) || 1,
       }) === name;

@@ -145,8 +145,9 @@ export class NetworkChecker {
       for (let attempt = 1; ; attempt++) {
         const { report, index } = await this.#queryNode(id);
         const projection = this.#options.projection();
-        const hasChanged = (group: string): boolean => (projection.findLog(group)?.changedAt ?? 0) > index;
-        if ((index === 0 || [...projection.computeNodeGroups(id)].some(hasChanged)) && attempt < ATTEMPTS_MAX) continue;
+        const hasGroupChanged = (group: string): boolean => (projection.findLog(group)?.changedAt ?? 0) > index;
+        if ((index === 0 || [...projection.computeNodeGroups(id)].some(hasGroupChanged)) && attempt < ATTEMPTS_MAX)
+          continue;
         const reported = readReportedFacts(report);
         const expected = computeExpectedFacts(reported, computeNodeRecords(projection, id), id);
         const lists = truncateLists({

@@ -13,7 +13,7 @@ import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { getClusterLevel, computeNextClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import { getEffectiveRole } from '../../rules/objects/role.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 const CLUSTER_KEY = 'cluster';
 
@@ -30,7 +30,7 @@ export class FeatureLevelLoop extends KeyedLoop {
     this.#descriptionsBeforeDrop.clear(); // every node reports to a new leader
     this.enqueue(CLUSTER_KEY);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     cluster: () => this.enqueue(CLUSTER_KEY),
     node: (event) => {
       const old = event.action === 'update' ? event.old : event.object;

@@ -57,7 +57,7 @@ export function createMembershipHandlers(dependencies: Dependencies): Membership
 async function join(
   dependencies: Dependencies,
   id: string,
-  { addr, empty }: JoinGroupRequest,
+  { addr, empty: hasNoLog }: JoinGroupRequest,
   { signal, featureLevel }: RpcCallContext,
 ): Promise<JoinGroupResponseInput> {
   const { group, store } = dependencies;
@@ -71,10 +71,10 @@ async function join(
     throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${id} is still being removed` });
   const node = requireManagerNode(store, id);
   const isMember = getAllMembers(group.status().membership).has(id);
-  if (empty) checkMayBecomeManager(store.view, featureLevel, node);
-  if (empty) await addLearner(dependencies, node, addr, signal);
+  if (hasNoLog) checkMayBecomeManager(store.view, featureLevel, node);
+  if (hasNoLog) await addLearner(dependencies, node, addr, signal);
   else if (isMember) await updateAddress(dependencies, node, addr);
-  else await expel(dependencies, id);
+  else await rejectFormerMember(dependencies, id);
   return buildJoinResponse(dependencies);
 }
 
@@ -146,7 +146,7 @@ async function updateAddress(dependencies: Dependencies, { id, manager_status }:
  * this write follows the entry that removed the member. So once the write is stored, the removal is committed too, and
  * the caller may delete its log.
  */
-async function expel(dependencies: Dependencies, id: string): Promise<never> {
+async function rejectFormerMember(dependencies: Dependencies, id: string): Promise<never> {
   await writeManagerStatus(dependencies, id, null);
   throw swarmError('MANAGER_EXPELLED', { id });
 }

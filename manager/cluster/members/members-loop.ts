@@ -18,7 +18,7 @@ import type { Cancel, Millis } from '../../../lib/clock.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { LeaderTerm } from '../../loops/leadership.js';
 import type { Store } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import type { GroupLeader } from './group.js';
 import { areAllPeersCaughtUp, planMembershipStep, planManagerStatusChanges, type RaftGroupState } from './plan.js';
 
@@ -53,7 +53,7 @@ export class MembersLoop extends KeyedLoop<Options> {
   protected enqueueAll(): void {
     this.enqueue(WORK_QUEUE_KEY);
   }
-  protected readonly watches: Watches = { node: () => this.enqueue(WORK_QUEUE_KEY) };
+  protected readonly watches: StoreEventHandlers = { node: () => this.enqueue(WORK_QUEUE_KEY) };
   protected async reconcile(): Promise<void> {
     const { store, group, log, term } = this.options;
     await store.update(() => planManagerStatusChanges(readRaftGroupState(this.options)));

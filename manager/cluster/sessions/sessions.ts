@@ -254,9 +254,9 @@ export class SessionServer {
       return session.end(swarmError('INVALID_FIELD', { field: 'message', value: 'other', expected }));
     }
     if (received.heartbeat) return this.#sendHeartbeat(session);
-    const fault = findInvalidAgentField(received);
-    if (fault) {
-      const error = toInvalidFieldError(fault);
+    const invalidField = findInvalidAgentField(received);
+    if (invalidField) {
+      const error = toInvalidFieldError(invalidField);
       entry.departure = { cause: 'invalid', detail: error.message, closed_by_host: false };
       return session.end(error);
     }

@@ -11,7 +11,7 @@ import { generateId } from '../../../lib/id.js';
 import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { decideScheduledBackup, hasBackupSchedule } from './schedule.js';
 import { decideScheduledTest, hasTestSchedule } from './test-schedule.js';
 
@@ -41,7 +41,7 @@ export class BackupScheduler extends KeyedLoop {
   protected enqueueAll(): void {
     this.#enqueueWhere(() => true);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     volume: (event) => {
       if (hasAnySchedule(event.object) || (event.action === 'update' && hasAnySchedule(event.old)))
         this.enqueue(event.object.id);

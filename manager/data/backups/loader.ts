@@ -5,7 +5,7 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { IDLE_COMMAND, type RestoreLoader } from '../../../model/volume/calls/backup.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
@@ -93,9 +93,10 @@ function buildLoaderFromService(
   // The name of the volume may depend on the slot.
   const existing = [...view.tasks.byVolume(name)].find(({ service_id }) => service_id === service.id);
   const slot =
-    (existing ?? buildSlotTasks(service.spec).find((task) => listStableVolumeNames(task).includes(name)))?.slot ?? 1;
+    (existing ?? buildSlotTasks(service.spec).find((task) => listNodeIndependentVolumeNames(task).includes(name)))
+      ?.slot ?? 1;
   const task = createTask(context, service, { slot, node_id: nodeId }, { desired_state: 'running' });
-  if (!listStableVolumeNames(task).includes(name)) return undefined;
+  if (!listNodeIndependentVolumeNames(task).includes(name)) return undefined;
   const { secrets, variables, configs } = task.spec.container_spec;
   const toBase64 = ({ data }: { data: Uint8Array }): string => Buffer.from(data).toString('base64');
   return {

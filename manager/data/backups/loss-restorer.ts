@@ -19,7 +19,7 @@ import { isSameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/operation.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import {
   chooseLossAction,
   mustFollowRestoredCompanion,
@@ -57,7 +57,7 @@ export class LossRestorer extends KeyedLoop {
   protected enqueueAll(): void {
     for (const volume of this.options.store.view.volumes.values()) this.#enqueueVolume(volume);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     volume: ({ action, object }) => action !== 'remove' && this.#enqueueVolume(object),
     node: (event) => {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;

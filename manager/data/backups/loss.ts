@@ -21,7 +21,7 @@ import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
-import { listVolumeClaims, listCompanionVolumes, isNodeGone, chooseRestoreTargetNode } from './nodes.js';
+import { listTasksNeedingVolume, listCompanionVolumes, isNodeGone, chooseRestoreTargetNode } from './nodes.js';
 
 const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
 
@@ -121,7 +121,7 @@ export function computeNextAttemptTime(
  */
 export function withLossOperation({ view, now, newId }: ReconcileContext, volume: Volume): Volume {
   // If no task waits for the volume (has a "claim" on it), keep waiting for the node to return.
-  if (listVolumeClaims(view, volume).length === 0) return volume;
+  if (listTasksNeedingVolume(view, volume).length === 0) return volume;
   try {
     if (chooseLossAction(view, volume) === 'forced failover')
       return withForcedFailover({ view, now }, volume, { id: newId(), automatic: true });

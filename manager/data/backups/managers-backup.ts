@@ -22,7 +22,7 @@ import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { withResticPool } from './pool.js';
 import {
   checkRepository,
@@ -90,7 +90,7 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
     for (const { id, spec } of this.options.store.view.backupTargets.values())
       if (spec.managers_schedule !== '') this.enqueueAfter(id, STARTUP_DELAY);
   }
-  protected readonly watches: Watches = { backup_target: ({ object }) => this.enqueue(object.id) };
+  protected readonly watches: StoreEventHandlers = { backup_target: ({ object }) => this.enqueue(object.id) };
 
   /**
    * Uploads the state as a restic snapshot, confirms the snapshot so that it counts as a backup, and checks the

@@ -53,7 +53,7 @@ export function chooseNodeToReadTarget(view: StoreView, preferred = ''): Node {
  * Returns the tasks that are desired to run and need the true copy, and the other tasks of their pods (tasks that share
  * a network namespace, and so a node). Each task comes with all the volumes that it needs.
  */
-export function listVolumeClaims(view: StoreView, { id, name }: Volume): { task: Task; volumes: Volume[] }[] {
+export function listTasksNeedingVolume(view: StoreView, { id, name }: Volume): { task: Task; volumes: Volume[] }[] {
   return [...view.tasks.byVolume(name)].filter(isDesiredToRun).flatMap((task) => {
     const volumes = listBoundVolumes(task, view);
     if (!volumes.some((volume) => volume.id === id)) return [];
@@ -83,7 +83,7 @@ function listPodPeerSlotTasks({ service_id, slot }: Task, view: StoreView): Task
 export function listCompanionVolumes(view: StoreView, volume: Volume): Volume[] {
   const found = new Map([[volume.id, volume]]);
   for (const each of found.values())
-    for (const other of listVolumeClaims(view, each).flatMap(({ volumes }) => volumes))
+    for (const other of listTasksNeedingVolume(view, each).flatMap(({ volumes }) => volumes))
       if (!found.has(other.id)) found.set(other.id, other);
   return [...found.values()].slice(1);
 }
@@ -153,7 +153,7 @@ export function chooseRestoreTargetNode(view: StoreView, volume: Volume): Node {
       .map((each) => explainUnfitRestoreNode(view, each, node))
       .find((why) => why !== undefined);
   const candidates = [...view.nodes.values()].filter(({ id }) => requiredNodeId === undefined || id === requiredNodeId);
-  const tasks = group.flatMap((each) => listVolumeClaims(view, each).map(({ task }) => task));
+  const tasks = group.flatMap((each) => listTasksNeedingVolume(view, each).map(({ task }) => task));
   const isPasswordForManagersOnly = group.some((each) => needsManagersOnlyPassword(view, each));
   const rank = ({ id }: Node): number[] => [
     Number(isPasswordForManagersOnly && !isOrBecomesManager(view.nodes.get(id))),

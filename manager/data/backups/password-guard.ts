@@ -11,7 +11,7 @@ import {
   hasSamePassword,
   isOrBecomesManager,
   findReservingTarget,
-  describeReservation,
+  describePasswordReservation,
 } from '../../../model/volume/target-passwords.js';
 import { makeBackupTarget } from '../../../proto/objects.js';
 import type { BackupTarget, BackupTargetSpec } from '../../../proto/types.js';
@@ -45,7 +45,7 @@ function buildDisclosureWrites(view: StoreView, spec: BackupTargetSpec, nodeId: 
   if (reservedBy)
     throw swarmError('TARGET_RESERVED', {
       node: formatNodeName(view, nodeId),
-      why: describeReservation(spec, reservedBy.spec),
+      why: describePasswordReservation(spec, reservedBy.spec),
     });
   if (getClusterLevel(view) < PASSWORDS_LEVEL) return [];
   return [...view.backupTargets.values()]

@@ -18,7 +18,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { getFutureNodeId } from '../../../model/volume/activity.js';
 import { findCopyOnNode, markSplit, markStale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
-import { resolveStableVolumeName } from '../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { BackupChoice, Volume, VolumeCopy } from '../../../proto/types.js';
@@ -209,7 +209,7 @@ function computeVolumeLabels(view: StoreView, volume: Volume): Record<string, st
   const futureTasks = listBoundServices(view, volume).map(({ spec }) => buildFirstSlotTask(spec));
   const mounts = [...futureTasks, ...view.tasks.byVolume(name)].flatMap((task) =>
     task.spec.container_spec.mounts.filter(
-      ({ type, source }) => type === 'volume' && resolveStableVolumeName(source, task) === name,
+      ({ type, source }) => type === 'volume' && resolveNodeIndependentVolumeName(source, task) === name,
     ),
   );
   return { ...mounts.at(-1)?.volume_options?.labels, ...(creator !== '' && { [STACK_LABEL]: creator }) };

@@ -92,13 +92,13 @@ class WalSearch {
   readonly #caller: ArchiveCaller;
   readonly #query: WalSearchQuery;
   /** The volume whose receiver writes to this repository. */
-  readonly #origin: Volume | undefined;
+  readonly #archivedVolume: Volume | undefined;
 
   constructor(caller: ArchiveCaller, query: WalSearchQuery) {
     this.#caller = caller;
     this.#query = query;
     const origin = findBackupOrigin(caller.view, query.volume, query.request.backup);
-    this.#origin = origin && !isNewRepository(origin.backup_status, query.repository) ? origin : undefined;
+    this.#archivedVolume = origin && !isNewRepository(origin.backup_status, query.repository) ? origin : undefined;
   }
 
   async run(): Promise<FoundWal> {
@@ -120,7 +120,7 @@ class WalSearch {
       const advice = isAfterSpan ? '. For all that they have from before that moment, add --allow-partial' : '';
       throw swarmError('RESTORE_NO_MOMENT', values, { suggestion: (unflushed && `. ${unflushed}`) + advice });
     }
-    if (at === '' && unflushed !== '' && !allow_partial && this.#isWorthWaiting()) {
+    if (at === '' && unflushed !== '' && !allow_partial && this.#shouldFailWithoutLatestWal()) {
       const reason = `${unflushed}. Try again, or give that up with --allow-partial`;
       throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: reason });
     }
@@ -136,18 +136,18 @@ class WalSearch {
       { repository: toArchiveRepository(repository) },
       { signal },
     );
-    return withStoredUntil(parts, this.#origin?.backup_status.archive);
+    return withStoredUntil(parts, this.#archivedVolume?.backup_status.archive);
   }
 
   /** Makes the receiver upload the WAL that it still has. Returns why that was not possible, or "". */
   async #flushReceiver(): Promise<string> {
     const { view, signal } = this.#caller;
-    const nodeId = this.#origin?.backup_status.archive?.node_id;
-    if (!this.#origin || !nodeId) return '';
+    const nodeId = this.#archivedVolume?.backup_status.archive?.node_id;
+    if (!this.#archivedVolume || !nodeId) return '';
     const warning = `The receiver on ${formatNodeName(view, nodeId)} may have later commits`;
     if (!isNodeUp(view, nodeId)) return `${warning}, but its node is down`;
     try {
-      await flushArchive(this.#caller, this.#origin);
+      await flushArchive(this.#caller, this.#archivedVolume);
       return '';
     } catch (error) {
       signal.throwIfAborted();
@@ -159,17 +159,17 @@ class WalSearch {
    * Whether the restore should fail, so that it can be tried again, instead of continuing without the commits that only
    * the receiver has. Those commits cannot be added later. An automatic restore gives them up on its second attempt.
    */
-  #isWorthWaiting(): boolean {
+  #shouldFailWithoutLatestWal(): boolean {
     const { volume, request } = this.#query;
     const isRetry = request.automatic && volume.backup_status.restore_failure !== '';
-    const nodeId = this.#origin?.backup_status.archive?.node_id ?? '';
+    const nodeId = this.#archivedVolume?.backup_status.archive?.node_id ?? '';
     return request.kind === 'restore' && !isRetry && isNodeUp(this.#caller.view, nodeId);
   }
 
   #buildResult(allParts: readonly ArchivePart[], unflushed: string): FoundWal {
     const { request, base } = this.#query;
     const { at } = request.backup;
-    const { archive } = this.#origin?.backup_status ?? {};
+    const { archive } = this.#archivedVolume?.backup_status ?? {};
     const parts = listReplayableParts(base, allParts);
     const lastNeededIndex = parts.findIndex(({ until }) => parseTime(until) >= parseTime(at));
     const needed = lastNeededIndex < 0 ? parts : parts.slice(0, lastNeededIndex + 1);
@@ -197,7 +197,7 @@ class WalSearch {
    * promoted standby confirms commits before the leader has begun that chain.
    */
   #findChainEndTime(): string {
-    const [origin, { base }] = [this.#origin, this.#query];
+    const [origin, { base }] = [this.#archivedVolume, this.#query];
     const archive = origin?.backup_status.archive;
     if (!origin || !archive) return '';
     const isCurrentChain = archive.chain === base.chain;

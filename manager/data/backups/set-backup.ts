@@ -95,7 +95,7 @@ function chooseSourcePart(view: StoreView, part: StoredPart, parts: readonly Sto
  * Returns the change that stores a volume's result. The second argument is the part from which a restore fills the
  * volume.
  */
-const createPartRecorder =
+const createResultChange =
   ({ found, result }: StoredPart, { result: { backup, bytes } }: StoredPart): VolumeChange =>
   (stored) => ({
     ...withBackupStatus(stored, found),
@@ -136,7 +136,7 @@ class SetBackup {
       withVolumeContext(backup.run.volume, this.#confirmPart(backup, moment)),
     );
     const changes = parts.map(
-      (part) => [part.volumeId, createPartRecorder(part, chooseSourcePart(run.view, part, parts))] as const,
+      (part) => [part.volumeId, createResultChange(part, chooseSourcePart(run.view, part, parts))] as const,
     );
     return {
       message: `stored its part of the backup set ${run.operation.id}`,
@@ -213,7 +213,7 @@ class SetBackup {
     const confirmed = await backup.confirm(this.#signal, { stack, ids: [...stackOperation.kept_sets, id] });
     await backup.run.update((stored) => backup.withResult(stored, confirmed));
     const at = this.#replayUntil.get(backup) ?? '';
-    if (confirmed.base) await this.#awaitWal(backup, confirmed.base, at);
+    if (confirmed.base) await this.#waitForArchivedWal(backup, confirmed.base, at);
     const checkResult = await backup.checkRepositoryIfDue();
     const { target, clusterId: cluster_id, volumeId: volume_id } = backup.plan.repository;
     const result = {
@@ -229,7 +229,7 @@ class SetBackup {
    * Resolves when the backup target (the storage, such as S3) has the WAL that is needed to restore the database from
    * its `base` backup to the time `at`. A new cluster would have nothing but that storage.
    */
-  async #awaitWal({ run, plan }: VolumeBackup, base: BaseBackup, at: string): Promise<void> {
+  async #waitForArchivedWal({ run, plan }: VolumeBackup, base: BaseBackup, at: string): Promise<void> {
     const { view, clock, volume } = run;
     const [callNode, signal] = [this.#callNode, this.#signal];
     const repository = toArchiveRepository(plan.repository);

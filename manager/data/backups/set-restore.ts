@@ -46,7 +46,7 @@ async function restoreBackupSet(run: VolumeOperationRun, options: StageOptions):
   const { view, operation, clock, signal } = run;
   run.beginParts('restoring the volumes', run.volumes);
   const stagedParts = await withResticPool({ ...options, clock }, operation.id, (pooled) =>
-    mapConcurrently(createPartRuns(run), limits.set_copies_max, async (part) => {
+    mapConcurrently(createSingleVolumeRuns(run), limits.set_copies_max, async (part) => {
       if (operation.attempts > 1) await discardStagingVolume(part, options, signal);
       const staging: Promise<StagedData> = part.operation.backup?.target
         ? stageBackupInPool(part, pooled)
@@ -102,7 +102,7 @@ async function stageEmptyVolume(
  * the services from the backup set instead of the current ones. That is needed because dumps and base backups are
  * loaded with the services and commands from the backup set, which the cluster does not have yet.
  */
-function createPartRuns(run: VolumeOperationRun): SingleVolumeRun[] {
+function createSingleVolumeRuns(run: VolumeOperationRun): SingleVolumeRun[] {
   const stackOperation = run.view.stackBackups.get(run.operation.stack)?.operation;
   if (stackOperation?.id !== run.operation.id) throw swarmError('CANCELLED', { why: 'the operation has ended' });
   const view = createStoreDraft(run.view);

@@ -165,8 +165,8 @@ export class BackupTargetApi {
     return this.#store.update((view) => {
       const object = resolveBackupTarget(view, ref);
       const { name } = object.spec;
-      const users = describeTargetUsers(view, name);
-      if (users !== undefined) throw swarmError('IN_USE', { kind: 'backup target', name, users });
+      const dependents = describeTargetUsers(view, name);
+      if (dependents !== undefined) throw swarmError('IN_USE', { kind: 'backup target', name, users: dependents });
       return [{ action: 'remove', kind: 'backup_target', object }];
     });
   }

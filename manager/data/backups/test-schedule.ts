@@ -45,9 +45,9 @@ export function decideScheduledTest(context: ReconcileContext, volume: Volume): 
   if (!isNodeUp(view, node_id) || volume.survey !== 'done') return {};
   if (!hasTestCapacity(view, node_id)) return { wait: BLOCKED_POLL_INTERVAL };
   const test_turn = runAt <= now ? formatRfc3339(now) : status.test_turn;
-  const withRunHandled = withBackupStatus(volume, { test_turn, untested_since: status.untested_since || test_turn });
+  const withTestRecorded = withBackupStatus(volume, { test_turn, untested_since: status.untested_since || test_turn });
   return {
-    next: withOperation(context, withRunHandled, 'scheduled test', {
+    next: withOperation(context, withTestRecorded, 'scheduled test', {
       id: newId(),
       kind: 'test',
       automatic: true,

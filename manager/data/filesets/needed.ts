@@ -53,14 +53,14 @@ export function mayReadFileset(view: StoreView, nodeId: string, { stack, digest 
   /**
    * The specs of the services whose containers the node may start in order to restore a backup, or to test a restore.
    */
-  const loaderSpecs = restoring
+  const restoreContainerSpecs = restoring
     .flatMap((volume) => [volume, view.volumes.get(volume.operation?.backup?.volume_id ?? '')])
     .flatMap((volume) => (volume ? [volume.policy.backup?.service ?? '', ...volume.services] : []))
     .flatMap((name) => view.services.byName(name)?.spec ?? []);
-  const stackRestoreLoaderSpecs = restoring.flatMap(({ id, operation }) => {
+  const stackRestoreContainerSpecs = restoring.flatMap(({ id, operation }) => {
     const record = view.stackBackups.get(operation?.stack ?? '');
-    const loader = record?.operation?.volumes.find((volume) => volume.id === id)?.policy.backup?.service;
-    return listRestoredSpecs(record).filter(({ name }) => name === loader);
+    const restoringServiceName = record?.operation?.volumes.find((volume) => volume.id === id)?.policy.backup?.service;
+    return listRestoredSpecs(record).filter(({ name }) => name === restoringServiceName);
   });
   const tasks = [...view.tasks.byNode(nodeId)];
   // The filesets of the writable folders that the node's tasks mount. All versions of such a folder count, because its
@@ -74,7 +74,7 @@ export function mayReadFileset(view: StoreView, nodeId: string, { stack, digest 
   return [
     ...folderVersions,
     ...tasks.flatMap(({ service_labels, spec }) => listFilesetRefs(service_labels, spec)),
-    ...[...loaderSpecs, ...stackRestoreLoaderSpecs].flatMap(({ labels, task_template }) =>
+    ...[...restoreContainerSpecs, ...stackRestoreContainerSpecs].flatMap(({ labels, task_template }) =>
       listFilesetRefs(labels, task_template),
     ),
   ].some((one) => one.stack === stack && one.digest === digest);

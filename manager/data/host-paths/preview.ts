@@ -15,7 +15,7 @@ import { applyAnswer } from './records.js';
 /** How many slots a preview asks about, if the paths are templates that depend on the slot. */
 const SLOTS_MAX = 100;
 
-function listBindPaths(spec: ServiceSpec, view: StoreView): string[] {
+function listBindMountSources(spec: ServiceSpec, view: StoreView): string[] {
   const firstSlotTask = buildFirstSlotTask(spec, view.services.byName(spec.name)?.id ?? '');
   const isTemplate = spec.task_template.container_spec.mounts.some(({ source }) => source.includes('{{'));
   const length = isTemplate ? Math.min(spec.mode.replicated?.replicas ?? 1, SLOTS_MAX) : 1;
@@ -34,7 +34,7 @@ export async function withFreshHostPaths(
   specs: readonly ServiceSpec[],
   signal: AbortSignal,
 ): Promise<StoreView> {
-  const paths = [...new Set(specs.flatMap((spec) => listBindPaths(spec, view)))];
+  const paths = [...new Set(specs.flatMap((spec) => listBindMountSources(spec, view)))];
   if (paths.length === 0 || !tracksHostPaths(view.cluster())) return view;
   const queries = [...view.nodes.values()].map((node) => ({ node, paths }));
   const findings = await queryHostPaths(options, queries, signal);

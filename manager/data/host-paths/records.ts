@@ -66,8 +66,8 @@ export class HostPathUsage {
         ? findLastWriter(this.#view, service, path) === task
         : !isTerminal(task.status.state);
       if (!isRelevant) continue;
-      const name = isPinnedToData || isDesiredToRun(task) ? service?.spec.name : undefined;
-      getOrCreate(this.#writes, task.node_id, () => []).push({ path, service: name });
+      const ownerServiceName = isPinnedToData || isDesiredToRun(task) ? service?.spec.name : undefined;
+      getOrCreate(this.#writes, task.node_id, () => []).push({ path, service: ownerServiceName });
       if (isPinnedToData) getOrCreate(this.#dataNodes, path, () => new Map()).set(task.service_name, task.node_id);
     }
   }

@@ -16,7 +16,7 @@ import { commitBatches } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { canReportPaths } from '../../rules/volumes/host-path-placement.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { queryHostPaths, type HostPathFindings, type HostPathQuery } from './query-nodes.js';
 import { HostPathUsage } from './records.js';
 
@@ -44,7 +44,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
     this.#recheckAt = 0;
     this.#pollSoon();
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     cluster: (event) => {
       if (event.action !== 'update' || event.old.feature_level !== event.object.feature_level) this.enqueueAll();
     },

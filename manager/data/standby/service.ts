@@ -12,7 +12,7 @@ import { readStackLabel, STANDBY_LABEL, STANDBY_STACK_LABEL } from '../../../mod
 import { listClusterNetworks } from '../../../model/network/needs.js';
 import { withReadOnlyProjectCopies } from '../../../model/project/mounts.js';
 import { filterUsedReferences } from '../../../model/variables/placeholders.js';
-import { resolveStableVolumeName } from '../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { formatCloneVolumeName, formatStandbyName, isStandby } from '../../../model/volume/standby.js';
 import { makeSecret, isSameMessage } from '../../../proto/objects.js';
 import type { Mount, Secret, Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
@@ -36,7 +36,7 @@ export const listStandbyTasks = (view: StoreView, id: string, nodeId: string): T
 
 export const findDataMount = (task: Task, { name }: Volume): Mount | undefined =>
   task.spec.container_spec.mounts.find(
-    ({ type, source }) => type === 'volume' && resolveStableVolumeName(source, task) === name,
+    ({ type, source }) => type === 'volume' && resolveNodeIndependentVolumeName(source, task) === name,
   );
 
 export function findStandbyPassword(view: StoreView, id: string): string | undefined {

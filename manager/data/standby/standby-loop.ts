@@ -17,7 +17,7 @@ import { shouldHaveStandby } from '../../../model/volume/standby.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Secret, Service, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { StandbyObserver } from './observer.js';
 import { StandbyReconciliation, type StandbyReconcileOptions } from './reconciliation.js';
 import { withStandby } from './record.js';
@@ -60,7 +60,7 @@ export class StandbyLoop extends KeyedLoop<StandbyReconcileOptions> {
     for (const volume of volumes.values()) if (needsReconciliation(volume)) this.enqueue(volume.id);
     this.enqueueEach([...services.values(), ...secrets.values()], (object) => this.#enqueueVolumeOf(object));
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     volume: (event) => {
       if (!needsReconciliation(event.object)) return;
       // The loop's own status updates need no reconciliation.

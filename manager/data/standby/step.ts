@@ -29,7 +29,7 @@ import type {
 
 const withPhase = (pair: StandbyPair, phase: StandbyPhase): StandbyPair => ({ ...pair, phase });
 const enterPhase = (pair: StandbyPair, phase: StandbyPhase): StandbyStep => ({ record: withPhase(pair, phase) });
-const beginLeaving = (pair: StandbyPair, rule: SyncRule): StandbyStep => enterPhase(pair, { is: 'leaving', rule });
+const beginRuleRemoval = (pair: StandbyPair, rule: SyncRule): StandbyStep => enterPhase(pair, { is: 'leaving', rule });
 const getStandbyNode = ({ standby }: StandbyPair): string => must(standby, 'the standby of a promotion').node;
 
 /**
@@ -105,7 +105,7 @@ function decideWhileAsync(pair: StandbyPair, input: StandbyPairInput, { rule, re
   const { desired, standby, freeNode, unusedId } = input;
   // The primary has a rule although the record has none: a delayed call has set it, or the record was restored from
   // before it was set. Such a rule blocks all commits, so remove it.
-  if (rule) return beginLeaving(pair, rule);
+  if (rule) return beginRuleRemoval(pair, rule);
   if (!pair.standby) {
     if (desired === 'no standby') return { wait: 'not wanted' };
     if (freeNode === undefined) return { wait: 'no free node' };
@@ -127,9 +127,9 @@ function decideWhileJoining(
   report: PrimaryReport,
 ): StandbyStep {
   const { rule, barrier } = phase;
-  if (!canBeSynchronous(rule, input, report)) return beginLeaving(pair, rule);
+  if (!canBeSynchronous(rule, input, report)) return beginRuleRemoval(pair, rule);
   if (barrier === undefined) return { call: { kind: 'require', node: pair.primary, rule } };
-  if (!hasRule(report, rule)) return beginLeaving(pair, rule);
+  if (!hasRule(report, rule)) return beginRuleRemoval(pair, rule);
   const hasReachedBarrier = report.replica !== undefined && report.replica.flushed >= barrier;
   return hasReachedBarrier ? enterPhase(pair, { is: 'in_sync', rule }) : { wait: 'standby catches up' };
 }
@@ -139,7 +139,7 @@ function decideWhileInSync(pair: StandbyPair, rule: SyncRule, input: StandbyPair
   // If both are down, the record stays as it is, so that whichever returns first can serve.
   if (primary === 'lost') return standby === 'up' ? enterPhase(pair, { is: 'promoting', rule }) : { wait: 'both lost' };
   const isBroken = typeof primary === 'object' && !(hasRule(primary, rule) && canBeSynchronous(rule, input, primary));
-  if (isBroken) return beginLeaving(pair, rule);
+  if (isBroken) return beginRuleRemoval(pair, rule);
   if (desired === 'switchover' && standby === 'up') return enterPhase(pair, { is: 'stopping', rule });
   return { wait: typeof primary === 'object' ? 'protected' : 'primary does not answer' };
 }

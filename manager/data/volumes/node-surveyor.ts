@@ -17,14 +17,14 @@ import { mayBeReproducible } from '../../../model/project/mounts.js';
 import { isTerminal } from '../../../model/task/state.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
 import { hasBoundServices } from '../../../model/volume/copies.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { isClone } from '../../../model/volume/standby.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import type { VolumeSurveyAnswer } from './survey-answer.js';
 import type { SurveyNodeFunction } from './ask-node.js';
 import {
@@ -113,7 +113,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     }
     const isComplete = outdated.size === 0;
     if (isComplete && store.view.cluster()?.unsurveyed_nodes.includes(nodeId))
-      await store.update((view) => buildSurveyedWrite(view, nodeId));
+      await store.update((view) => planRemovalFromUnsurveyedNodes(view, nodeId));
     return isComplete;
   }
 
@@ -145,10 +145,10 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     const { view } = this.options.store;
     if (isSurveyNeeded(view)) for (const { id } of view.nodes.values()) this.enqueueAfter(id, AFTER_ELECTION_MS);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: (event) => {
       const old = event.action === 'update' ? event.old : undefined;
-      if (event.action !== 'remove' && hasReturned(event.object, old)) this.survey(event.object.id);
+      if (event.action !== 'remove' && needsNewSurvey(event.object, old)) this.survey(event.object.id);
     },
     task: (event) => {
       if (event.action !== 'update') return;
@@ -169,7 +169,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
   #handleTaskChange(task: Task): void {
     const { view } = this.options.store;
     const { node_id: nodeId, status } = task;
-    const volumes = listStableVolumeNames(task).flatMap((name) =>
+    const volumes = listNodeIndependentVolumeNames(task).flatMap((name) =>
       [...view.volumes.byName(name)].filter(hasBoundServices),
     );
     const onTaskNode = volumes.filter(({ node_id }) => node_id === nodeId);
@@ -216,10 +216,10 @@ function isSurveyNeeded(view: StoreView): boolean {
  * Whether the node can be surveyed again, or was upgraded (its feature level has changed), so that it may now support
  * marks.
  */
-const hasReturned = (node: Node, old: Node | undefined): boolean =>
+const needsNewSurvey = (node: Node, old: Node | undefined): boolean =>
   canBeSurveyed(node) && (!old || !canBeSurveyed(old) || getNodeLevel(old) !== getNodeLevel(node));
 
-function buildSurveyedWrite(view: StoreView, nodeId: string): StoreChange[] {
+function planRemovalFromUnsurveyedNodes(view: StoreView, nodeId: string): StoreChange[] {
   const cluster = view.cluster();
   if (!cluster?.unsurveyed_nodes.includes(nodeId)) return [];
   const unsurveyed_nodes = cluster.unsurveyed_nodes.filter((id) => id !== nodeId && view.nodes.get(id));

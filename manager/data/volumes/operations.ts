@@ -20,7 +20,7 @@ import {
   buildVolumeUpdate,
 } from '../../rules/volumes/operation.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { VolumeOperationRun, type VolumeProcedure } from './run.js';
 
 /**
@@ -66,7 +66,7 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
   protected enqueueAll(): void {
     for (const { id, operation } of this.options.store.view.volumes.values()) if (operation) this.enqueue(id);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     volume: (event) => {
       const { id, operation } = event.object;
       if (operation || this.#runs.has(id)) this.enqueue(id);

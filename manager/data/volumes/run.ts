@@ -178,7 +178,7 @@ export class VolumeOperationRun {
   async hold(max: Millis, volumes = this.volumes, gate?: HoldGate): Promise<void> {
     const findJobTask = (): Task | undefined =>
       this.#listUsingTasks(volumes).find(({ job_iteration }) => job_iteration !== null);
-    const isHeld = ({ id }: Volume): boolean => volumes.some((volume) => volume.id === id);
+    const shouldHold = ({ id }: Volume): boolean => volumes.some((volume) => volume.id === id);
     const name = volumes[0]?.name ?? '';
     while (volumes.some(({ id }) => !this.view.volumes.get(id)?.hold)) {
       if (!(await this.waitUntil(() => !findJobTask(), max)))
@@ -188,7 +188,7 @@ export class VolumeOperationRun {
       await this.#store.update((view) => {
         const gateWrites = findJobTask() ? undefined : gate ? gate.admit() : [];
         const changes = this.#listChanges(view, (volume) =>
-          isHeld(volume) && gateWrites ? { ...volume, hold } : volume,
+          shouldHold(volume) && gateWrites ? { ...volume, hold } : volume,
         );
         return [...changes, ...(gateWrites ?? [])];
       });

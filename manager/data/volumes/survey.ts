@@ -50,9 +50,9 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   const awaited_nodes = listAwaitedNodes(view, volume, newCopies, round);
   if (awaited_nodes.length > 0) return { ...volume, awaited_nodes };
   const done: Volume = { ...volume, survey: 'done', awaited_nodes };
-  const getFinding = (id: string) => answers.find(({ nodeId }) => nodeId === id)?.found.get(volume.name);
+  const getNodeReport = (id: string) => answers.find(({ nodeId }) => nodeId === id)?.found.get(volume.name);
   const candidates = newCopies.flatMap(({ node_id: nodeId }) => {
-    const finding = getFinding(nodeId);
+    const finding = getNodeReport(nodeId);
     return finding ? [{ ...finding, nodeId }] : [];
   });
   if (volume.node_id === '') {
@@ -62,7 +62,7 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
      * copy.
      */
     const has_driver = answers.some(
-      (answer) => getFinding(answer.nodeId)?.shared && isUsable(answer) && isUnclaimed(view, volume, answer.nodeId),
+      (answer) => getNodeReport(answer.nodeId)?.shared && isUsable(answer) && isUnclaimed(view, volume, answer.nodeId),
     );
     const usable = candidates.filter((candidate) => isUsable(candidate) || stored.survey === 'after_recovery');
     return has_driver ? { ...done, has_driver } : withNewestAsTrueCopy({ ...done, has_driver }, usable, now);
@@ -72,7 +72,7 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   // A copy loses its mark when another copy replaces it. So among the marked copies, the true copy is the one with the
   // highest epoch, or else the one that has changed last. If the node of the recorded true copy no longer has the
   // volume (`missing` is not 'present'), the time of that copy counts as -1, which is older than any other.
-  const trueCopyModified = (volume.missing === 'present' ? getFinding(volume.node_id)?.modified : undefined) ?? -1;
+  const trueCopyModified = (volume.missing === 'present' ? getNodeReport(volume.node_id)?.modified : undefined) ?? -1;
   const isNewerThanTrueCopy = ({ mark, modified }: CandidateCopy): boolean =>
     (mark !== '' || volume.mark === '') &&
     (parseMarkEpoch(mark) - parseMarkEpoch(volume.mark) || modified - trueCopyModified) > 0;

@@ -21,7 +21,7 @@ import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { EventOf } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { isUnchangedSinceQuery, listNamesOnNode, type VolumeSurveyAnswer } from './survey-answer.js';
 import type { SurveyNodeFunction } from './ask-node.js';
 import { canBeSurveyed, listNodesToSurvey, applySurveyRound } from './survey.js';
@@ -69,7 +69,7 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
         const next = applySurveyRound(view, volume, {
           answers,
           now: formatRfc3339(clock.now()),
-          isLate: this.#recoveryGraceLeft <= 0,
+          isLate: this.#reconnectTimeLeft <= 0,
         });
         return isSameMessage(volume, next) ? [] : [buildVolumeUpdate(next)];
       });
@@ -80,14 +80,14 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
       );
       if (volume.survey === 'done') unanswered.forEach(onSkipped);
       else if (unanswered.length > 0) this.enqueueAfter(DUE_KEY, RETRY_DELAY_MS);
-      else if (this.#recoveryGraceLeft > 0) this.enqueueAfter(DUE_KEY, this.#recoveryGraceLeft);
+      else if (this.#reconnectTimeLeft > 0) this.enqueueAfter(DUE_KEY, this.#reconnectTimeLeft);
     }
     if (key === UNUSED_KEY) this.enqueueAfter(UNUSED_KEY, limits.volume_recheck_ms);
   }
   protected enqueueAll(): void {
     for (const volume of this.options.store.view.volumes.values()) this.#enqueueVolume(volume);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     volume: ({ action, object }) => action !== 'remove' && this.#enqueueVolume(object),
     cluster: () => this.enqueue(DUE_KEY),
     node: (event) => hasAvailabilityChanged(event) && this.enqueue(DUE_KEY),
@@ -99,7 +99,7 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
   }
 
   /** How much longer nodes may take to reconnect to the manager after a recovery. */
-  get #recoveryGraceLeft(): Millis {
+  get #reconnectTimeLeft(): Millis {
     return (this.#recoveredAt ?? -Infinity) + limits.volume_recovery_ms - this.options.clock.monotonic();
   }
 

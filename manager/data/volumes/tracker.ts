@@ -12,12 +12,12 @@
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
 import { reconcileVolumeRecords } from '../../rules/volumes/records.js';
 import { fitTransaction } from '../../store/transaction.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 /** The loop's keys are volume names. */
 export class VolumeTracker extends KeyedLoop {
@@ -36,7 +36,7 @@ export class VolumeTracker extends KeyedLoop {
     this.enqueueEach(tasks.values(), (task) => this.#enqueueTaskVolumes(task));
     for (const { name } of volumes.values()) this.enqueue(name);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     task: ({ object }) => this.#enqueueTaskVolumes(object),
     volume: ({ object }) => this.enqueue(object.name),
     service: (event) => this.#enqueueService(event.object, event.action === 'update' ? event.old : undefined),
@@ -52,7 +52,7 @@ export class VolumeTracker extends KeyedLoop {
   };
   /** Enqueues the task's local volumes, except those whose name depends on the node or the task id. */
   #enqueueTaskVolumes(task: Task): void {
-    for (const name of listStableVolumeNames(task)) this.enqueue(name);
+    for (const name of listNodeIndependentVolumeNames(task)) this.enqueue(name);
   }
   /** Also enqueues the records that name the service, since it may have no task, for example if it is scaled to 0. */
   #enqueueService({ id, spec, spec_version }: Service, old: Service | undefined): void {

@@ -24,7 +24,7 @@ import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { explainUnmovable } from '../../rules/placement/move-obstacles.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { planIncidentChanges } from './incidents.js';
 import type { ProblemTracker } from './problem-tracker.js';
 
@@ -51,24 +51,24 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
   protected enqueueAll(): void {
     this.enqueue(WORK_QUEUE_KEY);
   }
-  protected readonly watches: Watches = { cluster: () => this.enqueue(WORK_QUEUE_KEY) };
+  protected readonly watches: StoreEventHandlers = { cluster: () => this.enqueue(WORK_QUEUE_KEY) };
 
   protected async reconcile(): Promise<void> {
-    const { store, clock, measured, seen } = this.options;
+    const { store, clock, measured, seen: problemTracker } = this.options;
     if (getClusterLevel(store.view) < MONITORING_LEVEL) return;
     const times = computeAlertTimes(store.view.cluster());
-    const { settle, delay } = times;
-    const timeUntilSettled = this.#leaderSince + settle - clock.monotonic();
+    const { settle: settleTime, delay: alertDelay } = times;
+    const timeUntilSettled = this.#leaderSince + settleTime - clock.monotonic();
     // For `settleTime` after an election, nodes are still reconnecting. During that time a new leader opens no
     // incidents, and only checks whether open ones have ended.
     if (timeUntilSettled > 0 && store.view.incidents.size === 0)
       return this.enqueueAfter(WORK_QUEUE_KEY, timeUntilSettled);
-    seen.countFrom(this.#leaderSince + settle);
+    problemTracker.countFrom(this.#leaderSince + settleTime);
     this.enqueueAfter(
       WORK_QUEUE_KEY,
-      Math.min(Math.max(delay / CHECKS_PER_ALERT_DELAY, CHECK_INTERVAL.least), CHECK_INTERVAL.most),
+      Math.min(Math.max(alertDelay / CHECKS_PER_ALERT_DELAY, CHECK_INTERVAL.least), CHECK_INTERVAL.most),
     );
-    const { findSince: sinceOf, wasExplained } = seen;
+    const { findSince: sinceOf, wasExplained } = problemTracker;
     /**
      * The input of the health rules. `findSince` returns since when a problem exists, `wasExplained` whether an
      * external cause was found for it earlier, and `explainUnmovable` why a volume cannot move to another node.

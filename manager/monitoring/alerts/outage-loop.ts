@@ -22,7 +22,7 @@ import type { Notice } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { acceptsNotices } from '../channels/queue.js';
 import { CONTACT_SAVE_INTERVAL, type LeaderContactTracker, type LeaderlessPeriod } from './leader-contact.js';
 
@@ -55,7 +55,7 @@ export class OutageLoop extends KeyedLoop<
     for (const notice of this.options.store.view.notices.values()) this.#recordAllClear(notice);
     this.enqueue(WORK_QUEUE_KEY);
   }
-  protected readonly watches: Watches = { notice: ({ object }) => this.#recordAllClear(object) };
+  protected readonly watches: StoreEventHandlers = { notice: ({ object }) => this.#recordAllClear(object) };
   #recordAllClear({ rule, channel_ids, created_at }: Notice): void {
     if (rule === 'no_leader') for (const id of channel_ids) this.#allClearTimes.set(id, created_at);
   }

@@ -12,7 +12,7 @@ import type { Millis } from '../../../lib/clock.js';
 import type { TimelineNote } from '../../../model/timeline/types.js';
 import type { AlertChannel, Notice } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { CHANNEL_KINDS } from './kinds/table.js';
 import { toChannelMessage, buildTestMessage } from './messages.js';
 import { ChannelBackoff, PERIODIC_INTERVAL_MS } from './channel-backoff.js';
@@ -52,7 +52,7 @@ export class AlertDeliveryLoop extends KeyedLoop<Options> {
     for (const { id } of this.options.store.view.alertChannels.values()) this.enqueue(id);
   }
 
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     alert_channel: () => this.enqueueAll(),
     notice: () => this.enqueueAll(),
     incident: ({ action }) => action === 'remove' && this.enqueueAll(),

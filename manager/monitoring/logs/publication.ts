@@ -42,6 +42,6 @@ const publicationRule = fields<LogPublication>({
 
 /** Throws INVALID_FIELD. */
 export function checkPublication(published: LogPublication): void {
-  const fault = publicationRule(published, '');
-  if (fault) throw swarmError('INVALID_FIELD', { ...fault, value: formatForDisplay(fault.value) });
+  const problem = publicationRule(published, '');
+  if (problem) throw swarmError('INVALID_FIELD', { ...problem, value: formatForDisplay(problem.value) });
 }

@@ -42,7 +42,7 @@ export interface BudgetSnapshot {
    * Returns the entries of a page. Returns none if the page has been removed, or if `searchTerms` are given and it
    * contains none of these strings.
    */
-  read: (head: PageHeader, mentions: readonly string[]) => Promise<TimelineEntry[]>;
+  read: (head: PageHeader, searchTerms: readonly string[]) => Promise<TimelineEntry[]>;
 }
 
 /** The more valuable class comes first. */
@@ -112,9 +112,9 @@ export class TimelineArchive {
       heads: stored?.pages.heads ?? [],
       known: batches.reduce((all, { span }) => addSpan(all, span), stored?.known ?? []),
       unwritten: batches.flatMap((batch) => filterBatchByClass(retentionClass, batch).entries),
-      read: async (head, mentions) => {
+      read: async (head, searchTerms) => {
         const content = await readPage(this.#history.db, retentionClass, head);
-        const isWanted = content && (mentions.length === 0 || mentions.some((text) => content.includes(text)));
+        const isWanted = content && (searchTerms.length === 0 || searchTerms.some((text) => content.includes(text)));
         return isWanted ? decodePageEntries(content) : [];
       },
     });

@@ -15,7 +15,7 @@ import { findPurgeCutoff } from '../../../model/logs/filter.js';
 import type { Task } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { supportsOrigins, writeNotes } from '../../store/origin.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import type { TaskLogReader } from '../logs/task-lines.js';
 import { getTaskSubjectFields } from './derive/entry-draft.js';
 
@@ -38,7 +38,7 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
       if (!this.options.store.view.services.get(id)) this.#lastReadAt.delete(id);
   }
 
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     service: ({ action, object }) => action === 'remove' && this.#lastReadAt.delete(object.id),
     task: (event) => {
       if (event.action !== 'update' || event.old.status.state === 'failed') return;

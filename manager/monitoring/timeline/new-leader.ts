@@ -4,7 +4,7 @@
  */
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { writeNotes } from '../../store/origin.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { getNodeNameOrId } from './derive/entry-draft.js';
 
 export class NewLeaderLoop extends KeyedLoop<LoopOptions & { nodeId: string }> {
@@ -17,7 +17,7 @@ export class NewLeaderLoop extends KeyedLoop<LoopOptions & { nodeId: string }> {
    * The entry needs this node's name. The first manager of a swarm becomes leader before its agent has reported that
    * name in the node's `description`, so the loop runs again when the description arrives.
    */
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: (event) => {
       if (event.action !== 'update' || event.object.id !== this.options.nodeId) return;
       if (!event.old.description && event.object.description) this.enqueueAll();

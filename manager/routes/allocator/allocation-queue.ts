@@ -33,7 +33,7 @@ export class AllocationQueue {
    * Attachable networks that have no address range left for another node. In such a network, each node gets a range for
    * its standalone containers.
    */
-  readonly #outOfRanges = new Set<string>();
+  readonly #networksOutOfRanges = new Set<string>();
 
   get isEmpty(): boolean {
     return this.#freed.size === 0 && ALLOCATION_KINDS.every((kind) => this.#due[kind].size === 0);
@@ -51,7 +51,7 @@ export class AllocationQueue {
   /** Records which resources the blocked objects wait for. Called when a pass has nothing left to write. */
   recordShortages({ blocked, outOfRanges }: AllocationResult): void {
     for (const { kind, id, awaited } of blocked) this.setAwaited(kind, id, awaited);
-    for (const id of outOfRanges) this.#outOfRanges.add(id);
+    for (const id of outOfRanges) this.#networksOutOfRanges.add(id);
   }
   /** Marks up to `limit` objects as due: those that have waited longest for this resource. Returns their number. */
   wake(resource: AwaitedResource, limit = Infinity): number {
@@ -74,15 +74,15 @@ export class AllocationQueue {
    */
   wakeForFreed(draft: AddressDraft, listNodeIds: () => Iterable<string>): void {
     for (const resource of this.#freed) {
-      if (this.#outOfRanges.has(resource) && draft.hasRange(resource)) {
-        this.#outOfRanges.delete(resource);
+      if (this.#networksOutOfRanges.has(resource) && draft.hasRange(resource)) {
+        this.#networksOutOfRanges.delete(resource);
         this.add('nodes', listNodeIds());
       }
       if (this.wake(resource, draft.countAvailable(resource)) === 0) this.#freed.delete(resource);
     }
   }
   forgetNetwork(networkId: string): void {
-    this.#outOfRanges.delete(networkId);
+    this.#networksOutOfRanges.delete(networkId);
     this.setAwaited('networks', networkId, []);
   }
   /** Removes and returns the objects of the next pass. */

@@ -19,7 +19,7 @@ import type { Service, Task } from '../../../proto/types.js';
 import { commitFirstBatch } from '../../loops/commit-batches.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { EventOf, StoreEvent } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { AddressTable } from './address-table.js';
 import { AllocationQueue, splitBatch } from './allocation-queue.js';
 import { allocate, ALLOCATION_KINDS, type AllocationBatch } from './decide.js';
@@ -110,7 +110,7 @@ export class Allocator extends KeyedLoop {
     if (!this.#queue.isEmpty) this.enqueue(WORK_QUEUE_KEY);
   }
 
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     cluster: () => {
       this.#queue.wake(FREE_SUBNET); // its address pools may have changed
       this.enqueue(WORK_QUEUE_KEY); // it may lack the ingress network

@@ -34,8 +34,8 @@ export class PortSearch {
       this.#nextPort.set(requested.protocol, number + 1);
       const port = { ...requested, published_port: number };
       const key = getPortKey(port);
-      const [holder] = this.#view.services.byPort(key);
-      if (!holder && !this.#reserved.has(key)) return port;
+      const [serviceWithPort] = this.#view.services.byPort(key);
+      if (!serviceWithPort && !this.#reserved.has(key)) return port;
     }
     return undefined;
   }

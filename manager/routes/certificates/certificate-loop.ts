@@ -18,7 +18,7 @@ import { getServedRoutes } from '../../../model/route/hosts.js';
 import { makeIssuer, makeSiteCertificate } from '../../../proto/objects.js';
 import type { Issuer, Service, SiteCertificate } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { AuthorityFailure, type AcmeAuthority, type AcmeConnector } from './authority.js';
 import { DnsChallengeSolver, type DnsChallengeOptions } from './dns/dns-challenges.js';
 import { withNextAdviceTime, withAdvice, withIssued } from './issued.js';
@@ -71,7 +71,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     this.enqueueEach(certificates.values(), ({ host }) => this.enqueue(host));
   }
 
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     cluster: (event) => {
       if (event.action === 'update' && !isDeepStrictEqual(event.old.spec.acme, event.object.spec.acme))
         this.enqueueAll();

@@ -9,7 +9,7 @@ import { getLifetime, computeRenewalTime, parseValidity } from '../../../model/r
 import type { IssuedCertificate, SiteCertificate } from '../../../proto/types.js';
 import { AuthorityKeyIdentifierExtension, X509Certificate } from '../../../proto/x509.js';
 import type { RenewalAdvice } from './authority.js';
-import { withExpense } from './rate-limits.js';
+import { withRateLimitEvent } from './rate-limits.js';
 
 const ADVICE_INTERVAL: Millis = 12 * HOUR;
 
@@ -57,7 +57,7 @@ export function withRenewalId(issued: IssuedCertificate, { leaf }: SitePem, now:
 
 /**
  * Returns the record of a host name with its new certificate. Clears the ACME order, the last failure (`setback`) and
- * the reason for waiting (`obstacle`). `withExpense` counts the issuance against the issuer's rate limit.
+ * the reason for waiting (`obstacle`). `withRateLimitEvent` counts the issuance against the issuer's rate limit.
  */
 export const withIssued = (record: SiteCertificate, issued: IssuedCertificate, now: Millis): SiteCertificate => ({
   ...record,
@@ -65,7 +65,7 @@ export const withIssued = (record: SiteCertificate, issued: IssuedCertificate, n
   order: null,
   setback: null,
   obstacle: '',
-  issuances: withExpense(record.issuances, issued.issuer_id, now),
+  issuances: withRateLimitEvent(record.issuances, issued.issuer_id, now),
 });
 
 /**

@@ -17,7 +17,7 @@ import { AuthorityFailure, type AcmeAuthority } from './authority.js';
 import { computeChallengeValue, type DnsChallengeSolver } from './dns/dns-challenges.js';
 import { withRenewalId, toIssuedCertificate, withIssued } from './issued.js';
 import type { IssuanceContext } from './next-step.js';
-import { computeHostBackoff, recordSetback, withExpense, type IssuanceFailure } from './rate-limits.js';
+import { computeHostBackoff, recordSetback, withRateLimitEvent, type IssuanceFailure } from './rate-limits.js';
 import type { SelfCheck } from './self-check.js';
 
 /** How long each step of an order may take. */
@@ -138,7 +138,7 @@ export class AcmeOrderRunner {
     if (state.is === 'busy') return this.#withPollTime(state.pollAt);
     if (state.is === 'ready') {
       if (step !== 'finalizing')
-        return this.#withOrder({ step: 'finalizing', since: formatRfc3339(now) }, this.#refundValidation());
+        return this.#withOrder({ step: 'finalizing', since: formatRfc3339(now) }, this.#uncountValidation());
       return this.#awaitRequest(this.#authority.finalize(issuer, state.url, await createHostCsr(record.host, key)));
     }
     // Does not request the validation again. Let's Encrypt reports a challenge as pending until its result is known,
@@ -174,12 +174,12 @@ export class AcmeOrderRunner {
   #startValidation(recordFields: Partial<SiteCertificate> = {}): SiteCertificate {
     const { record, issuer } = this.#context;
     const now = this.#clock.now();
-    const validations = withExpense(record.validations, issuer.id, now);
+    const validations = withRateLimitEvent(record.validations, issuer.id, now);
     return this.#withOrder({ step: 'validating', since: formatRfc3339(now) }, { validations, ...recordFields });
   }
 
   /** A successful validation counts against no rate limit, so its entry is removed. */
-  #refundValidation(): Partial<SiteCertificate> {
+  #uncountValidation(): Partial<SiteCertificate> {
     return this.#order.step === 'validating' ? { validations: this.#context.record.validations.slice(0, -1) } : {};
   }
 

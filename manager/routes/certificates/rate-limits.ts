@@ -27,7 +27,7 @@ const ISSUANCE_LIMIT: RateLimit = { count: 5, within: 7 * DAY };
  */
 const ORDER_LIMIT: RateLimit = { count: 300, within: 3 * HOUR };
 /** The time in which one token comes back. */
-const ORDER_COST = ORDER_LIMIT.within / ORDER_LIMIT.count;
+const TOKEN_REFILL_TIME = ORDER_LIMIT.within / ORDER_LIMIT.count;
 
 export interface IssuanceDelay {
   until: Millis;
@@ -35,40 +35,40 @@ export interface IssuanceDelay {
 }
 
 const parseTimeOrZero = (text: string | undefined): Millis => (text ? parseTime(text) : 0);
-const listExpenseTimes = ({ id }: Pick<Issuer, 'id'>, expenses: readonly Expense[]): Millis[] =>
+const listEventTimes = ({ id }: Pick<Issuer, 'id'>, expenses: readonly Expense[]): Millis[] =>
   expenses.filter(({ issuer_id }) => issuer_id === id).map(({ at }) => parseTime(at));
 
 /**
  * Returns when the limit allows the next event, given the times of the earlier ones. 0 if there are too few to reach
  * the limit.
  */
-function computeLimitEnd(times: readonly Millis[], { count, within }: RateLimit): Millis {
+function computeNextAllowedTime(times: readonly Millis[], { count, within }: RateLimit): Millis {
   const oldest = times.at(-count);
   return oldest === undefined ? 0 : oldest + within;
 }
 
 export const getLastValidationTime = (record: SiteCertificate, issuer: Issuer): Millis =>
-  listExpenseTimes(issuer, record.validations).at(-1) ?? 0;
+  listEventTimes(issuer, record.validations).at(-1) ?? 0;
 
 /** Returns the limit that holds back a new order longest. Its time may have passed. */
 export function findLongestRateLimitDelay(record: SiteCertificate, issuer: Issuer): IssuanceDelay {
   const { issued, validations } = record;
-  const issuances = listExpenseTimes(issuer, record.issuances);
+  const issuances = listEventTimes(issuer, record.issuances);
   const isRenewal = issued?.issuer_id === issuer.id;
   // Private authorities may issue certificates that are valid for only a day. So that the weekly limit cannot let these
   // expire, a renewal is allowed after a third of the lifetime.
   const regularRenewalAt = isRenewal ? (issuances.at(-1) ?? 0) + getLifetime(parseValidity(issued)) / 3 : Infinity;
   const delays: [IssuanceDelay, ...IssuanceDelay[]] = [
     {
-      until: computeLimitEnd(listExpenseTimes(issuer, validations), VALIDATION_LIMIT),
+      until: computeNextAllowedTime(listEventTimes(issuer, validations), VALIDATION_LIMIT),
       why: `it waits, since ${VALIDATION_LIMIT.count} validations have failed within an hour`,
     },
     {
-      until: Math.min(computeLimitEnd(issuances, ISSUANCE_LIMIT), regularRenewalAt),
+      until: Math.min(computeNextAllowedTime(issuances, ISSUANCE_LIMIT), regularRenewalAt),
       why: `it waits, since it got ${ISSUANCE_LIMIT.count} certificates within a week`,
     },
     {
-      until: isRenewal ? 0 : parseTimeOrZero(issuer.orders_paid_at) + ORDER_COST - ORDER_LIMIT.within,
+      until: isRenewal ? 0 : parseTimeOrZero(issuer.orders_paid_at) + TOKEN_REFILL_TIME - ORDER_LIMIT.within,
       why: `it waits for its turn, since the authority allows ${ORDER_LIMIT.count} new orders in 3 hours`,
     },
   ];
@@ -77,13 +77,13 @@ export function findLongestRateLimitDelay(record: SiteCertificate, issuer: Issue
 
 export const withOrderCounted = (issuer: Issuer, now: Millis): Issuer => ({
   ...issuer,
-  orders_paid_at: formatRfc3339(Math.max(now, parseTimeOrZero(issuer.orders_paid_at)) + ORDER_COST),
+  orders_paid_at: formatRfc3339(Math.max(now, parseTimeOrZero(issuer.orders_paid_at)) + TOKEN_REFILL_TIME),
 });
 
 /**
  * Records an event that counts toward a rate limit. Keeps, for each issuer, as many events as the largest limit counts.
  */
-export function withExpense(expenses: readonly Expense[], issuerId: string, now: Millis): Expense[] {
+export function withRateLimitEvent(expenses: readonly Expense[], issuerId: string, now: Millis): Expense[] {
   const recent = expenses.filter(({ at }) => parseTime(at) > now - ISSUANCE_LIMIT.within);
   const issuerExpenses = [
     ...recent.filter(({ issuer_id }) => issuer_id === issuerId),

@@ -54,13 +54,13 @@ export class SelfChecker {
   }
 
   /** Runs a check for a host name that needs a new certificate. `thumbprint` identifies the ACME account. */
-  async check(record: SiteCertificate, thumbprint: string, signal: AbortSignal): Promise<void> {
-    const { host } = record;
+  async check(certificate: SiteCertificate, thumbprint: string, signal: AbortSignal): Promise<void> {
+    const { host } = certificate;
     const last = this.#lastChecks.get(host);
     const since = last?.thumbprint === thumbprint ? last.since : this.#clock.now();
     const awaitsAll = this.#clock.now() < since + WAIT_FOR_ALL_PROXIES;
     const nodes = [...this.#store.view.nodes.values()];
-    const check = await this.#chooseChallenge(record, { host, thumbprint, nodes, awaitsAll }, signal);
+    const check = await this.#chooseChallenge(certificate, { host, thumbprint, nodes, awaitsAll }, signal);
     const now = this.#clock.now();
     this.#lastScheduledAt = Math.max(this.#lastScheduledAt, now) + CHECK_SPACING;
     this.#resolveAt.delete(host);
@@ -81,21 +81,27 @@ export class SelfChecker {
    * `setback.sight` is the digest of the check that preceded that validation. If it equals the digest of the DNS-01
    * check, then DNS-01 is what has failed.
    */
-  async #chooseChallenge(record: SiteCertificate, request: SelfCheckRequest, signal: AbortSignal): Promise<SelfCheck> {
+  async #chooseChallenge(
+    certificate: SiteCertificate,
+    request: SelfCheckRequest,
+    signal: AbortSignal,
+  ): Promise<SelfCheck> {
     /** Where the TXT record of a DNS-01 challenge would go, or the `obstacle` that prevents DNS-01. */
-    const location = await this.#dnsChallenges.findLocation(record, signal);
+    const location = await this.#dnsChallenges.findLocation(certificate, signal);
     const checkHttp = (): Promise<SelfCheck> => runSelfCheck(this.#probe, request, signal);
     if ('obstacle' in location)
-      return isWildcard(record.host) ? { verdict: 'blocked', ...location, digest: '', nodeAddresses: [] } : checkHttp();
+      return isWildcard(certificate.host)
+        ? { verdict: 'blocked', ...location, digest: '', nodeAddresses: [] }
+        : checkHttp();
     const { name: proofName, digest } = location;
     const dnsCheck: SelfCheck = {
       verdict: 'clear',
       obstacle: '',
       digest,
-      nodeAddresses: record.node_addresses,
+      nodeAddresses: certificate.node_addresses,
       proofName,
     };
-    if (isWildcard(record.host) || record.setback?.sight !== digest) return dnsCheck;
+    if (isWildcard(certificate.host) || certificate.setback?.sight !== digest) return dnsCheck;
     const httpCheck = await checkHttp();
     return httpCheck.verdict === 'clear' || httpCheck.verdict === 'unproven' ? httpCheck : dnsCheck;
   }
@@ -104,11 +110,11 @@ export class SelfChecker {
    * Looks up a host name whose certificate is valid, and so needs no check. Returns its stored certificate record,
    * updated with the node addresses to which DNS leads now.
    */
-  async resolve(record: SiteCertificate, signal: AbortSignal): Promise<SiteCertificate> {
-    const addresses = await this.#probe.resolve(record.host, signal);
-    this.#lastChecks.delete(record.host);
-    this.#resolveAt.set(record.host, this.#clock.now() + HOUR);
-    if (!Array.isArray(addresses)) return record;
-    return { ...record, node_addresses: matchNodeAddresses(addresses, [...this.#store.view.nodes.values()]) };
+  async resolve(certificate: SiteCertificate, signal: AbortSignal): Promise<SiteCertificate> {
+    const addresses = await this.#probe.resolve(certificate.host, signal);
+    this.#lastChecks.delete(certificate.host);
+    this.#resolveAt.set(certificate.host, this.#clock.now() + HOUR);
+    if (!Array.isArray(addresses)) return certificate;
+    return { ...certificate, node_addresses: matchNodeAddresses(addresses, [...this.#store.view.nodes.values()]) };
   }
 }

@@ -20,17 +20,17 @@ export function computeDesiredNameStates(
   view: Pick<StoreView, 'services' | 'dnsZones'>,
   zone: DnsZone,
 ): Map<string, DesiredNameState> {
-  const { name, keeps, names } = zone.spec;
+  const { name: zoneName, keeps: managedNameKind, names: listedNames } = zone.spec;
   /** This zone and the zones nested in it. A DNS name belongs to the most specific one. */
-  const zones = [...view.dnsZones.values()].filter(({ spec }) => isInZone(spec.name, name));
+  const zones = [...view.dnsZones.values()].filter(({ spec }) => isInZone(spec.name, zoneName));
   const belongsToZone = (host: string): boolean => findDnsZone(host, zones)?.id === zone.id;
   const desiredStates = new Map<string, DesiredNameState>();
   for (const service of view.services.values())
     for (const { host } of getServedRoutes(service)) {
-      if (desiredStates.has(host) || !isInZone(host, name)) continue;
-      if (keeps !== 'routes' || !belongsToZone(host)) desiredStates.set(host, 'unmanaged');
+      if (desiredStates.has(host) || !isInZone(host, zoneName)) continue;
+      if (managedNameKind !== 'routes' || !belongsToZone(host)) desiredStates.set(host, 'unmanaged');
       else desiredStates.set(host, mayUseDnsZone(host, zone, view.services) ? 'wanted' : 'forbidden');
     }
-  for (const host of names) desiredStates.set(host, belongsToZone(host) ? 'wanted' : 'unmanaged');
+  for (const host of listedNames) desiredStates.set(host, belongsToZone(host) ? 'wanted' : 'unmanaged');
   return desiredStates;
 }

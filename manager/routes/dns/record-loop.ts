@@ -16,11 +16,11 @@ import { listProxyNodeAddresses, listPublishedAddresses, computeAddressHealth } 
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import type { DnsZone, Node, Service } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS, type LoopOptions } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { computeDesiredNameStates, type DesiredNameState } from './desired-states.js';
 import { getNextPoolCheckTime, computeNextPool, withCacheTimes } from './pool.js';
 import { DnsFailure, type DnsConnector, type DnsProvider } from './provider.js';
-import { runRound, type DnsRoundResult } from './round.js';
+import { runDnsSyncRound, type DnsRoundResult } from './round.js';
 
 interface Options extends LoopOptions {
   connect: DnsConnector;
@@ -68,7 +68,7 @@ export class DnsRecordLoop extends KeyedLoop<Options> {
     for (const { id } of this.options.store.view.dnsZones.values()) this.enqueue(id);
   }
 
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     dns_zone: (event) => {
       if (event.action !== 'update') this.enqueueAll(); // a more specific zone takes names from another
       this.enqueue(event.object.id);
@@ -133,7 +133,7 @@ export class DnsRecordLoop extends KeyedLoop<Options> {
     await confirmLead();
     try {
       const input = { zone, desiredStates, owner: store.view.cluster()?.id ?? '' };
-      const round = await this.jobs.run((signal) => runRound(state.provider, input, { clock, signal }));
+      const round = await this.jobs.run((signal) => runDnsSyncRound(state.provider, input, { clock, signal }));
       await this.#updateZone(zone.id, (current) => withRoundResult(current, zone, round));
       state.failures = round.remaining === 'refused' ? state.failures + 1 : 0;
       if (round.remaining === 'untried') return 30 * SECOND;

@@ -32,7 +32,7 @@ export interface DnsRoundResult {
 }
 
 /** Throws DnsFailure. */
-export async function runRound(
+export async function runDnsSyncRound(
   provider: DnsProvider,
   input: Pick<ZonePlanInput, 'zone' | 'owner' | 'desiredStates'>,
   { clock, signal }: { clock: Clock; signal: AbortSignal },

@@ -7,7 +7,7 @@ import { DnsFailure } from './provider.js';
 
 export const RECORD_TYPES = { A: 1, NS: 2, CNAME: 5, SOA: 6, TXT: 16, AAAA: 28, TSIG: 250, AXFR: 252 } as const;
 export const RECORD_CLASSES = { IN: 1, NONE: 254, ANY: 255 } as const;
-const NAME_BYTES = 255;
+const NAME_BYTES_MAX = 255;
 /** A length byte with these two high bits begins a compression pointer (RFC 1035, 4.1.4). */
 const POINTER = 0xc0;
 
@@ -78,7 +78,7 @@ export class DnsWireReader {
     const labels: string[] = [];
     let end: number | undefined;
     // The limit on steps ends a loop of compression pointers.
-    for (let steps = 0; steps < NAME_BYTES; steps++) {
+    for (let steps = 0; steps < NAME_BYTES_MAX; steps++) {
       const length = this.readUint(1);
       if (length === 0) {
         this.offset = end ?? this.offset;

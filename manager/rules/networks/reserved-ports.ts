@@ -21,13 +21,13 @@ export const needsWireguard = (view: StoreView): boolean =>
  */
 export function listReservedPorts(view: StoreView, publishAddress = ''): Map<string, string> {
   const dataPathPort = getDataPathPort(view);
-  const purposes = new Map([[`udp/${dataPathPort}`, 'packets of networks between the nodes']]);
+  const descriptionsByPort = new Map([[`udp/${dataPathPort}`, 'packets of networks between the nodes']]);
   if (needsWireguard(view))
-    purposes.set(`udp/${getWireguardPort(dataPathPort)}`, 'packets of encrypted networks between the nodes');
+    descriptionsByPort.set(`udp/${getWireguardPort(dataPathPort)}`, 'packets of encrypted networks between the nodes');
   for (const { flag, address, port } of listManagerListeners(view.nodes.values()))
     if (publishAddress === '' || address === '' || address === publishAddress)
-      purposes.set(`tcp/${port}`, `${flag} of a manager`);
+      descriptionsByPort.set(`tcp/${port}`, `${flag} of a manager`);
   for (const { manager_status } of view.nodes.values())
-    if (manager_status?.addr) purposes.set(`tcp/${parseAddr(manager_status.addr).port}`, 'the managers');
-  return purposes;
+    if (manager_status?.addr) descriptionsByPort.set(`tcp/${parseAddr(manager_status.addr).port}`, 'the managers');
+  return descriptionsByPort;
 }

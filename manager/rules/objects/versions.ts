@@ -56,11 +56,11 @@ export function assertServiceVersion(
     assertVersion(stored, version, 'service');
     return { current: (spec) => spec };
   }
-  const runs = [...later, stored.spec_version.index].filter((run) => run > version).length;
+  const jobRunCount = [...later, stored.spec_version.index].filter((run) => run > version).length;
   return {
     current: ({ task_template: task, ...spec }) => ({
       ...spec,
-      task_template: { ...task, force_update: task.force_update + runs },
+      task_template: { ...task, force_update: task.force_update + jobRunCount },
     }),
   };
 }

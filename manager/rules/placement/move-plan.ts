@@ -11,7 +11,7 @@ import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { getVolumeActivity, getFutureNodeId } from '../../../model/volume/activity.js';
 import { listVolumeBindings, sharesVolumeName } from '../../../model/volume/binding.js';
 import { findStandbyFallback } from '../../../model/volume/fallbacks.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
@@ -47,7 +47,7 @@ export function planMove(view: StoreView, volume: Volume, nodeId: string): Volum
   if (nodeId !== '' && nodeId === volume.node_id && volume.has_data)
     throw swarmError('MOVE_NEEDLESS', { name, node: formatNodeName(view, nodeId) });
   const { volumes, slots } = collectMoveGroup(view, volume);
-  for (const member of volumes) if (member === volume || member.node_id !== nodeId) checkSource(view, member);
+  for (const member of volumes) if (member === volume || member.node_id !== nodeId) checkVolumeCanLeave(view, member);
   const buildPlan = ({ id }: Node): VolumeMovePlan => ({
     nodeId: id,
     volumes: volumes.filter(({ node_id }) => node_id !== id),
@@ -138,7 +138,7 @@ function listMovingSlots(view: StoreView, service: Service, volume: Volume): Mov
   const serviceTasks = [...view.tasks.byVolume(volume.name)].filter(({ service_id }) => service_id === id);
   const slot = isJob(spec) ? 1 : (serviceTasks.at(-1)?.slot ?? 1);
   const task = buildNextTask(service, slot);
-  if (!listStableVolumeNames(task).includes(volume.name)) return [];
+  if (!listNodeIndependentVolumeNames(task).includes(volume.name)) return [];
   const active = serviceTasks.filter((each) => isDesiredToRun(each) && !isTerminal(each.status.state));
   // Count only replicas that have a node. A replica that never found free resources on the old node must not keep the
   // others from moving.
@@ -147,11 +147,11 @@ function listMovingSlots(view: StoreView, service: Service, volume: Volume): Mov
   return placed.map((each) => ({ task: { ...task, slot: each.slot }, isActive: true }));
 }
 
-function checkSource(view: StoreView, volume: Volume): void {
+function checkVolumeCanLeave(view: StoreView, volume: Volume): void {
   const { name } = volume;
   const denial = explainVolumeCopyDenial(view, name);
   if (denial) throw swarmError('VOLUME_CLOSED', { name, why: denial });
-  const why = explainUnmovableSource(view, volume);
+  const why = explainUnmovableVolume(view, volume);
   if (why) throw createMoveError(name, why);
 }
 
@@ -161,7 +161,7 @@ function checkSource(view: StoreView, volume: Volume): void {
  * the managers were restored from a backup. The stack file key `x-shared` makes all tasks of a service use one copy of
  * the volume. A standby is a second PostgreSQL server that replicates the data.
  */
-function explainUnmovableSource(view: StoreView, volume: Volume): string {
+function explainUnmovableVolume(view: StoreView, volume: Volume): string {
   const { has_driver, survey, has_data, services, in_use, node_id } = volume;
   if (has_driver) return 'it has a driver or options, so its data does not belong to one node';
   if (volume.missing !== 'present' || survey === 'after_recovery')
@@ -191,7 +191,7 @@ function evaluateNode(
   volumesInOtherMoves: readonly Volume[],
 ): { refusals: string[]; load: number } {
   const info = buildNodeInfoWithout(view, node, []);
-  for (const { task } of listIncomingSlots(view, node.id, volumesInOtherMoves, volumes)) reserveRoom(info, task);
+  for (const { task } of listIncomingSlots(view, node.id, volumesInOtherMoves, volumes)) reserveResources(info, task);
   const load = info.activeTasks;
   if (node.status.state !== 'ready') return { refusals: ['it is down'], load };
   if (node.spec.availability !== 'active') return { refusals: [`its availability is ${node.spec.availability}`], load };
@@ -208,7 +208,7 @@ function evaluateNode(
       refusals.push(
         `the service ${task.service_name} cannot run there: ${requirements.listRejections(info).join(', ')}`,
       );
-    else if (isActive) reserveRoom(info, task);
+    else if (isActive) reserveResources(info, task);
   }
   return { refusals, load };
 }
@@ -230,7 +230,7 @@ function listIncomingSlots(
     .filter(({ isActive }) => isActive);
 }
 
-function reserveRoom(info: NodeInfo, task: Task): void {
+function reserveResources(info: NodeInfo, task: Task): void {
   const hasRoom = new TaskRequirements(task).hasRoom(info);
   info.add({ ...task, assigned_generic_resources: hasRoom ? info.chooseGenericResources(task) : [] });
 }

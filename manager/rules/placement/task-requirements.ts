@@ -74,9 +74,9 @@ export class TaskRequirements {
    * which virtual IPs need.
    */
   static forTask(task: Task, view: StoreView, podRequirement?: PlacementRequirement): TaskRequirements {
-    const paths = findHostPathPlacement(task, view);
+    const hostPathPlacement = findHostPathPlacement(task, view);
     return new TaskRequirements(task, view.networks, [
-      paths && requireHostPaths(paths),
+      hostPathPlacement && requireHostPaths(hostPathPlacement),
       findDirectoryRequirement(task, view),
       podRequirement,
       requireClusterEncryption(task, view.cluster()),

@@ -21,7 +21,7 @@ import {
   withCopy,
   withTrueCopy,
 } from '../../../model/volume/copies.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getNodeLevel } from '../objects/levels.js';
@@ -93,7 +93,7 @@ export class VolumePlacement {
     this.#view = view;
     this.#task = task;
     this.#service = view.services.get(task.service_id);
-    this.#names = listStableVolumeNames(task);
+    this.#names = listNodeIndependentVolumeNames(task);
     const needs = this.#service ? listVolumeNeeds(task, this.#service, view) : [];
     this.#bindings = needs
       .filter(isVolumeLocated)
@@ -216,13 +216,13 @@ export class VolumePlacement {
   }
   /** Returns the writes that must be committed together with the assignment to the node. `now` is an RFC 3339 time. */
   buildWrites(nodeId: string, now: string): VolumeWrite[] {
-    const claims = this.#bindings.map((binding) => ({
+    const boundWrites = this.#bindings.map((binding) => ({
       from: binding.volume,
-      to: this.#claimVolume(binding, nodeId, now),
+      to: this.#withAssignment(binding, nodeId, now),
     }));
     const used = listVolumesUsedByTask({ ...this.#task, node_id: nodeId }, this.#view);
     const others = used.filter((volume) => !this.volumes.includes(volume));
-    return [...claims, ...others.map((volume) => ({ from: volume, to: volume }))];
+    return [...boundWrites, ...others.map((volume) => ({ from: volume, to: volume }))];
   }
 
   /**
@@ -315,7 +315,7 @@ export class VolumePlacement {
   }
 
   /** Returns the record as it must be once the task is assigned to the node. */
-  #claimVolume({ volume, home }: VolumeBinding, nodeId: string, now: string): Volume {
+  #withAssignment({ volume, home }: VolumeBinding, nodeId: string, now: string): Volume {
     if (nodeId === volume.node_id) return volume;
     if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, oldCopy: markStale(now), now });
     const staysOnTrueCopy = (other: Task): boolean =>

@@ -149,7 +149,7 @@ const shouldRunAgain = (spec: ServiceSpec, before: ServiceSpec): boolean =>
  * Makes a service run again after its run was skipped. A job needs no change, because jobs number their runs. Any other
  * service gets a higher `force_update`, or its completed task from earlier would be mistaken for the new run.
  */
-function toNewRun(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
+function withForcedRerun(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
   const force_update = Math.max(spec.task_template.force_update, before.task_template.force_update + 1);
   return isJob(spec) ? spec : { ...spec, task_template: { ...spec.task_template, force_update } };
 }
@@ -162,7 +162,7 @@ function buildWrites(
 ): StoreChange[] {
   const auto_update_status = computeAutoUpdateStatus(stored, change.spec);
   const { run_skipped = stored.run_skipped && !shouldRunAgain(change.spec, stored.spec) } = change;
-  const spec = stored.run_skipped && !run_skipped ? toNewRun(change.spec, stored.spec) : change.spec;
+  const spec = stored.run_skipped && !run_skipped ? withForcedRerun(change.spec, stored.spec) : change.spec;
   /** The service's HTTP routes from before a deploy. They are forgotten when its routes change again. */
   const former_routes = isSameMessage(spec.routes, stored.spec.routes) ? stored.former_routes : null;
   const next = makeService({

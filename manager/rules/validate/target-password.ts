@@ -14,7 +14,7 @@ import {
   getPasswordExposure,
   findReservingTarget,
   findPasswordSharingProblem,
-  describeReservation,
+  describePasswordReservation,
 } from '../../../model/volume/target-passwords.js';
 import type { BackupTarget } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -29,7 +29,7 @@ import { specError } from './errors.js';
 export function checkTargetUsableForVolumes(view: StoreView, target: BackupTarget, subject: string): void {
   const managersTarget = findReservingTarget(view, target);
   if (!managersTarget || !hasWorkers(view) || isTargetUsedByServices(view, target)) return;
-  const why = `${describeReservation(target.spec, managersTarget.spec)}, so workers do not get its password`;
+  const why = `${describePasswordReservation(target.spec, managersTarget.spec)}, so workers do not get its password`;
   throw specError(`${subject}: ${why}. Give volumes a target with another password`);
 }
 
@@ -45,10 +45,10 @@ export function withPasswordChecked(view: StoreView, requested: BackupTarget, is
   // Whether those who knew the old password still count as knowing it. That is so even after a change of the password,
   // if the target has the managers' backups: a new password only re-encrypts the key of a repository, and whoever had
   // the old one may have kept that key.
-  const keepsKnownTo = old && (hasSamePassword(old.spec, requested.spec) || holdsManagersBackups(old));
+  const keepsOldExposure = old && (hasSamePassword(old.spec, requested.spec) || holdsManagersBackups(old));
   const recorded = {
     ...requested,
-    password_known_to: isSentToWorker ? 'workers' : keepsKnownTo ? getPasswordExposure(view, old) : 'managers',
+    password_known_to: isSentToWorker ? 'workers' : keepsOldExposure ? getPasswordExposure(view, old) : 'managers',
   } as const;
   const knownTo = getPasswordExposure(view, recorded);
   const target = {

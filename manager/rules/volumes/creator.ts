@@ -4,14 +4,14 @@
  */
 import { isForeignVolume, hasStackPrefix } from '../../../model/access/volume-owners.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { resolveStableVolumeName } from '../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import type { Mount, Volume } from '../../../proto/types.js';
 import type { VolumeConsumer } from './policy.js';
 
 /** Returns a service's mounts of the volume. `sample` is one of its tasks. */
 const listMounts = ({ sample }: VolumeConsumer, name: string): Mount[] =>
   sample.spec.container_spec.mounts.filter(
-    ({ type, source }) => type === 'volume' && resolveStableVolumeName(source, sample) === name,
+    ({ type, source }) => type === 'volume' && resolveNodeIndependentVolumeName(source, sample) === name,
   );
 
 /**

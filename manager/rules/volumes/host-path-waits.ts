@@ -32,12 +32,14 @@ export function explainHostPathWait(
   view: StoreView,
   listOtherRejections: (node: Node) => string[],
 ): TaskError | undefined {
-  const paths = findHostPathPlacement(task, view);
-  if (!paths) return undefined;
+  const placement = findHostPathPlacement(task, view);
+  if (!placement) return undefined;
   const nodes = task.node_id === '' ? [...view.nodes.values()] : [view.nodes.get(task.node_id) ?? []].flat();
-  const pinned = paths.requirements.filter(({ needs }) => needs === 'home');
-  const homes = pinned.flatMap((term) => term.homes.flatMap((node) => (nodes.includes(node) ? { term, node } : [])));
-  const awaitedDataNode = homes.find(({ node }) => paths.allows(node) || node.status.state !== 'ready');
+  const pinned = placement.requirements.filter(({ needs }) => needs === 'home');
+  const dataNodes = pinned.flatMap((term) =>
+    term.homes.flatMap((node) => (nodes.includes(node) ? { term, node } : [])),
+  );
+  const awaitedDataNode = dataNodes.find(({ node }) => placement.allows(node) || node.status.state !== 'ready');
   const eligible = nodes.filter((node) => listOtherRejections(node).length === 0);
   if (awaitedDataNode) {
     const isUnavailable = awaitedDataNode.node.status.state !== 'ready' || !isActive(awaitedDataNode.node);
@@ -51,15 +53,17 @@ export function explainHostPathWait(
         )
       : undefined;
   }
-  const node = homes[0]?.node ?? eligible[0];
-  const [rejection] = node ? paths.listRejections(node) : [];
+  const node = dataNodes[0]?.node ?? eligible[0];
+  const [rejection] = node ? placement.listRejections(node) : [];
   if (!node || !rejection) return undefined;
-  const lacking = homes[0] ? [node] : eligible.filter((one) => paths.listRejections(one)[0]?.term === rejection.term);
+  const nodesWithoutPath = dataNodes[0]
+    ? [node]
+    : eligible.filter((one) => placement.listRejections(one)[0]?.term === rejection.term);
   return {
     err: describeMissingPath(task, view, {
       ...rejection,
-      lacking,
-      home: homes[0]?.term,
+      lacking: nodesWithoutPath,
+      home: dataNodes[0]?.term,
       othersOn: listOtherRejections,
     }),
     reason_code: 'awaits_path',
@@ -73,13 +77,13 @@ const isActive = ({ spec }: Node): boolean => spec.availability === 'active';
  * has the data too.
  */
 export function explainStrandedByFolder(task: Task, view: StoreView): TaskError | undefined {
-  const paths = findHostPathPlacement(task, view);
+  const placement = findHostPathPlacement(task, view);
   const node = view.nodes.get(task.node_id);
-  const term = paths?.requirements.find(
+  const term = placement?.requirements.find(
     ({ needs, homes }) => needs === 'home' && homes.some(({ id }) => id === node?.id),
   );
-  if (!paths || !node || !term) return undefined;
-  const hasOtherNode = [...view.nodes.values()].some((other) => other !== node && paths.allows(other));
+  if (!placement || !node || !term) return undefined;
+  const hasOtherNode = [...view.nodes.values()].some((other) => other !== node && placement.allows(other));
   return hasOtherNode ? undefined : createFolderWaitError(task, term, node, []);
 }
 

@@ -17,7 +17,7 @@ import {
   type VolumeBinding,
 } from '../../../model/volume/binding.js';
 import { findCopyOnNode, hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
-import { resolveStableVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { listNamedVolumeSources } from '../../../model/volume/policy.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
@@ -64,7 +64,7 @@ function requiresTrueCopy(
   // policy reaches the record only with the next commit. `standby` means that the volume has a PostgreSQL standby
   // server.
   const [requested] = listNamedVolumeSources(spec.task_template)
-    .filter((source) => resolveStableVolumeName(source, task) === name)
+    .filter((source) => resolveNodeIndependentVolumeName(source, task) === name)
     .flatMap((source) => getEffectiveVolumePolicy(spec, source) ?? []);
   const explicitPolicies =
     requested && (!volume || requested.on_loss !== 'inherit' || requested.shared_by_tasks || requested.standby)

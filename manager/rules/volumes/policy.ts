@@ -7,7 +7,7 @@ import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { buildInheritedPolicy, isCoveredByStackBackup } from '../../../model/stack/backup.js';
 import { isSharedBy } from '../../../model/volume/binding.js';
-import { resolveStableVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
 import type { OnLoss, Service, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
 
@@ -33,7 +33,8 @@ export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: 
     spec.volumes
       .filter(
         ({ source }) =>
-          listLocalVolumes(spec.task_template).includes(source) && resolveStableVolumeName(source, sample) === name,
+          listLocalVolumes(spec.task_template).includes(source) &&
+          resolveNodeIndependentVolumeName(source, sample) === name,
       )
       .map(({ source, on_loss, backup, standby }) => ({
         standby,
@@ -65,7 +66,7 @@ function listCoveringSpecs(consumers: readonly VolumeConsumer[], name: string): 
   const writers = consumers.filter(({ sample }) => writesToVolume(sample, name));
   const covers = ({ service: { spec }, sample }: VolumeConsumer): boolean =>
     listLocalVolumes(spec.task_template).some(
-      (source) => isCoveredByStackBackup(spec, source) && resolveStableVolumeName(source, sample) === name,
+      (source) => isCoveredByStackBackup(spec, source) && resolveNodeIndependentVolumeName(source, sample) === name,
     );
   return (writers.length > 0 ? writers : consumers).filter(covers).map(({ service }) => service.spec);
 }

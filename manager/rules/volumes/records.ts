@@ -29,7 +29,7 @@ import {
   withMergedCopies,
   withoutTrueCopy,
 } from '../../../model/volume/copies.js';
-import { listStableVolumeNames, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { computeMountPurpose } from '../../../model/volume/purpose.js';
 import { chooseSharedRecord } from '../../../model/volume/sharing.js';
 import { makeVolume, isSameMessage } from '../../../proto/objects.js';
@@ -310,24 +310,26 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
     const serviceTasks = tasks.get(id) ?? [];
     const nextTask = buildMountingTask(service, serviceTasks.at(-1)?.slot ?? 1);
     // A task that shows how the service mounts the volume. During an update, only old tasks may still have the volume.
-    const sample = listStableVolumeNames(nextTask).includes(name) ? nextTask : serviceTasks.findLast(isDesiredToRun);
-    if (!sample) return [];
+    const representativeTask = listNodeIndependentVolumeNames(nextTask).includes(name)
+      ? nextTask
+      : serviceTasks.findLast(isDesiredToRun);
+    if (!representativeTask) return [];
     // A copy that has only files uploaded by a deploy can be recreated, so its tasks leave no trace in the records.
     const hasData = ({ status, node_id }: Task): boolean =>
       status.written_volumes.includes(name) || stored.some((volume) => volume.node_id === node_id);
-    const isFromProject = isReproducibleVolume(sample, service.spec, name);
-    const relevantTasks = isFromProject
+    const hasOnlyUploadedFiles = isReproducibleVolume(representativeTask, service.spec, name);
+    const relevantTasks = hasOnlyUploadedFiles
       ? serviceTasks.filter((task) => hasData(task) || (isDesiredToRun(task) && mayMissWrites(task, view)))
       : serviceTasks;
-    if (isFromProject && relevantTasks.length + stored.length === 0) return [];
-    const isBound = listBoundVolumeNames(sample, service.spec).includes(name);
+    if (hasOnlyUploadedFiles && relevantTasks.length + stored.length === 0) return [];
+    const isBound = listBoundVolumeNames(representativeTask, service.spec).includes(name);
     return [
       {
         service,
         tasks: relevantTasks,
-        sample,
+        sample: representativeTask,
         isBound,
-        shares: isBound && sharesVolumeName(service.spec, name, sample),
+        shares: isBound && sharesVolumeName(service.spec, name, representativeTask),
       },
     ];
   });
@@ -375,10 +377,10 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
   const copies = volume.copies.filter(({ node_id }) => view.nodes.get(node_id));
   const creator =
     volume.creator || (getClusterLevel(view) < OWNERS_LEVEL ? '' : findCreatorStack(mountingServices, volume.name));
-  const entitled = mountingServices.filter((mountingService) =>
+  const permittedServices = mountingServices.filter((mountingService) =>
     mayMount(mountingService, { name: volume.name, creator }),
   );
-  const policy = in_use ? mergeVolumePolicies(entitled, volume.name) : volume.policy;
+  const policy = in_use ? mergeVolumePolicies(permittedServices, volume.name) : volume.policy;
   const waitsForData = volume.has_data && resolveOnLossPolicy({ policy }, view.cluster()) !== 'empty';
   const bypassesTrueCopy = ({ service, tasks }: MountingService): boolean => {
     const desiredTasks = tasks.filter(isDesiredToRun);
@@ -400,7 +402,7 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
     copies: isWritten ? copies.map(invalidateUserCopy) : copies,
     policy,
     creator,
-    stacks: listBackupSetStacks(entitled, volume.name),
+    stacks: listBackupSetStacks(permittedServices, volume.name),
     purposes: getClusterLevel(view) < PURPOSES_LEVEL ? volume.purposes : computePurposes(volume, mountingServices),
   };
 }

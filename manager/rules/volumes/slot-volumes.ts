@@ -14,7 +14,7 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import { isBeingMoved } from '../../../model/volume/activity.js';
 import { resolveOnLossPolicy, listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import { hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
-import { isNamedBySlot, listStableVolumeNames, type MountingTask } from '../../../model/volume/names.js';
+import { isNamedBySlot, listNodeIndependentVolumeNames, type MountingTask } from '../../../model/volume/names.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { listPodPeerTasks } from '../tasks/pods.js';
@@ -100,7 +100,7 @@ export function rankSlotByData(slot: number, tasks: readonly Task[], service: Se
    * The records of the service's volumes. A record's `services` are those whose tasks run on the node of the true copy.
    * Its `spread_services` used to do so, and now run several tasks.
    */
-  const records = listStableVolumeNames(task)
+  const records = listNodeIndependentVolumeNames(task)
     .flatMap((each) => [...view.volumes.byName(each)])
     .filter((volume) => volume.services.includes(name) || volume.spread_services.includes(name));
   const hasData = ({ node_id, has_data }: Volume): boolean =>

@@ -33,7 +33,7 @@ import {
 } from '../../rules/tasks/due-times.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import type { EventOf } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { TagChecker, type ImageTag, type TagCheckResult, type TagCheckOptions } from './tag-checker.js';
 
 /**
@@ -62,7 +62,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   protected enqueueAll(): void {
     this.enqueueEach(this.options.store.view.services.values(), (service) => this.#enqueueService(service));
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     service: (event) => (isEndOfUpdate(event) ? this.enqueueAll() : this.#enqueueService(event.object)),
   };
   #enqueueService({ id, spec }: Service): void {

@@ -81,7 +81,7 @@ export class TagChecker {
     const limitedResult = backoff && now < backoff.until ? toRateLimitedResult(backoff) : undefined;
     if (!lookup || lookup.at < freshSince) {
       if (limitedResult) return limitedResult;
-      lookup = { at: now, peeked: await this.#peek(tag, signal) };
+      lookup = { at: now, peeked: await this.#peekDigest(tag, signal) };
       this.#cache.set(key, lookup);
     }
     if (lookup.peeked !== undefined && knownDigests.includes(lookup.peeked))
@@ -92,7 +92,7 @@ export class TagChecker {
     return knownDigests.includes(digest) ? { kind: 'known', digest } : resolved;
   }
 
-  #peek(tag: ImageTag, signal: AbortSignal): Promise<string | undefined> {
+  #peekDigest(tag: ImageTag, signal: AbortSignal): Promise<string | undefined> {
     const { clock, peekDigest } = this.#options;
     return runWithTimeout(clock, { ms: limits.hub_answer_ms, signal }, (timeoutSignal) =>
       peekDigest(tag, timeoutSignal),

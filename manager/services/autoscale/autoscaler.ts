@@ -21,7 +21,7 @@ import { isExcludedFromTraffic } from '../../rules/tasks/canary-traffic.js';
 import { isOnLostNode } from '../../rules/tasks/task.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import type { StoreView } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import type { CpuUsageByTask } from './cpu-usage.js';
 import { ReplicaStabilizer, computeReplicas, type ServiceCpuLoad } from './decide.js';
 
@@ -77,7 +77,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   protected enqueueAll(): void {
     this.enqueueEach(this.options.store.view.services.values(), (service) => this.#enqueueService(service));
   }
-  protected readonly watches: Watches = { service: ({ object }) => this.#enqueueService(object) };
+  protected readonly watches: StoreEventHandlers = { service: ({ object }) => this.#enqueueService(object) };
   #enqueueService({ id, spec }: Service): void {
     if (!spec.autoscale && !this.#stabilizers.has(id)) return;
     this.enqueue(id);

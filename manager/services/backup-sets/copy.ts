@@ -10,7 +10,7 @@ import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import { withReadyDefaults, listCandidatePorts } from '../../../model/service/ready-check.js';
 import { BASE_LABEL } from '../../../model/stack/payload-versions.js';
 import { isVariableSecret } from '../../../model/variables/names.js';
-import { resolveStableVolumeName } from '../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { buildFirstSlotTask, listNamedVolumeSources, buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeVolumeOptions } from '../../../proto/blank.js';
 import { makeNetwork } from '../../../proto/objects.js';
@@ -232,9 +232,10 @@ class ManifestCopier {
   #renameVolume(name: string): string {
     for (const { spec } of this.#original.services)
       for (const source of listNamedVolumeSources(spec.task_template)) {
-        const slot = buildSlotTasks(spec).find((task) => resolveStableVolumeName(source, task) === name)?.slot;
+        const slot = buildSlotTasks(spec).find((task) => resolveNodeIndependentVolumeName(source, task) === name)?.slot;
         const copied =
-          slot && resolveStableVolumeName(this.#rename(source), { ...buildFirstSlotTask(this.#copySpec(spec)), slot });
+          slot &&
+          resolveNodeIndependentVolumeName(this.#rename(source), { ...buildFirstSlotTask(this.#copySpec(spec)), slot });
         if (copied) return copied;
       }
     return this.#rename(name);

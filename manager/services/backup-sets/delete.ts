@@ -31,7 +31,7 @@ import { formatNodeName } from '../../rules/volumes/find.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { decideOwnership, parseVolumeName } from './ownership.js';
-import { findRecordsUsingSets, writeStackRecord } from './record.js';
+import { findRecordsUsingBackupSets, writeStackRecord } from './record.js';
 
 interface FoundRepository {
   repository: ResticRepository;
@@ -145,7 +145,7 @@ const createInUseError = (stack: string, why: string): Error => swarmError('BACK
 function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[]): void {
   if (hasStack(view, stack))
     throw createInUseError(stack, `it still exists. First run "swarm stack rm ${shellQuote(stack)}"`);
-  for (const record of findRecordsUsingSets(view, stack)) ensureStackAllows(record, 'removal of the true copy');
+  for (const record of findRecordsUsingBackupSets(view, stack)) ensureStackAllows(record, 'removal of the true copy');
   const names = volumeIds.map(parseVolumeName);
   for (const { spec } of view.services.values())
     for (const [name] of listMountedVolumes(spec))

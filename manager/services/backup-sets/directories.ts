@@ -40,12 +40,12 @@ export async function checkRestoreDirectories(
     view,
     remove_services.filter((name) => !specs.some((spec) => spec.name === name)),
   );
-  const olderData = specs.flatMap((spec) =>
+  const switchesToOlderData = specs.flatMap((spec) =>
     findSwitchToOlderData(viewAfterRestore, view.services.byName(spec.name), spec),
   );
   // A user who restores a backup set accepts the older data in it. Older data in a directory that the backup set does
   // not contain needs a separate confirmation (consent).
-  const needingConfirmation = olderData.filter(
+  const needingConfirmation = switchesToOlderData.filter(
     (dataSwitch) =>
       needsConsent(view, dataSwitch) && !volumes.some(({ record }) => record.name === dataSwitch.directory.volume),
   );
@@ -55,6 +55,6 @@ export async function checkRestoreDirectories(
     });
   return [
     ...sharingProblems.map(({ text }) => text),
-    ...olderData.map((dataSwitch) => describeOlderData(dataSwitch, now)),
+    ...switchesToOlderData.map((dataSwitch) => describeOlderData(dataSwitch, now)),
   ];
 }

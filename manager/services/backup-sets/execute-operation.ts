@@ -20,32 +20,32 @@ import { StackOperationRun, type BackupSetOptions, type StackOperationJob } from
  */
 export async function executeStackOperation(options: BackupSetOptions, job: StackOperationJob): Promise<void> {
   const { store, log } = options;
-  const run = new StackOperationRun(options, job);
+  const attempt = new StackOperationRun(options, job);
   try {
-    const { kind } = run.operation;
-    const { state, message } = run.isInPhase('removing')
-      ? run.operation
+    const { kind } = attempt.operation;
+    const { state, message } = attempt.isInPhase('removing')
+      ? attempt.operation
       : await withResticPool(options, job.id, (pooledOptions) =>
           runProcedure(new StackOperationRun(pooledOptions, job)),
         );
     if (kind === 'test') {
-      await run.advance(() => ({
+      await attempt.advance(() => ({
         operation: { phase: 'removing', state, message },
-        changes: cancelVolumeOperations(run.context, run.operation, message),
+        changes: cancelVolumeOperations(attempt.context, attempt.operation, message),
       }));
-      await removeTestCopy(run);
+      await removeTestCopy(attempt);
     }
     await store.update(() =>
-      endStackOperation(run.context, { ...run.record, operation: run.operation }, { state, message }),
+      endStackOperation(attempt.context, { ...attempt.record, operation: attempt.operation }, { state, message }),
     );
     log[state === 'failed' ? 'warn' : 'info'](
-      { stack: run.stack, kind, state, result: message },
+      { stack: attempt.stack, kind, state, result: message },
       'an operation on a stack has ended',
     );
   } catch (error) {
-    if (run.signal.aborted) return;
+    if (attempt.signal.aborted) return;
     if (!(error instanceof SwarmError)) throw error;
-    log.debug({ stack: run.stack, reason: error.message }, 'an operation on a stack was interrupted');
+    log.debug({ stack: attempt.stack, reason: error.message }, 'an operation on a stack was interrupted');
   }
 }
 
@@ -57,20 +57,20 @@ const AFTER_RECOVERY_HINT =
  * operation that was requested before the managers were recovered from a backup (`recovered_at`) was cancelled by that
  * recovery.
  */
-async function runProcedure(run: StackOperationRun): Promise<StackOperationResult> {
-  const { kind, cancelled, requested_at } = run.operation;
-  if (cancelled && (run.view.cluster()?.recovered_at ?? '') >= requested_at) {
+async function runProcedure(attempt: StackOperationRun): Promise<StackOperationResult> {
+  const { kind, cancelled, requested_at } = attempt.operation;
+  if (cancelled && (attempt.view.cluster()?.recovered_at ?? '') >= requested_at) {
     const { state, message } = buildPreemptedResult('recovery of the managers');
     return { state, message: kind === 'restore' ? `${message}. ${AFTER_RECOVERY_HINT}` : message };
   }
-  if (cancelled) return { state: 'cancelled', message: `a user has cancelled it${describeAftermath(run)}` };
+  if (cancelled) return { state: 'cancelled', message: `a user has cancelled it${describeAftermath(attempt)}` };
   try {
-    return { state: 'succeeded', message: await (kind === 'backup' ? backUpStack(run) : restoreStack(run)) };
+    return { state: 'succeeded', message: await (kind === 'backup' ? backUpStack(attempt) : restoreStack(attempt)) };
   } catch (error) {
-    if (run.signal.aborted || (error instanceof SwarmError && error.code.startsWith('RAFT_'))) throw error;
+    if (attempt.signal.aborted || (error instanceof SwarmError && error.code.startsWith('RAFT_'))) throw error;
     if (!(error instanceof SwarmError))
-      run.options.log.error({ err: error, stack: run.stack }, 'an operation on a stack has failed');
-    return { state: 'failed', message: getErrorMessage(error) + describeAftermath(run) };
+      attempt.options.log.error({ err: error, stack: attempt.stack }, 'an operation on a stack has failed');
+    return { state: 'failed', message: getErrorMessage(error) + describeAftermath(attempt) };
   }
 }
 

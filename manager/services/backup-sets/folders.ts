@@ -116,17 +116,17 @@ export function planFolderResets(
    * A volume record lists the `services` that must run on the volume's node. If it lists none, the volume is the copy
    * that one replica has on its node.
    */
-  const boundToServices = writtenFolders.filter(({ services: users }) => users.length > 0);
+  const nodeBoundFolders = writtenFolders.filter(({ services: users }) => users.length > 0);
   // Returns the node to which another volume of the same services is restored, since a service needs all its volumes on
   // one node.
   const findSiblingNode = ({ services: users }: Volume): string | undefined =>
     restored.find(({ record }) => record.services.some((name) => users.includes(name)))?.nodeId;
   const { placed } = placeRestoredVolumes(view, stack, {
-    volumes: boundToServices.map((record) => toBackupSetVolume(view, record)),
+    volumes: nodeBoundFolders.map((record) => toBackupSetVolume(view, record)),
     services,
   });
   const replicaCopies = writtenFolders.filter(
-    (record) => !boundToServices.includes(record) && isNodeUp(view, record.node_id),
+    (record) => !nodeBoundFolders.includes(record) && isNodeUp(view, record.node_id),
   );
   const placements = [
     ...placed.map((placement) => ({ ...placement, nodeId: findSiblingNode(placement.record) ?? placement.nodeId })),

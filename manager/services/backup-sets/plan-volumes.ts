@@ -10,7 +10,7 @@ import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { getDataStoreName } from '../../../model/volume/membership.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { Node, Service, SetVolume, Volume } from '../../../proto/types.js';
@@ -123,7 +123,7 @@ function groupColocatedVolumes(volumes: readonly SetVolume[], services: readonly
       .filter(({ spec }) => isReplicaCopy || volume.services.includes(spec.name))
       .flatMap((service) =>
         buildSlotTasks(service.spec)
-          .filter((task) => listStableVolumeNames(task).includes(volume.name))
+          .filter((task) => listNodeIndependentVolumeNames(task).includes(volume.name))
           .map(({ slot }) => `${isReplicaCopy ? volume.node : slot} ${getPodName(service)}`),
       );
     const overlapping = [

@@ -27,7 +27,7 @@ export const getStackRecord = (view: StoreView, stack: string): StackBackup =>
   view.stackBackups.get(stack) ?? makeStackBackup({ id: stack });
 
 /** Returns the stack's own record, and those of the copies that are being restored from its backup sets. */
-export const findRecordsUsingSets = (view: StoreView, stack: string): StackBackup[] =>
+export const findRecordsUsingBackupSets = (view: StoreView, stack: string): StackBackup[] =>
   [...view.stackBackups.values()].filter(({ id, operation }) => id === stack || operation?.set.stack === stack);
 
 export const writeStackRecord = (view: StoreView, object: StackBackup): StoreChange => ({

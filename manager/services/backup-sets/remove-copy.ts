@@ -36,10 +36,10 @@ export async function removeTestCopy(run: StackOperationRun): Promise<void> {
   ];
   const listTaskLocations = () =>
     names.flatMap((name) => [...view.tasks.byVolume(name)].map(({ node_id: nodeId }) => ({ name, nodeId })));
-  const listRecords = () => names.flatMap((name) => [...view.volumes.byName(name)]);
+  const listVolumeRecords = () => names.flatMap((name) => [...view.volumes.byName(name)]);
   // Finds the volumes' nodes from the tasks as well as from the volume records in the cluster store. A volume that
   // holds only files uploaded by a deploy, and that no task has written to, has no record.
-  const locations = [...listTaskLocations(), ...listRecords().flatMap(listKnownCopies)].filter(
+  const locations = [...listTaskLocations(), ...listVolumeRecords().flatMap(listKnownCopies)].filter(
     ({ nodeId }) => nodeId !== '',
   );
 
@@ -71,7 +71,8 @@ export async function removeTestCopy(run: StackOperationRun): Promise<void> {
     await tryRemove(ref, removeVolume(run, location));
   await run.advance(() => ({
     operation: { warnings: [...run.operation.warnings, ...warnings] },
-    changes: warnings.length > 0 ? [] : listRecords().map((object) => ({ action: 'remove', kind: 'volume', object })),
+    changes:
+      warnings.length > 0 ? [] : listVolumeRecords().map((object) => ({ action: 'remove', kind: 'volume', object })),
   }));
 }
 

@@ -17,7 +17,7 @@ import { fitsPlacement } from '../../../model/service/placement.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { formatRehearsalStackName } from '../../../model/stack/backup.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
-import { resolveStableVolumeName, writesToVolume } from '../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName, writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask, listNamedVolumeSources, buildSlotTasks } from '../../../model/volume/policy.js';
 import type { Service, ServiceSpec, SetManifest, StackOperation } from '../../../proto/types.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
@@ -102,7 +102,7 @@ export function planStackRestore(
     ),
     ...volumes.flatMap(({ record: { name } }) =>
       listServicesOutsideStack(view, stack, name).map(
-        (user) => `${user} uses the volume ${name} too, and restarts with the restored data`,
+        (otherService) => `${otherService} uses the volume ${name} too, and restarts with the restored data`,
       ),
     ),
     ...keptImages.map(
@@ -126,7 +126,7 @@ export function planStackRestore(
 export const listMountedVolumeNames = (spec: ServiceSpec): string[] => [
   ...new Set(
     buildSlotTasks(spec).flatMap((task) =>
-      listNamedVolumeSources(task.spec).map((source) => resolveStableVolumeName(source, task) ?? source),
+      listNamedVolumeSources(task.spec).map((source) => resolveNodeIndependentVolumeName(source, task) ?? source),
     ),
   ),
 ];
@@ -145,8 +145,8 @@ function checkCopyReplacesNoOriginal(view: StoreView, stack: string, { set, serv
   if (listStackServices(view, stack).some(({ spec }) => spec.labels[COPY_LABEL] !== set.stack))
     throw createRestoreError(set.stack, `the stack ${stack} exists, and is no copy of it`);
   for (const name of services.flatMap(({ spec }) => listMountedVolumeNames(spec)))
-    for (const user of listServicesOutsideStack(view, stack, name))
-      throw createRestoreError(set.stack, `its copy would get the volume ${name}, which ${user} uses`);
+    for (const otherService of listServicesOutsideStack(view, stack, name))
+      throw createRestoreError(set.stack, `its copy would get the volume ${name}, which ${otherService} uses`);
 }
 
 /**

@@ -58,13 +58,18 @@ function decideBackup(
   if (policy.schedule === '') return {};
   /** Undefined if no leader has processed the schedule yet. It then counts from now. */
   const runAt = computeNextRunTime(policy.schedule, record.status.last_turn, now);
-  const withTurnRecorded = withBackupStatus(record, { last_turn: formatRfc3339(now) });
-  if (runAt === undefined) return { changes: [writeStackRecord(view, withTurnRecorded)] };
+  const withFiringTimeRecorded = withBackupStatus(record, { last_turn: formatRfc3339(now) });
+  if (runAt === undefined) return { changes: [writeStackRecord(view, withFiringTimeRecorded)] };
   const due = Math.min(runAt, computeBackupRetryTime(record.history, record.status, policy, now));
   if (due > now) return { wait: computeWaitDuration(due, now) };
   const input = { id: newId(), kind: 'backup', automatic: true } as const;
   return {
-    changes: beginStackOperation({ view, now }, runAt <= now ? withTurnRecorded : record, 'scheduled backup', input),
+    changes: beginStackOperation(
+      { view, now },
+      runAt <= now ? withFiringTimeRecorded : record,
+      'scheduled backup',
+      input,
+    ),
   };
 }
 
@@ -85,14 +90,14 @@ function decideTest(
    * names the backup storage.
    */
   const set = { stack: record.id, target: policy.target, cluster_id: getClusterId(view) };
-  const withTurnRecorded = withBackupStatus(record, {
+  const withFiringTimeRecorded = withBackupStatus(record, {
     test_turn: formatRfc3339(now),
     untested_since: untested_since || formatRfc3339(now),
   });
   const input = { id: newId(), kind: 'test', automatic: true, set } as const;
   return {
     changes: [
-      writeStackRecord(view, withTurnRecorded),
+      writeStackRecord(view, withFiringTimeRecorded),
       ...beginStackOperation({ view, now }, copyRecord, 'scheduled test', input),
     ],
   };

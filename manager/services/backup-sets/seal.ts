@@ -46,17 +46,17 @@ export async function sealManifest(manifest: SetManifest, recoveryKey: string): 
 /** Tries each recovery key of the target. Throws SET_SEALED if none fits. */
 export async function openManifest(
   sealed: Buffer,
-  set: BackupSet,
+  backupSet: BackupSet,
   { spec, recovery_keys }: BackupTarget,
 ): Promise<SetManifest> {
   for (const recoveryKey of recovery_keys) {
     const key = await deriveKey(recoveryKey, sealed.subarray(0, SALT_BYTES));
-    const plain = await openPieces(key, formatAssociatedData(set), sealed.subarray(SALT_BYTES));
+    const plain = await openPieces(key, formatAssociatedData(backupSet), sealed.subarray(SALT_BYTES));
     if (plain) return manifestCodec.decode(Buffer.concat(plain));
   }
   const why =
     recovery_keys.length === 0
       ? 'its target has no recovery key'
       : 'the recovery key is wrong, or somebody has changed the set';
-  throw swarmError('SET_SEALED', { id: set.id, why, target: spec.name });
+  throw swarmError('SET_SEALED', { id: backupSet.id, why, target: spec.name });
 }

@@ -12,7 +12,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { generateOperationId } from './record.js';
 import { decideSchedules } from './schedule.js';
 import type { BackupSetOptions } from './stack-run.js';
@@ -64,7 +64,7 @@ export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
     for (const { spec } of services.values())
       if (spec.stack_backup) this.enqueueAfter(spec.labels[STACK_LABEL] ?? '', STARTUP_DELAY);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     stack_backup: ({ object }) => this.enqueue(object.id),
     service: ({ object: { spec } }) => {
       const stack = spec.labels[STACK_LABEL] ?? '';

@@ -8,7 +8,7 @@
  */
 import { computeGrantTimeLeft } from '../../../model/access/grants.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 export class GrantRemover extends KeyedLoop {
   readonly name = 'grant-remover';
@@ -27,7 +27,7 @@ export class GrantRemover extends KeyedLoop {
   protected enqueueAll(): void {
     for (const { id } of this.options.store.view.grants.values()) this.enqueue(id);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     grant: ({ object }) => this.enqueue(object.id),
     cluster: () => this.enqueueAll(),
   };

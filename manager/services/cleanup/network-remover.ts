@@ -12,7 +12,7 @@ import { holdsAddresses } from '../../../model/network/needs.js';
 import type { Network } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { checkNetworkUnused, listRemainingTasks } from '../../rules/networks/network-users.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 export class NetworkRemover extends KeyedLoop {
   readonly name = 'network-remover';
@@ -34,7 +34,7 @@ export class NetworkRemover extends KeyedLoop {
   protected enqueueAll(): void {
     for (const network of this.options.store.view.networks.values()) this.#enqueueIfPending(network);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     // A service that was written concurrently with the removal may be attached to the network.
     service: ({ action }) => action !== 'create' && this.enqueueAll(),
     network: ({ object }) => this.#enqueueNetworks([{ network_id: object.id }]),

@@ -12,7 +12,7 @@ import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { getPayloadTable, listPayloadUsers } from '../../rules/specs/payloads.js';
 import { isPayloadRemoved, listReferencedIds, type PayloadObjectKind } from '../../store/references.js';
 import type { StoreChange, StoreEvent, StoreView } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 const KINDS = ['secret', 'config'] as const satisfies readonly PayloadObjectKind[];
 
@@ -38,7 +38,7 @@ export class PayloadRemover extends KeyedLoop {
     for (const payload of [...secrets.values(), ...configs.values()])
       if (isPayloadRemoved(payload)) this.enqueue(payload.id);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     // Check a payload as soon as it is removed, since the last service or task that used it may have gone at the same
     // time.
     secret: ({ object }) => isPayloadRemoved(object) && this.enqueue(object.id),

@@ -18,7 +18,7 @@ import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { listStoredValues, listNeededValueIds, listValueIds } from '../../rules/objects/variables.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 export class VariableValueRemover extends KeyedLoop {
   readonly name = 'value-remover';
@@ -33,7 +33,7 @@ export class VariableValueRemover extends KeyedLoop {
     for (const { spec } of this.options.store.view.secrets.values()) this.#enqueueOwningStack(spec.name);
   }
 
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     variable_set: ({ object }) => this.enqueue(object.id),
     stack_backup: ({ action, object }) => (action === 'remove' || !getStackActivity(object)) && this.enqueue(object.id),
     // Run again after a removal: one transaction may not have had room for all unused values.

@@ -24,7 +24,7 @@ import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { FolderConverter } from './converter.js';
 import { decideDeploy, type DeployDecision } from './decide.js';
 import { hasExternalCause, isMissingService, type ExternalCauses } from './faults.js';
@@ -167,7 +167,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
    * What triggers a reconciliation. A `removed_object` is an object of a stack that a user has removed, and that a
    * rollback may need. A service revision's outcome is 'untried' until its version has failed or become stable.
    */
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     stack_revision: ({ object }) => this.enqueue(object.stack),
     removed_object: ({ object }) => this.enqueue(object.stack),
     node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, DEBOUNCE_MS)),

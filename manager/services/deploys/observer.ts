@@ -129,9 +129,9 @@ export class DeployObserver {
   }
 
   /** Progress means more running tasks than ever before, or a wait that the services' own settings require. */
-  #noteProgress(verdicts: readonly ConvergenceVerdict[], isSettled: boolean): void {
+  #noteProgress(verdicts: readonly ConvergenceVerdict[], isSteadyNow: boolean): void {
     const tasks = verdicts.reduce((sum, { running }) => sum + running, 0);
-    const isPausing = isSettled || verdicts.some(({ pause }) => pause !== undefined);
+    const isPausing = isSteadyNow || verdicts.some(({ pause }) => pause !== undefined);
     const { tasks: maxTasks, wasPausing } = this.#progress;
     if (tasks > maxTasks || isPausing || wasPausing) {
       this.#progress = { tasks: Math.max(tasks, maxTasks), at: this.#clock.monotonic(), wasPausing: isPausing };

@@ -71,8 +71,8 @@ export function acceptDeploy(
   { author, holder }: Requester,
   variableUpdate?: VariableUpdate,
 ): AcceptedDeploy {
-  const valueChanges = variableUpdate?.changes ?? [];
-  const view = withCreatedSecrets(initialSnapshot.view, valueChanges);
+  const variableChanges = variableUpdate?.changes ?? [];
+  const view = withCreatedSecrets(initialSnapshot.view, variableChanges);
   const snapshot = { ...initialSnapshot, view };
   const { stack, id, restores, rollback_on_failure, rollback_within, timeout, convert_folders: folders } = request;
   const stored = view.stackRevisions.byStack(stack);
@@ -91,10 +91,10 @@ export function acceptDeploy(
    * Changes that were made outside of a deploy (the "found state") get a revision of their own first, so that a
    * rollback can return to them.
    */
-  const foundState = captureFoundState(snapshot, listRevisionsSinceRemoval(history), liveServices);
+  const untrackedState = captureFoundState(snapshot, listRevisionsSinceRemoval(history), liveServices);
   const nextNumber = (stored.at(-1)?.number ?? 0) + 1;
-  const foundStateRevisions = foundState
-    ? [withFolders(snapshot, createStackRevision(stack, nextNumber, foundState))]
+  const untrackedRevisions = untrackedState
+    ? [withFolders(snapshot, createStackRevision(stack, nextNumber, untrackedState))]
     : [];
   const content = buildRevisionContent(work, liveServices, restores === 0 ? 'deployed' : 'rolled_back');
   const rollbackTarget = history.find(({ number }) => number === restores);
@@ -116,7 +116,7 @@ export function acceptDeploy(
    * volumes. `logins` are registry credentials. A field stays empty while the cluster's feature level (the version that
    * all managers support) is below the field's `…_LEVEL` constant.
    */
-  const drafted = createStackRevision(stack, nextNumber + foundStateRevisions.length, {
+  const drafted = createStackRevision(stack, nextNumber + untrackedRevisions.length, {
     ...content,
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
     author,
@@ -146,7 +146,7 @@ export function acceptDeploy(
    */
   const baseRevision = withFolders(snapshot, drafted, { target: rollbackTarget, lost: request.lost_folders });
   const last = history.at(-1);
-  if (valueChanges.length === 0 && !isNeeded(snapshot, baseRevision, last))
+  if (variableChanges.length === 0 && !isNeeded(snapshot, baseRevision, last))
     return { changes: [], requested: baseRevision };
   checkObjectsExist(snapshot, baseRevision);
   checkConversion(view, baseRevision);
@@ -157,7 +157,7 @@ export function acceptDeploy(
       request.remove_services,
     );
   const automaticRollbackTarget = rollback_on_failure
-    ? findRollbackTarget([...history, ...foundStateRevisions, baseRevision])
+    ? findRollbackTarget([...history, ...untrackedRevisions, baseRevision])
     : undefined;
   // `former_logins` are the registry credentials that an automatic rollback would need. Inherit those of a deploy that
   // this one supersedes, since that deploy may already have removed a service with its credentials.
@@ -167,18 +167,18 @@ export function acceptDeploy(
     ...baseRevision,
     former_logins: { ...collectLogins(automaticRollbackTarget, liveServices), ...inherited },
   });
-  [...foundStateRevisions, requested].forEach(validateStackSize);
+  [...untrackedRevisions, requested].forEach(validateStackSize);
   const message = `revision ${requested.number} has taken over`;
   const superseded =
     last && isRevisionInProgress(last)
       ? [writeRevision('update', endRevision(snapshot, last, { state: 'superseded', message }))]
       : [];
-  const created = [...foundStateRevisions, requested].map((revision) => writeRevision('create', revision));
+  const created = [...untrackedRevisions, requested].map((revision) => writeRevision('create', revision));
   return {
     changes: [
       ...orphaned.map((revision) => writeRevision('remove', revision)),
       ...superseded,
-      ...valueChanges,
+      ...variableChanges,
       ...created,
     ],
     requested,

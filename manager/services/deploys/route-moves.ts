@@ -61,11 +61,13 @@ const findSameAddressRoute = (route: Route, { routes }: ServiceSpec): Route | un
  */
 export function computeFormerRoutes(
   revision: StackRevision,
-  live: Service | undefined,
+  currentService: Service | undefined,
   spec: ServiceSpec,
 ): Service['former_routes'] {
   if (revision.routes_await.length === 0) return null;
-  const routes = (live ? getServedRoutes(live) : []).map((route) => findSameAddressRoute(route, spec) ?? route);
+  const routes = (currentService ? getServedRoutes(currentService) : []).map(
+    (route) => findSameAddressRoute(route, spec) ?? route,
+  );
   return isSameMessage(routes, spec.routes) ? null : { routes, are_served: true };
 }
 

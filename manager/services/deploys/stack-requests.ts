@@ -40,7 +40,7 @@ export class StackApi {
    * Returns the revision that implements the request, without its specifications, or null if there is nothing to do. A
    * repeated request is recognized by its id. `user` has the caller's name, role and allowed stacks.
    */
-  async deploy(request: DeployStackRequest, author = '', holder?: GrantHolder): Promise<StackRevision | null> {
+  async deploy(request: DeployStackRequest, author = '', user?: GrantHolder): Promise<StackRevision | null> {
     const getHistory = (): StackRevision[] => getStackHistory(this.#store.view, request.stack);
     const findOwnRevision = (): StackRevision | undefined =>
       getHistory().find(({ request_id }) => request_id !== '' && request_id === request.id);
@@ -48,12 +48,12 @@ export class StackApi {
     await this.#store.update((view) => {
       if (findOwnRevision()) return [];
       ensureStackAllows(view.stackBackups.get(request.stack), 'deploy');
-      const update = planVariableUpdate(view, request, { random: this.#random, author });
+      const variableUpdate = planVariableUpdate(view, request, { random: this.#random, author });
       const { changes, requested } = acceptDeploy(
         { view, now: this.#clock.now() },
         request,
-        { author, holder },
-        update,
+        { author, holder: user },
+        variableUpdate,
       );
       unstoredRevision = changes.length === 0 ? requested : undefined;
       return changes;

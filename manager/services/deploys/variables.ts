@@ -67,10 +67,12 @@ const hasNoServices = ({ services }: StackRevision): boolean => services.length 
  * Returns the revisions after the last one without services. While a stack has no services, its variables can change
  * without a revision, so earlier revisions say nothing about their values.
  */
-const dropUntilEmpty = (history: History): History => history.slice(history.findLastIndex(hasNoServices) + 1);
+const listRevisionsSinceEmptyStack = (history: History): History =>
+  history.slice(history.findLastIndex(hasNoServices) + 1);
 
 const findLastValues = (history: History): DeployedValue[] =>
-  dropUntilEmpty(history).findLast(({ deployed_values }) => deployed_values.length > 0)?.deployed_values ?? [];
+  listRevisionsSinceEmptyStack(history).findLast(({ deployed_values }) => deployed_values.length > 0)
+    ?.deployed_values ?? [];
 
 /**
  * Returns `deployed_values` for a rollback to the revision `target`. If `target` is missing or has no services, the
@@ -83,7 +85,7 @@ export function findRestoredValues(history: History, target: StackRevision | und
           history.filter(({ number }) => number <= target.number),
           history.filter(({ number }) => number > target.number),
         ]
-      : [[], dropUntilEmpty(history)];
+      : [[], listRevisionsSinceEmptyStack(history)];
   const restored = new Map(findLastValues(kept).map((value) => [value.name, value]));
   for (const value of undone.flatMap(({ deployed_values }) => deployed_values))
     if (!restored.has(value.name)) restored.set(value.name, { ...value, secret_id: value.former_secret_id });

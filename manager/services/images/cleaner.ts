@@ -18,7 +18,7 @@ import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getNodeDisplayName, getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 /** Combines the store writes of one deploy into one call per node. */
 const DEBOUNCE: Millis = 10_000;
@@ -33,7 +33,7 @@ const isBuilt = (spec: TaskSpec): boolean => parseBuiltImageStack(getImageName(s
  * this includes the extra tags that nodes give to pulled images (`toImageCopyName`), since those are named like built
  * images.
  */
-export function listNeededBuilds(view: StoreView): string[] {
+export function listNeededBuiltImages(view: StoreView): string[] {
   const services = [
     ...[...view.services.values()].flatMap(({ spec, previous_spec }) => [spec, previous_spec ?? spec]),
     ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
@@ -50,14 +50,14 @@ export function listNeededBuilds(view: StoreView): string[] {
 export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }> {
   readonly name = 'image-cleaner';
   protected override readonly concurrency = 4;
-  /** The cached result of `listNeededBuilds`. Undefined after an event that may have changed it. */
+  /** The cached result of `listNeededBuiltImages`. Undefined after an event that may have changed it. */
   #needed: string[] | undefined;
 
   protected enqueueAll(): void {
     this.#needed = undefined;
     this.#enqueueNodes(LONG_DELAY);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: ({ action, object }) => action === 'create' && this.enqueueAfter(object.id, LONG_DELAY),
     service: (event) =>
       this.#handleSpecChange([event.object.spec, ...(event.action === 'update' ? [event.old.spec] : [])]),
@@ -83,7 +83,7 @@ export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }
     if (!node) return;
     if (node.status.state !== 'ready' || getNodeLevel(node) < BUILD_CLEANUP_LEVEL)
       return this.enqueueAfter(id, LONG_DELAY);
-    const needed = (this.#needed ??= listNeededBuilds(store.view));
+    const needed = (this.#needed ??= listNeededBuiltImages(store.view));
     try {
       const { again: nextCleanIn = Infinity } = await callNode(
         id,

@@ -15,7 +15,7 @@ import { commitBatches } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getNodeName } from '../../rules/objects/resolve.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import {
   decideImageDistribution,
   isTrustedManager,
@@ -66,7 +66,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     this.#fullPollAt = this.options.clock.monotonic();
     this.#invalidate([...this.options.store.view.nodes.values()].map(({ id }) => id));
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: (event) => {
       // Return early: most clusters use no such image, and each run goes through all tasks and nodes.
       if (this.#knowledge.size === 0 && event.object.images.length === 0) return;

@@ -31,13 +31,14 @@ export const requiresWholeCopy = (error: unknown): boolean => WHOLE_COPY_ERRORS.
 export function createImageEngines(cache: ImageCache, onCopied: TaskContainerAccess['recordImageLoad']): ImageEngines {
   const { supply: layerTransfer } = cache;
 
-  async function send({ image, build, kind, from, to }: ImageCopy, signal: AbortSignal): Promise<void> {
+  async function send({ image, build, kind: sourceKind, from, to }: ImageCopy, signal: AbortSignal): Promise<void> {
     const name = withTag(image);
-    if (kind === 'cache') return layerTransfer.load(to, cache.get(name, build), signal);
+    if (sourceKind === 'cache') return layerTransfer.load(to, cache.get(name, build), signal);
     await layerTransfer.withNode(from, signal, async (source) => {
       // A worker's archive is never forwarded as it is, since a worker is not trusted, and its archive could set any
       // tag on the receiving node.
-      if (kind === 'worker') return layerTransfer.load(to, await cache.fetchFromWorker(source, name, build), signal);
+      if (sourceKind === 'worker')
+        return layerTransfer.load(to, await cache.fetchFromWorker(source, name, build), signal);
       const layered = await cache.fetchFromManager(source, name, signal).catch((error: unknown) => {
         if (!requiresWholeCopy(error)) throw error;
         return void layerTransfer.options.log.info(

@@ -15,7 +15,7 @@ import { limits } from '../../../lib/limits.js';
 import { parseBuiltImageStack } from '../../../model/image/built.js';
 import { getImageDigest, withTag } from '../../../model/image/reference.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import type { ImageCache } from './cache.js';
 import { listRevisionImages, getUnpulledImages } from './decide.js';
 import { LAYER_RANKS } from './layer-store.js';
@@ -38,7 +38,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
   protected enqueueAll(): void {
     this.enqueueAfter(ONLY_KEY, DEBOUNCE);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     service: ({ object }) => getUnpulledImages(object.spec).length > 0 && this.enqueueAll(),
   };
 

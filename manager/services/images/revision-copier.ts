@@ -19,7 +19,7 @@ import type { Node } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { RecentUsage } from '../../monitoring/usage/recent-usage.js';
 import { getNodeName } from '../../rules/objects/resolve.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import {
   decideImageDistribution,
   isTrustedManager,
@@ -66,7 +66,7 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
     this.#shouldCopyToAll = true;
     this.enqueueAfter(ONLY_KEY, DEBOUNCE);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: (event) =>
       isReachableManager(event.object) &&
       !(event.action === 'update' && isReachableManager(event.old)) &&

@@ -107,11 +107,11 @@ export class LayerSupply {
     wanted: readonly string[],
     { query = {}, onBytes }: ReadOptions = {},
   ): Promise<string | undefined> {
-    const readOther = createContentReader();
+    const readNonLayerFile = createContentReader();
     const archive = await source.save(image, query);
     const [saved] = await readImageArchive(onBytes ? countBytes(archive, onBytes) : archive, async (file) => {
       const [kind, content] = await detectFileFormat(file);
-      if (kind === 'other') return readOther({ ...file, content });
+      if (kind === 'other') return readNonLayerFile({ ...file, content });
       const [, hex] = /^blobs\/sha256\/(.*)/.exec(file.name) ?? [];
       if (kind === 'tar' && hex !== undefined && !wanted.includes(`sha256:${hex}`)) return {};
       const gzip = () => createGzip({ level: GZIP_LEVEL, chunkSize: ZLIB_CHUNK_BYTES });

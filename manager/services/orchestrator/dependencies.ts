@@ -53,13 +53,13 @@ import { isDependencyDeadlock } from './voluntary-stop.js';
 const MESSAGE_PERIOD_MS: Millis = 1_000;
 
 /** Returns the dependencies that the service waits for, or undefined if its tasks may start. */
-export function findDependencyBlocker(moment: StoreMoment, service: Service): StartBlocker | undefined {
+export function findDependencyBlocker(snapshot: StoreMoment, service: Service): StartBlocker | undefined {
   const { depends_on } = service.spec;
-  if (depends_on.length === 0 || hasPassedDependencies(service, moment.view)) return undefined;
+  if (depends_on.length === 0 || hasPassedDependencies(service, snapshot.view)) return undefined;
   /** A new version also waits for the migrations on which it depends indirectly, through its dependencies. */
-  const migrations = hasStartedBefore(service, moment.view) ? [] : listInheritedMigrations(service, moment.view);
+  const migrations = hasStartedBefore(service, snapshot.view) ? [] : listInheritedMigrations(service, snapshot.view);
   const unmet = [...depends_on, ...migrations].flatMap((dependency) => {
-    const unmetDependency = findUnmetDependency(dependency, service, moment);
+    const unmetDependency = findUnmetDependency(dependency, service, snapshot);
     return unmetDependency ? { ...unmetDependency, service: dependency.service } : [];
   });
   if (unmet.length === 0) return undefined;
@@ -181,9 +181,9 @@ interface UnmetDependency {
 function findUnmetDependency(
   dependency: ServiceDependency,
   dependent: Service,
-  moment: StoreMoment,
+  snapshot: StoreMoment,
 ): UnmetDependency | undefined {
-  const { view } = moment;
+  const { view } = snapshot;
   const { condition, required } = dependency;
   const service = view.services.byName(dependency.service);
   const name = `service ${dependency.service}`;
@@ -191,11 +191,11 @@ function findUnmetDependency(
   const what = `${name} to be ${condition}`;
   if (needsRolledBackVersion(dependent, condition, service, view))
     return { what: `${name} to be deployed again, since it was rolled back`, count: '' };
-  if (service.run_skipped || isDependencyDeadlock(moment, service, dependent)) return undefined;
+  if (service.run_skipped || isDependencyDeadlock(snapshot, service, dependent)) return undefined;
   const { met, of } = countMeetingCondition(condition, service, view);
   if (met < of) {
     if (service.stopped) return required ? { what: `${what} (it is stopped)`, count: '' } : undefined;
-    const failed = condition === 'completed' ? countAbandonedSlots(moment, service) : 0;
+    const failed = condition === 'completed' ? countAbandonedSlots(snapshot, service) : 0;
     const count = `${met} of ${of} tasks${failed > 0 ? `; ${failed} failed and will not restart` : ''}`;
     return { what, count, hasFailed: failed > 0 };
   }

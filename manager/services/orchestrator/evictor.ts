@@ -16,7 +16,7 @@ import type { GenericResource, Node, Resources, Task } from '../../../proto/type
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { hasTerminated } from '../../rules/tasks/task.js';
 import { fitTransaction } from '../../store/transaction.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 /**
  * A changed node is checked again after this delay, since the scheduler may be about to commit a placement that is
@@ -60,7 +60,7 @@ export class Evictor extends KeyedLoop {
   protected enqueueAll(): void {
     for (const node of this.options.store.view.nodes.values()) this.enqueue(node.id);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: (event) => {
       if (event.action === 'remove') return;
       if (event.action === 'update' && isSameMessage(getCapacityFields(event.old), getCapacityFields(event.object)))

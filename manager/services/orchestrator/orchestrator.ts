@@ -24,7 +24,7 @@ import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { ReconcileContext, ReconcilePlan } from '../../rules/tasks/plan.js';
 import { hasTerminated } from '../../rules/tasks/task.js';
 import type { EventOf } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { reconcileServiceById } from './reconcile.js';
 import { createTimeZoneChecker } from './time-zone-check.js';
 
@@ -108,7 +108,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       if (!services.get(id)) this.enqueue(id);
     });
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     service: ({ action, object }) => {
       this.#enqueueWaiting(object.spec.name);
       this.#enqueueService(object);

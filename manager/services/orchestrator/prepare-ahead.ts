@@ -114,7 +114,7 @@ export function prepareNextBatch(plan: ReconcilePlan, service: Service, waiting:
  * without this delay a bad version would reach more slots before its first failure shows. Preparing thus saves the time
  * of pulls and slow engines, but keeps a minimum interval between batches.
  */
-export function getBatchMargin(service: Service, view: StoreView): Millis {
+export function getPreparedBatchDelay(service: Service, view: StoreView): Millis {
   return !isRollingBack(service) && listPreparedTasks(service, view).some(isDesiredToRun)
     ? limits.prepared_batch_margin_ms
     : 0;

@@ -62,7 +62,7 @@ function listNeededTasks(
   remaining: readonly Task[],
   view: StoreView,
 ): Task[] {
-  const listForCanaryStatus = (canary: boolean): Task[] => {
+  const listNeededOnSide = (canary: boolean): Task[] => {
     const newest = remaining.findLast((task) => task.canary === canary);
     if (!newest) return [];
     return [
@@ -74,8 +74,8 @@ function listNeededTasks(
   /** The task that was stopped for a move to another node. It is needed to move back if that fails. */
   const origin = findMoveOrigin(remaining, service, view);
   return [
-    ...listForCanaryStatus(false),
-    ...(keepsStableVersion(service) ? listForCanaryStatus(true) : []),
+    ...listNeededOnSide(false),
+    ...(keepsStableVersion(service) ? listNeededOnSide(true) : []),
     ...(origin ? [origin] : []),
   ];
 }

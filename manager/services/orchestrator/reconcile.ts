@@ -153,12 +153,12 @@ function deferUpdate(plan: ReconcilePlan, service: Service, blocker: StartBlocke
   // for a dependency.
   const isStableVersion = (task: Task): boolean =>
     !isTaskOutdated(task, findStableVersion(service, view) ?? service, view);
-  const isEarlier = (task: Task): boolean =>
+  const runsEarlierVersion = (task: Task): boolean =>
     isDesiredToRun(task) && isTaskOutdated(task, service, view) && (hasLeftStateNew(task) || isStableVersion(task));
-  const isDue = isUpdateDeferred(service) || [...view.tasks.byService(service.id)].some(isEarlier);
+  const mustDefer = isUpdateDeferred(service) || [...view.tasks.byService(service.id)].some(runsEarlierVersion);
   const message = `update waits for ${blocker.summary}`;
   const { message: currentMessage, started_at } = service.update_status ?? { message: '', started_at: '' };
-  if (!isDue || currentMessage === message || isUpdatePaused(service)) return false;
+  if (!mustDefer || currentMessage === message || isUpdatePaused(service)) return false;
   const update_status: UpdateStatus = {
     state: 'updating',
     started_at: started_at || formatRfc3339(plan.now),

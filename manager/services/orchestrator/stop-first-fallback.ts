@@ -27,7 +27,10 @@ export function fallBackToStopFirst(plan: ReconcilePlan, service: Service, old: 
   const { view } = plan;
   const { parallelism } = getUpdateRules(service);
   const gapsMax = parallelism === Infinity ? 1 : parallelism;
-  if (!blocksSuccessor(view, old, successor) || countGaps(service, view) + plan.stopFirstCount >= gapsMax)
+  if (
+    !blocksSuccessor(view, old, successor) ||
+    countSlotsWithoutRunningTask(service, view) + plan.stopFirstCount >= gapsMax
+  )
     return plan.scheduleWakeup(plan.now + RECHECK_MS);
   plan.stopFirstCount++;
   if (successor.status.state === 'new') stopVoluntarily(plan, old, STOPPED_FIRST);
@@ -42,7 +45,7 @@ function blocksSuccessor(view: StoreView, old: Task, successor: Task): boolean {
 }
 
 /** Returns how many slots have no running task, or soon will have none, because their old task stops first. */
-function countGaps(service: Service, view: StoreView): number {
+function countSlotsWithoutRunningTask(service: Service, view: StoreView): number {
   const gapSlots = new Set<number | string>();
   for (const task of view.tasks.byService(service.id)) {
     const slot = task.slot || task.node_id;

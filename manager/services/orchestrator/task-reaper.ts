@@ -12,7 +12,7 @@ import type { Task } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { isUpdateUnfinished } from './update-evidence.js';
 import { findTasksToReap, toSlotKey, toSlotRef, type SlotRef } from './reap.js';
 
@@ -52,7 +52,7 @@ export class TaskReaper extends KeyedLoop {
     if (this.#dirtySlots.size > 0) this.enqueue(ONLY_KEY);
   }
 
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     task: ({ action, object }) => {
       if (action === 'create' || (action === 'update' && !isDesiredToRun(object))) this.#enqueueTask(object);
     },

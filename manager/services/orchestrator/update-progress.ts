@@ -76,8 +76,12 @@ export function findOutdatedTask({ tasks }: TaskSlot, service: Service, view: St
   return candidates.findLast((task) => isTaskOutdated(task, service, view));
 }
 
-export function computeSlotProgress(moment: StoreMoment, update: RollingUpdate, slot: TaskSlot): SlotUpdateProgress {
-  const { view } = moment;
+export function computeSlotProgress(
+  clusterState: StoreMoment,
+  update: RollingUpdate,
+  slot: TaskSlot,
+): SlotUpdateProgress {
+  const { view } = clusterState;
   const { service, rules, since } = update;
   const { tasks } = slot;
   const outdated = findOutdatedTask(slot, service, view);
@@ -86,9 +90,9 @@ export function computeSlotProgress(moment: StoreMoment, update: RollingUpdate, 
   const updateTasks = later.filter((task) => belongsToUpdate(task, service, since, view));
   // A task that was abandoned before it ran, because its node was lost, does not count. Its successor does.
   const first = updateTasks.find((task) => findSettleTime(task) !== undefined) ?? updateTasks.find(isDesiredToRun);
-  const settled = first && findSettleTime(first);
+  const settledAt = first && findSettleTime(first);
   const upToDate = tasks.filter((task) => isDesiredToRun(task) && !isTaskOutdated(task, service, view));
-  const isDue = (outdated !== undefined && upToDate.length === 0) || isFailing(moment, update, slot);
+  const isDue = (outdated !== undefined && upToDate.length === 0) || isFailing(clusterState, update, slot);
   // A task that was evicted before it ran does not count as an attempt.
   const isTried = updateTasks.some((task) => isDesiredToRun(task) || exitedOnItsOwn(task));
   const pending = isDue && !isTried;
@@ -104,21 +108,21 @@ export function computeSlotProgress(moment: StoreMoment, update: RollingUpdate, 
   const hasStartingTask = upToDate.some(
     (task) => findSettleTime(task) === undefined && task.start_after === '' && !isUnschedulable(task),
   );
-  const underWay = !pending && (isMoving(slot) || (first ? settled === undefined : hasStartingTask));
-  const failed = first && (hasFailedEarly(first, rules) ? first : findOverdueTask(moment, slot));
-  return { slot, pending, touched, isNew, first, settledAt: settled, underWay, failed };
+  const underWay = !pending && (isMoving(slot) || (first ? settledAt === undefined : hasStartingTask));
+  const failed = first && (hasFailedEarly(first, rules) ? first : findOverdueTask(clusterState, slot));
+  return { slot, pending, touched, isNew, first, settledAt, underWay, failed };
 }
 
 /**
  * Whether tasks of the current spec have failed in the slot, and none has done better since. An update that resumes
  * after a pause begins with these slots, and stops no other task until they run.
  */
-function isFailing(moment: StoreMoment, { service, rules }: RollingUpdate, slot: TaskSlot): boolean {
-  const { view, now } = moment;
+function isFailing(clusterState: StoreMoment, { service, rules }: RollingUpdate, slot: TaskSlot): boolean {
+  const { view, now } = clusterState;
   const { tasks } = slot;
   const state = service.update_status?.state ?? 'none';
   if (state !== 'none' && state !== 'updating') return false;
-  if (findOverdueTask(moment, slot)) return true;
+  if (findOverdueTask(clusterState, slot)) return true;
   const lastExitIndex = tasks.findLastIndex((task) => exitedOnItsOwn(task) && !isTaskOutdated(task, service, view));
   const last = tasks[lastExitIndex];
   if (!last || !hasFailedEarly(last, rules)) return false;

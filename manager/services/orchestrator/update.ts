@@ -36,7 +36,7 @@ import { updatesStartFirst } from '../../rules/volumes/task-order.js';
 import { findPortConflict } from '../../store/ports.js';
 import { listReferencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { findPreparedTask, getBatchMargin, prepareNextBatch } from './prepare-ahead.js';
+import { findPreparedTask, getPreparedBatchDelay, prepareNextBatch } from './prepare-ahead.js';
 import { isLeaving } from './relocate.js';
 import { fillSlot } from './slot.js';
 import { isAwaitingReadiness } from './unready.js';
@@ -143,7 +143,7 @@ function updateNextSlots(
   const isQuorumMember = findQuorumGroup(service.spec, view.cluster()) !== undefined;
   let freeTurns = isQuorumMember ? 1 : rules.parallelism;
   /** An extra wait between two batches, for updates that create the containers of the next batch ahead of its turn. */
-  const preparedBatchDelay = getBatchMargin(service, view);
+  const preparedBatchDelay = getPreparedBatchDelay(service, view);
   /**
    * How long a new task must have run before its slot gives up its turn, since even a crashing task runs for a moment.
    */
@@ -291,11 +291,11 @@ function syncMonitoringStatus(plan: ReconcilePlan, service: Service, firstTasks:
  * remove or to use.
  */
 function holdsResourcesForRollback({ spec, previous_spec: previous }: Service): boolean {
-  const listClaims = (candidate: ServiceSpec): (string | number)[] => [
+  const listHeldResources = (candidate: ServiceSpec): (string | number)[] => [
     ...(['secret', 'config', 'network'] as const).flatMap((kind) => listReferencedIds(candidate, kind)),
     ...(candidate.endpoint_spec?.ports ?? []).map(({ published_port }) => published_port),
     ...candidate.routes.map(({ host, path }) => `${host}${path}`),
   ];
-  const currentClaims = listClaims(spec);
-  return listClaims(previous ?? spec).some((claim) => !currentClaims.includes(claim));
+  const currentResources = listHeldResources(spec);
+  return listHeldResources(previous ?? spec).some((resource) => !currentResources.includes(resource));
 }

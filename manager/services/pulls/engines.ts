@@ -79,7 +79,10 @@ export function createPullEngines(supply: LayerSupply, onCopied: TaskContainerAc
    * Reads the image from the source node into the cache, and verifies its configuration. That suffices, since the
    * configuration lists the digests of the layers, and the cache keeps each layer under the digest of its content.
    */
-  async function read(source: NodeImageClient, { image, from, build, accepted }: PullCopy): Promise<StoredImage> {
+  async function readIntoCache(
+    source: NodeImageClient,
+    { image, from, build, accepted }: PullCopy,
+  ): Promise<StoredImage> {
     const name = chooseLoadedName(image);
     const stack = getImageStack(name);
     const missingLayers = supply.listMissingLayers(stack, from.layers);
@@ -93,9 +96,9 @@ export function createPullEngines(supply: LayerSupply, onCopied: TaskContainerAc
    * Sends the image through the cache. If the cache cannot be used for this image and the source node is trusted,
    * streams the whole archive from the source to the destination instead.
    */
-  async function send(source: NodeImageClient, copy: PullCopy, signal: AbortSignal): Promise<void> {
+  async function sendToNode(source: NodeImageClient, copy: PullCopy, signal: AbortSignal): Promise<void> {
     const { image, from, build, accepted, to } = copy;
-    const stored = await read(source, copy).catch((error: unknown) => {
+    const stored = await readIntoCache(source, copy).catch((error: unknown) => {
       if (accepted !== 'any' || !requiresWholeCopy(error)) throw error;
     });
     if (stored) return supply.load(to, stored, signal);
@@ -137,7 +140,7 @@ export function createPullEngines(supply: LayerSupply, onCopied: TaskContainerAc
       return digests;
     },
     copy: async (copy, signal) => {
-      await supply.withNode(copy.from.nodeId, signal, (source) => send(source, copy, signal));
+      await supply.withNode(copy.from.nodeId, signal, (source) => sendToNode(source, copy, signal));
       onCopied({ images: [copy.image], nodeId: copy.to, author: '' });
     },
   };

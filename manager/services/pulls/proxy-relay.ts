@@ -12,7 +12,7 @@ import { getProxyImage } from '../../../model/route/settings.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import type { ImageSources } from './sources.js';
 
 /** The longest delay between attempts. It is short because the node serves no HTTP routes until it has the image. */
@@ -31,7 +31,7 @@ export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSou
       (node) => this.#mayLackImage(node) && this.enqueue(node.id),
     );
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     cluster: () => this.enqueueAll(),
     node: ({ object }) => this.#mayLackImage(object) && !this.#attempts.has(object.id) && this.enqueue(object.id),
   };

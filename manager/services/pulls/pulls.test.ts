@@ -12,7 +12,7 @@ import { makeCluster, makeNode, makeService, makeTask } from '../../../proto/obj
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import { listNeededBuilds } from '../images/cleaner.js';
+import { listNeededBuiltImages } from '../images/cleaner.js';
 import type { PullEngines } from './engines.js';
 import { PullRecorder } from './recorder.js';
 import { PullRelay } from './relay.js';
@@ -127,7 +127,7 @@ test('pulls: a manager pulls a private image too, and supplies it when the login
   registry.isOn = false;
   held.delete('w1');
   assert.equal(await failPull('shop_web', 'w3'), 'true');
-  assert.deepEqual(listNeededBuilds(store.view), [toImageCopyName(IMAGE)]);
+  assert.deepEqual(listNeededBuiltImages(store.view), [toImageCopyName(IMAGE)]);
 });
 
 test('pulls: a spare that was pruned returns without the registry', async (t) => {

@@ -24,7 +24,7 @@ import { CONCURRENT_KEYS, KeyedLoop, type LoopOptions } from '../../loops/keyed-
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { queryRegistry, type ImageRegistry } from '../images/digests.js';
 
 /** Returns the task's credentials ("login") for the registry of its image. */
@@ -51,7 +51,7 @@ export class PullRecorder extends KeyedLoop<LoopOptions & { registry: ImageRegis
       (service) => lacksRecord(service) && this.enqueue(service.id),
     );
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     cluster: (event) =>
       event.action === 'update' && event.old.feature_level !== event.object.feature_level && this.enqueueAll(),
     service: (event) => {

@@ -14,7 +14,7 @@ import type { Task } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import type { ImageSources } from './sources.js';
 
 /** After a copy, the node is checked again: an image prune may remove the copy before the task has a container. */
@@ -33,7 +33,7 @@ export class PullRelay extends KeyedLoop<LoopOptions & { sources: ImageSources }
       (task) => isAwaitingImage(task) && this.enqueue(task.node_id),
     );
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     task: ({ object }) => isAwaitingImage(object) && this.enqueue(object.node_id),
   };
 

@@ -75,7 +75,7 @@ const toRequestedSystemImage = ({ pin, configs }: SystemImage): RequestedImage =
  * Returns the reachable nodes (ready, and new enough to open `tunnels` to managers) that most likely have the image:
  * first the managers, then nodes with tasks of the service, then nodes that meet its constraints.
  */
-export function listLikelyHolders(view: StoreView, service: Service | undefined): Node[] {
+export function listLikelyImageSources(view: StoreView, service: Service | undefined): Node[] {
   const withTasks = new Set(Array.from(service ? view.tasks.byService(service.id) : [], ({ node_id }) => node_id));
   const rank = (node: Node): number =>
     isTrustedManager(node) ? 0 : withTasks.has(node.id) ? 1 : service && fitsPlacement(node, service) ? 2 : 3;
@@ -174,7 +174,7 @@ export class ImageSources {
     if (!target || getNodeLevel(target) < PULLS_LEVEL) return false;
     if (await this.find(to, image, signal)) return true;
     let failures = 0;
-    for (const node of listLikelyHolders(view, service)) {
+    for (const node of listLikelyImageSources(view, service)) {
       if (node.id === to || (!isTrustedManager(node) && configs.length === 0)) continue;
       const from = await this.find(node.id, image, signal);
       /**

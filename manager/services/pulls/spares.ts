@@ -23,11 +23,11 @@ import type { Node, Service } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { isTrustedManager } from '../images/decide.js';
 import type { ImageOnNode, PullEngines } from './engines.js';
 import { getTaskLogin, storePullRecord } from './recorder.js';
-import { listLikelyHolders, type ImageSources } from './sources.js';
+import { listLikelyImageSources, type ImageSources } from './sources.js';
 
 const NODES_WITH_IMAGE_MIN = 2;
 /** Lets the tasks of a lost node be replaced first. */
@@ -83,7 +83,7 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
       );
     });
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: (event) =>
       (event.action !== 'update' || event.old.status.state !== event.object.status.state) && this.enqueueAll(),
     service: (event) => {
@@ -110,7 +110,7 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
     this.#servicesWithFoundImage.delete(id);
     if (!service || !findCurrentPullRecord(service) || (!hasPrivateImage(service) && this.#isVerifiable(service)))
       return;
-    const nodes = listLikelyHolders(store.view, service);
+    const nodes = listLikelyImageSources(store.view, service);
     if (nodes.length < NODES_WITH_IMAGE_MIN) return;
     const hasSucceeded = await this.jobs
       .runWithTimeout(limits.image_copy_ms, (signal) =>

@@ -16,7 +16,7 @@ import { makeBackupTarget, makeCluster, makeNetwork, makeNode, makeService } fro
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import { listNeededBuilds } from '../images/cleaner.js';
+import { listNeededBuiltImages } from '../images/cleaner.js';
 import type { PullEngines } from './engines.js';
 import { ProxyImageRelay } from './proxy-relay.js';
 import { withResticImage } from './restic-image.js';
@@ -126,7 +126,7 @@ test('system images: without the registry, new nodes get copies, which no role b
   assert.equal(await runRestic('w1'), toImageCopyName(RESTIC_PIN));
   await join('m2');
   assert.equal(held.get(`m2 ${toImageCopyName(RESTIC_PIN)}`), 'true');
-  assert.deepEqual(listNeededBuilds(store.view).sort(), [PROXY_PIN, RESTIC_PIN].map(toImageCopyName).sort());
+  assert.deepEqual(listNeededBuiltImages(store.view).sort(), [PROXY_PIN, RESTIC_PIN].map(toImageCopyName).sort());
   assert.equal(findGrantedImageStack(['*', 'pulled.images'], toImageCopyName(PROXY_PIN)), undefined);
 });
 

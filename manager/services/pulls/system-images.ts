@@ -22,7 +22,7 @@ import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { isTrustedManager } from '../images/decide.js';
 import { queryRegistry, type ImageRegistry } from '../images/digests.js';
 import type { PullEngines } from './engines.js';
@@ -68,7 +68,7 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
     this.#failures.clear();
     this.#enqueueNew();
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     cluster: () => this.#enqueueNew(),
     backup_target: () => this.#enqueueNew(),
     service: ({ object }) =>

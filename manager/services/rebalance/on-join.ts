@@ -18,7 +18,7 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { EventOf, StoreView } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { planFirstServiceMoves } from './plan.js';
 import { requestTaskMoves, sortServicesByName, isReplicated } from './rebalance.js';
 
@@ -40,7 +40,7 @@ export class RebalanceOnJoin extends KeyedLoop {
     await stopped;
   }
 
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     node: (event) => isArrival(event) && this.enqueueAll(),
     task: (event) => this.#dueServiceIds.length > 0 && isEndOfMove(event) && this.enqueue(ONLY_KEY),
   };

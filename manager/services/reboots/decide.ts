@@ -36,7 +36,7 @@ export function computeRebootProgress(view: StoreView, node: Node, reboot: Reboo
     return { state: 'booted', waits_for: findRecoveryBlocker(view, node, reboot) ?? '' };
   if (node.status.state !== 'ready') return reboot;
   const blocker =
-    findQuorumBlocker(view, node, now) ??
+    findQuorumGroupBlocker(view, node, now) ??
     findWorkBlocker(view, node) ??
     findReplacementBlocker(view, node, reboot, now) ??
     describeDnsWait(view, node, now);
@@ -53,7 +53,7 @@ const formatServiceNames = (tasks: readonly Task[]): string =>
 export const decideNodeStop = (view: StoreView, node: Node, now: Millis): StopDecision =>
   decideStop({ view, now }, [...view.tasks.byNode(node.id)]);
 
-function findQuorumBlocker(view: StoreView, node: Node, now: Millis): string | undefined {
+function findQuorumGroupBlocker(view: StoreView, node: Node, now: Millis): string | undefined {
   const { awaited } = decideNodeStop(view, node, now);
   return awaited && `it needs ${explainMemberWait(awaited, FORCE_REBOOT_ADVICE)}`;
 }

@@ -14,7 +14,7 @@ import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { buildLockWrites } from '../../rules/disruption/budget.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { planRebalanceMoves } from '../rebalance/plan.js';
 import { requestTaskMoves, sortServicesByName, isReplicated } from '../rebalance/rebalance.js';
 import { decideNodeStop, computeRebootProgress, type RebootProgress } from './decide.js';
@@ -45,7 +45,9 @@ export class RebootLoop extends KeyedLoop {
   protected enqueueAll(): void {
     for (const { id, reboot } of this.options.store.view.nodes.values()) if (reboot) this.enqueue(id);
   }
-  protected readonly watches: Watches = { node: ({ object }) => object.reboot !== null && this.enqueue(object.id) };
+  protected readonly watches: StoreEventHandlers = {
+    node: ({ object }) => object.reboot !== null && this.enqueue(object.id),
+  };
 
   protected async reconcile(id: string): Promise<void> {
     const { store, clock, log } = this.options;
@@ -105,8 +107,8 @@ export class RebootLoop extends KeyedLoop {
     const now = this.options.clock.monotonic();
     this.#recoveredSince =
       progress.state === 'booted' && progress.waits_for === '' ? (this.#recoveredSince ?? now) : undefined;
-    const isFresh = this.#recoveredSince !== undefined && now - this.#recoveredSince < STABILIZATION_TIME;
-    return isFresh ? { state: 'booted', waits_for: 'its tasks have just started' } : progress;
+    const hasJustRecovered = this.#recoveredSince !== undefined && now - this.#recoveredSince < STABILIZATION_TIME;
+    return hasJustRecovered ? { state: 'booted', waits_for: 'its tasks have just started' } : progress;
   }
 
   /**

@@ -71,15 +71,15 @@ export function predictRebootDowntimes(view: StoreView, node: Node, isForced: bo
   const tasks = [...view.tasks.byNode(node.id)].filter(
     (task) => isServingClients(task, view) && !findVolumeWithStandby(view, task),
   );
-  const moving = tasks.filter((task) => canMoveElsewhere(view, task));
-  const staying = tasks.filter((task) => !moving.includes(task));
+  const movingTasks = tasks.filter((task) => canMoveElsewhere(view, task));
+  const stayingTasks = tasks.filter((task) => !movingTasks.includes(task));
   const downtimes = listServicesOnNode(view, node).flatMap((service) => {
     const [localVolume] = listLocalVolumes(service.spec.task_template);
     /** Why the service's tasks cannot move: the data of its volume is on this node. */
     const exclusion = localVolume === undefined ? undefined : ({ code: 'data_on_node', subject: localVolume } as const);
     return [
-      ...predictDowntime(view, service, 'reboot', staying, { node: getNodeName(node), exclusion, isForced }),
-      ...predictDowntime(view, service, 'move', moving),
+      ...predictDowntime(view, service, 'reboot', stayingTasks, { node: getNodeName(node), exclusion, isForced }),
+      ...predictDowntime(view, service, 'move', movingTasks),
     ].slice(0, 1);
   });
   return addPodMemberDowntimes(view, downtimes);

@@ -17,7 +17,7 @@ import { buildTombstoneRemoval, listIdsNeededForUndo, listUnrecordedRemovals } f
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { writeRevision } from '../deploys/revision.js';
 
 export class RemovalExpirer extends KeyedLoop {
@@ -49,7 +49,7 @@ export class RemovalExpirer extends KeyedLoop {
     for (const { stack, removal } of stackRevisions.values()) if (removal) this.enqueue(stack);
     for (const { stack } of removedObjects.values()) this.enqueue(stack);
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     stack_revision: ({ object: { stack, removal } }) =>
       (removal !== null || this.#firstSeenAt.has(stack)) && this.enqueue(stack),
     removed_object: ({ object }) => this.enqueue(object.stack),

@@ -18,7 +18,7 @@ import { computeCurrentOutcome } from '../../rules/specs/outcome.js';
 import { buildOutcomeWrite, supportsRevisions, listSurplusRevisions } from '../../rules/specs/service-history.js';
 import type { StoreMoment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 
 export class RevisionRecorder extends KeyedLoop {
   readonly name = 'revision-recorder';
@@ -43,7 +43,7 @@ export class RevisionRecorder extends KeyedLoop {
     this.enqueueEach(view.services.values(), ({ id }) => this.enqueue(id));
     this.enqueueEach(view.serviceRevisions.values(), ({ service_id }) => this.enqueue(service_id));
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     service: ({ object }) => supportsRevisions(this.options.store.view) && this.enqueue(object.id),
     cluster: (event) => {
       const hasNewLevel = event.action === 'update' && event.old.feature_level !== event.object.feature_level;
@@ -64,11 +64,11 @@ export class RevisionRecorder extends KeyedLoop {
  * `storeAtTime` is a view of the cluster store together with the current time.
  */
 function decideHistoryChanges(
-  moment: StoreMoment,
+  storeAtTime: StoreMoment,
   serviceId: string,
 ): { changes: StoreChange[]; again?: Millis | undefined } {
-  const history = moment.view.serviceRevisions.byService(serviceId);
-  const service = moment.view.services.get(serviceId);
+  const history = storeAtTime.view.serviceRevisions.byService(serviceId);
+  const service = storeAtTime.view.services.get(serviceId);
   if (!service) return { changes: history.map(toRemoval) };
   const changes = listSurplusRevisions(history).map(toRemoval);
   const current = history.at(-1);
@@ -76,10 +76,10 @@ function decideHistoryChanges(
   if (refreshed)
     return {
       changes: [...changes, { action: 'update', kind: 'service_revision', object: refreshed }],
-      again: moment.now,
+      again: storeAtTime.now,
     };
   if (current?.outcome === 'well') return { changes };
-  const { outcome, again: recheckAt } = computeCurrentOutcome(moment, service);
+  const { outcome, again: recheckAt } = computeCurrentOutcome(storeAtTime, service);
   const outcomeWrite = buildOutcomeWrite(service, history, outcome);
   return { changes: outcomeWrite ? [...changes, outcomeWrite] : changes, again: recheckAt };
 }

@@ -13,8 +13,8 @@ import { isTerminal } from '../../../model/task/state.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { listVolumeBindings } from '../../../model/volume/binding.js';
 import {
-  resolveStableVolumeName,
-  listStableVolumeNames,
+  resolveNodeIndependentVolumeName,
+  listNodeIndependentVolumeNames,
   writesToVolume,
   type MountingTask,
 } from '../../../model/volume/names.js';
@@ -61,7 +61,7 @@ export function findRunPlacement({ service, task }: RunOrigin, view: StoreView):
   if (boundVolumes.some((volume) => volume.node_id !== node_id))
     throw createError('its volumes are on different nodes');
 
-  const expected_volumes = listStableVolumeNames(mountingTask);
+  const expected_volumes = listNodeIndependentVolumeNames(mountingTask);
   const records = expected_volumes.flatMap((volumeName) => [...view.volumes.byName(volumeName)]);
   const localRecords = records.filter((volume) => volume.node_id === node_id);
   for (const volume of localRecords) {
@@ -103,7 +103,7 @@ function findReferenceTask(tasks: readonly Task[], view: StoreView): Task | unde
 export function listOtherWriters(mount: Mount, runTask: Task, runService: Service, view: StoreView): string[] {
   const mayStart = (service: Service): boolean =>
     !service.stopped && !isJobService(service) && service.spec.mode.replicated?.replicas !== 0;
-  const name = mount.type === 'volume' ? resolveStableVolumeName(mount.source, runTask) : undefined;
+  const name = mount.type === 'volume' ? resolveNodeIndependentVolumeName(mount.source, runTask) : undefined;
   const tasks =
     name === undefined
       ? [...view.tasks.byService(runService.id)]

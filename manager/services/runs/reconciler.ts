@@ -11,7 +11,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import type { Watches } from '../../store/watches.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
 import { advanceRun } from './decide.js';
 
 /** The loop's keys are task ids. */
@@ -45,7 +45,7 @@ export class RunReconciler extends KeyedLoop {
   protected enqueueAll(): void {
     this.enqueueEach(this.options.store.view.tasks.values(), ({ id, run }) => run && this.enqueue(id));
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     task: ({ object }) => object.run && this.enqueue(object.id),
     service: ({ action }) => action === 'remove' && this.#enqueueAllRuns(),
     node: () => this.#enqueueAllRuns(),

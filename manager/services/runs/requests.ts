@@ -56,7 +56,7 @@ export async function followRun(
   signal: AbortSignal,
 ): Promise<Task> {
   await store.update((view) => {
-    const task = requireRun(view, id);
+    const task = requireOneOffTask(view, id);
     const shouldStart = start && task.desired_state === 'ready';
     const isRenewalDue = Math.abs(clock.now() - parseTime(task.run.renewed_at)) >= limits.run_renewal_ms / 2;
     if (!shouldStart && (!isRenewalDue || task.desired_state === 'remove')) return [];
@@ -78,7 +78,7 @@ export async function followRun(
       );
     }).finally(() => cleanups.forEach((cancel) => cancel()));
   }
-  return redactTask(requireRun(store.view, id));
+  return redactTask(requireOneOffTask(store.view, id));
 }
 
 /** Does nothing if the run no longer exists. */
@@ -90,7 +90,7 @@ export function endRun({ store }: Options, id: string): Promise<void> {
   });
 }
 
-function requireRun(view: StoreView, id: string): Task & { run: NonNullable<Task['run']> } {
+function requireOneOffTask(view: StoreView, id: string): Task & { run: NonNullable<Task['run']> } {
   const task = view.tasks.get(id);
   if (!task?.run) throw swarmError('NOT_FOUND', { kind: 'run', ref: id });
   return { ...task, run: task.run };

@@ -8,7 +8,7 @@ import { groupBy } from '../../../lib/group-by.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Node, Task } from '../../../proto/types.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import { runsKnownServer } from '../../rules/placement/directory-requirement.js';
@@ -30,7 +30,7 @@ function isPlaceable(task: Task): boolean {
  */
 function computeGroupKey(task: Task, view: StoreView): string {
   const { networks } = view;
-  const resources = [...listStableVolumeNames(task), ...task.networks.map(({ network_id }) => network_id)];
+  const resources = [...listNodeIndependentVolumeNames(task), ...task.networks.map(({ network_id }) => network_id)];
   resources.push(...listHostBinds(task).map(({ path }) => path));
   if (task.owner_task) resources.push(task.owner_task.id);
   else if (listPodMembers(task.service_name, view).length > 0 || runsKnownServer(task, view))
@@ -96,7 +96,7 @@ export class PendingTaskGroup {
   constructor(key: string, sample: Task) {
     this.key = key;
     this.nodeId = sample.node_id;
-    this.volumes = listStableVolumeNames(sample);
+    this.volumes = listNodeIndependentVolumeNames(sample);
   }
   get isEmpty(): boolean {
     return this.#entries.size === 0;
@@ -260,7 +260,7 @@ export class ClusterState {
       if (event.action === 'remove') this.#removeNode(event.object.id);
       else this.#putNode(event.object, view);
     } else if (event.kind === 'task') {
-      if (this.#byVolume.size > 0) this.#markVolumeGroupsDue(listStableVolumeNames(event.object));
+      if (this.#byVolume.size > 0) this.#markVolumeGroupsDue(listNodeIndependentVolumeNames(event.object));
       if (event.action === 'remove') return this.#untrack(event.object.id);
       if (event.action === 'update') this.#recordFailure(event.old, event.object);
       this.#track(event.object);

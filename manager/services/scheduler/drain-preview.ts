@@ -127,7 +127,7 @@ function predictDrainDowntimes(
 function predictForService(
   view: StoreView,
   service: Service,
-  node: string,
+  nodeName: string,
   timeToDeadline: Millis,
   tasks: TasksByFate,
 ): ServiceDowntime[] {
@@ -147,8 +147,12 @@ function predictForService(
   const taskMovingWithVolume = findServiceTask('follows_volume');
   const volumeName = (taskMovingWithVolume && listVolumesUsedByTask(taskMovingWithVolume, view)[0]?.name) ?? '';
   return [
-    ...predictDowntime(view, service, 'drain', select('stops'), { node }),
-    ...predictDowntime(view, service, 'drain', overdue, { node, exclusion: { code: reasonCode }, isAtDeadline: true }),
+    ...predictDowntime(view, service, 'drain', select('stops'), { node: nodeName }),
+    ...predictDowntime(view, service, 'drain', overdue, {
+      node: nodeName,
+      exclusion: { code: reasonCode },
+      isAtDeadline: true,
+    }),
     ...predictDowntime(view, service, 'volume_move', select('follows_volume'), {
       exclusion: { code: 'volume_move', subject: volumeName },
     }),

@@ -13,7 +13,7 @@ import { isNewRun, isOneOffJob } from '../../../model/service/mode.js';
 import { joinsStoppedStack } from '../../../model/service/stopped.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewResponse.js';
@@ -170,7 +170,7 @@ export function* addDraftVolumes(draft: StoreDraft, changes: readonly PredictedS
       draft.tasks.put(toStopped(task));
     }
     for (const task of starting) draft.tasks.put(task);
-    for (const name of [...stopping, ...starting].flatMap(listStableVolumeNames)) names.add(name);
+    for (const name of [...stopping, ...starting].flatMap(listNodeIndependentVolumeNames)) names.add(name);
     yield;
   }
   for (const name of names) {
@@ -189,7 +189,7 @@ const toStopped = (task: Task): Task => ({
   status: { ...task.status, state: 'shutdown' },
 });
 
-const hasVolumes = (task: Task): boolean => listStableVolumeNames(task).length > 0;
+const hasVolumes = (task: Task): boolean => listNodeIndependentVolumeNames(task).length > 0;
 
 /**
  * Returns the service as it would be stored with the spec. If the spec is unchanged, this is the stored service itself.

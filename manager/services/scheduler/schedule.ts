@@ -148,13 +148,13 @@ class SchedulingPass {
   /** Assigns tasks to the node with their data if they fit there. This comes before any ranking. */
   *placeOnDataNodes(group: PendingTaskGroup): PausableWork {
     const { sample } = group;
-    if (this.#isAwaitingPathChecks(sample)) return;
+    if (this.#isAwaitingHostPathChecks(sample)) return;
     const preferred = findHostPathPlacement(sample, this.#draft)?.listPreferredNodeSets() ?? [];
     if (listLocalVolumes(sample.spec).length + preferred.length === 0) return;
     const requirements = this.#getRequirements(sample);
     yield* forEachInSteps(group.listTasks(), (task) => {
       const placement = this.#getVolumePlacement(task);
-      if (this.isFull || this.#assignToDataNode(task, requirements, placement) || this.#isAwaitingMembers(group))
+      if (this.isFull || this.#assignToDataNode(task, requirements, placement) || this.#isAwaitingPodMembers(group))
         return;
       const isEligible = (info: NodeInfo): boolean =>
         placement.allows(info.id) && placement.suitsAllServices(info.node) && this.#fits(task, requirements, info);
@@ -164,7 +164,7 @@ class SchedulingPass {
 
   *place(group: PendingTaskGroup): PausableWork {
     if (isImageUnchecked(group.sample, this.#state.nodes)) return; // due again when the check updates the nodes
-    if (this.#isAwaitingMembers(group) || this.#isAwaitingPathChecks(group.sample)) return;
+    if (this.#isAwaitingPodMembers(group) || this.#isAwaitingHostPathChecks(group.sample)) return;
     // A task that shares one of these host paths may have been placed in this pass.
     if (group.nodeId === '' && listHostBinds(group.sample).length > 0) yield* this.placeOnDataNodes(group);
     if (group.isEmpty) return;
@@ -192,7 +192,7 @@ class SchedulingPass {
       if (
         node &&
         mayUseNode &&
-        !this.#isAwaitingPathChecks(task) &&
+        !this.#isAwaitingHostPathChecks(task) &&
         this.#fits(task, requirements, node) &&
         this.#getVolumePlacement(task).allows(node.id)
       )
@@ -248,7 +248,7 @@ class SchedulingPass {
   }
 
   /** Returns the task and, if it owns a pod (a shared network namespace), the tasks of the pod's members. */
-  #withMembers(task: Task): Task[] {
+  #withPodMembers(task: Task): Task[] {
     return [task, ...(findPodRequirement(task, this.#draft)?.memberTasks ?? [])];
   }
 
@@ -256,10 +256,10 @@ class SchedulingPass {
    * Whether the task's host paths are still being checked on the nodes. The results update the nodes, which makes the
    * task due again.
    */
-  #isAwaitingPathChecks(task: Task): boolean {
+  #isAwaitingHostPathChecks(task: Task): boolean {
     return (
       this.#state.waitsForPathChecks &&
-      this.#withMembers(task).some((podTask) => hasUncheckedPaths(podTask, this.#draft))
+      this.#withPodMembers(task).some((podTask) => hasUncheckedPaths(podTask, this.#draft))
     );
   }
 
@@ -268,7 +268,7 @@ class SchedulingPass {
    * data.
    */
   #findDirectoryError(task: Task): TaskError | undefined {
-    const [error] = this.#withMembers(task).flatMap((podTask) => {
+    const [error] = this.#withPodMembers(task).flatMap((podTask) => {
       const directories = findDirectoryRequirement(podTask, this.#draft);
       if (!directories) return [];
       const [requirements, volumes] = [
@@ -288,7 +288,7 @@ class SchedulingPass {
 
   /** Returns an error if the task waits because of a bind mount. */
   #findPathError(task: Task): TaskError | undefined {
-    const mounting = this.#withMembers(task).filter((podTask) => listHostBinds(podTask).length > 0);
+    const mounting = this.#withPodMembers(task).filter((podTask) => listHostBinds(podTask).length > 0);
     if (mounting.length === 0) return undefined;
     const [requirements, placement] = [
       new TaskRequirements(task, this.#state.networks),
@@ -302,7 +302,7 @@ class SchedulingPass {
   }
 
   /** Whether the group's tasks own pods whose members' requirements are not known yet. */
-  #isAwaitingMembers(group: PendingTaskGroup): boolean {
+  #isAwaitingPodMembers(group: PendingTaskGroup): boolean {
     const pod = findPodRequirement(group.sample, this.#draft);
     if (!pod) return false;
     this.#state.podOwnerGroups.add(group);
@@ -385,17 +385,17 @@ class SchedulingPass {
 
   #rankNodes(task: Task, requirements: TaskRequirements): NodeCandidates {
     const { placement } = task.spec;
-    const readers = createLabelReaders(placement);
+    const labelReaders = createLabelReaders(placement);
     const preferences = placement?.preferences.map(({ spread }) => spread?.spread_descriptor) ?? [];
     const key = [requirements.nodeKey, ...preferences].join('\n');
     let tree = this.#trees.get(key);
     if (!tree) {
       const suitable = [...this.#state.nodes.values()].filter((info) => requirements.fitsEmptyNode(info));
-      tree = buildSpreadTree(suitable, readers);
+      tree = buildSpreadTree(suitable, labelReaders);
       this.#trees.set(key, tree);
     }
     const stats = this.#predecessors.withoutOutgoing(task, this.#state.taskCounter.getSpreadStats(task, this.#now));
-    return openCandidates(tree, readers, stats);
+    return openCandidates(tree, labelReaders, stats);
   }
 
   #fits(task: Task, requirements: TaskRequirements, node: NodeInfo): boolean {

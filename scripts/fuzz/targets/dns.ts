@@ -14,7 +14,7 @@ import type { DnsQuery, ResourceRecord } from '../../../agent/network/dns/messag
 import { parseReverseName } from '../../../agent/network/dns/names.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { chunksOf, pick, some, type Target } from '../inputs.js';
+import { splitRandomly, pick, some, type Target } from '../inputs.js';
 
 const LABELS = ['web', 'Tasks', '1', '10', '255', 'f', 'ä', 'x'.repeat(63)];
 const ENDINGS = ['web', 'in-addr.arpa', '0.10.in-addr.arpa', `${'0.'.repeat(30)}ip6.arpa`];
@@ -72,7 +72,7 @@ function checkMessage(bytes: Buffer, random: Random): void {
 }
 
 /** Returns undefined if the stream is refused. */
-function messagesIn(chunks: readonly Buffer[]): Buffer[] | undefined {
+function readMessages(chunks: readonly Buffer[]): Buffer[] | undefined {
   const frames = new DnsFrameDecoder(limits.name_query_bytes_max);
   const messages: Buffer[][] = [];
   for (const chunk of chunks) {
@@ -99,8 +99,8 @@ export const dns: Target = {
   },
   check(input, random) {
     checkMessage(input, random);
-    assert.deepEqual(messagesIn(chunksOf(input, random)), messagesIn([input]));
+    assert.deepEqual(readMessages(splitRandomly(input, random)), readMessages([input]));
     const sent = [input.subarray(0, limits.name_query_bytes_max), input.subarray(0, random.int(20))];
-    assert.deepEqual(messagesIn(chunksOf(Buffer.concat(sent.map(encodeFrame)), random)), sent);
+    assert.deepEqual(readMessages(splitRandomly(Buffer.concat(sent.map(encodeFrame)), random)), sent);
   },
 };

@@ -6,7 +6,7 @@ import { createDemultiplexer } from '../../../engine/streams/frames.js';
 import { LogParser, type EngineLogLine } from '../../../engine/streams/logs.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { chunksOf, pick, some, type Target } from '../inputs.js';
+import { splitRandomly, pick, some, type Target } from '../inputs.js';
 
 const TIME = '2024-01-01T00:00:00.000000000Z ';
 const TEXTS = ['', 'a', 'two words', 'ä', '\r', '\n'];
@@ -87,7 +87,7 @@ export const logs: Target = {
   },
   async check(bytes, random) {
     const input = firstLines(bytes);
-    const chunks = chunksOf(input, random);
+    const chunks = splitRandomly(input, random);
     const use = pick(random, ['terminal', 'frames', 'frames', 'output']);
     if (use === 'output') await checkOutput(input, chunks);
     else checkLines(input, chunks, use === 'terminal');

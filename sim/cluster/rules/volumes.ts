@@ -3,7 +3,7 @@ import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import type { Commit, StoreView } from '../../../manager/store/types.js';
 import { isAtLeast, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
-import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Task, Volume } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
@@ -75,7 +75,7 @@ export class VolumeRules {
 }
 
 function checkAssignment(view: StoreView, task: Task, wasSpread: boolean): void {
-  for (const name of listStableVolumeNames(task)) {
+  for (const name of listNodeIndependentVolumeNames(task)) {
     if (isSpread(task, name, view) || (name === DATA && wasSpread)) continue;
     if (name === SEEDED_FOLDER && [...view.volumes.byName(name)].length === 0) continue; // no write is known yet
     const volume = [...view.volumes.byName(name)].find((each) => isBound(task, each, view));

@@ -9,7 +9,7 @@ import { services } from '../link/cluster.js';
 import { session } from '../link/connection.js';
 import { Button, type ButtonAppearance } from '../ui/button.js';
 import { lazy } from '../ui/lazy.js';
-import { Confirmations } from './confirmation.js';
+import { ResultToastRegion } from './confirmation.js';
 
 /** The action whose dialog is open. Its properties are the initial values of the dialog's fields. */
 export const proposedAction = signal<WebUiAction | undefined>(undefined);
@@ -37,7 +37,7 @@ export function ActionHost() {
       {action && isActionAllowed(action) && (
         <ActionDialog key={JSON.stringify(action)} action={action} onClose={() => (proposedAction.value = undefined)} />
       )}
-      <Confirmations />
+      <ResultToastRegion />
     </>
   );
 }

@@ -18,14 +18,14 @@ interface ResultToast {
   href: string;
 }
 
-export const confirmation = signal<ResultToast | undefined>(undefined);
+export const resultToast = signal<ResultToast | undefined>(undefined);
 
 const AUTO_DISMISS_MS: Millis = 10_000;
 
-const dismiss = (): void => (confirmation.value = undefined);
+const dismiss = (): void => (resultToast.value = undefined);
 
-export function Confirmations() {
-  const shown = confirmation.value;
+export function ResultToastRegion() {
+  const shown = resultToast.value;
   // Screen readers announce new content only in a live region that already exists, so always render the region.
   return (
     <div class="action-confirmations" role="status">

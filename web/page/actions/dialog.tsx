@@ -16,7 +16,7 @@ import { FormField } from '../ui/layout.js';
 import { Loading } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
-import { confirmation } from './confirmation.js';
+import { resultToast } from './confirmation.js';
 import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } from './flow.js';
 import { getActionForm } from './forms.js';
 import { PlanView } from './plan.js';
@@ -105,7 +105,7 @@ function ignoreRepeatedEnter(event: KeyboardEvent): void {
 }
 
 /**
- * Shows the result of an action as a toast (`confirmation`), unless the dialog is still open and shows the result
+ * Shows the result of an action as a toast (`resultToast`), unless the dialog is still open and shows the result
  * itself.
  */
 function reportResult({ action, result, runFailure }: ActionFlowState, isClosed: boolean, close: () => void): void {
@@ -115,11 +115,11 @@ function reportResult({ action, result, runFailure }: ActionFlowState, isClosed:
   if (result) {
     if (!isClosed) close();
     const secret = result.secret ? `. Its signing secret is not shown again: ${result.secret} ` : '';
-    confirmation.value = { tone: secret ? 'warn' : 'good', text: result.text + secret, href };
+    resultToast.value = { tone: secret ? 'warn' : 'good', text: result.text + secret, href };
   } else if (runFailure && isClosed) {
     const isUnknown = runFailure.is === 'unknown';
     const text = `${getTitle(action)}: ${isUnknown ? 'it is not known whether this was done' : runFailure.message}`;
-    confirmation.value = { tone: isUnknown ? 'warn' : 'bad', text, href };
+    resultToast.value = { tone: isUnknown ? 'warn' : 'bad', text, href };
   }
 }
 

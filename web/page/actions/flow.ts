@@ -125,12 +125,12 @@ export class ActionFlow<TAction extends object = WebUiAction, Result = ActionRes
       onEnd: (failure) => {
         if (!failure || this.state.value.phase === 'done') return;
         const { code, message } = failure;
-        const is = UNKNOWN_OUTCOME_CODES.includes(code)
+        const failureKind = UNKNOWN_OUTCOME_CODES.includes(code)
           ? 'unknown'
           : PLAN_CHANGED_CODES.includes(code)
             ? 'changed'
             : 'refused';
-        this.#updateState({ phase: 'planning', runFailure: { is, message } });
+        this.#updateState({ phase: 'planning', runFailure: { is: failureKind, message } });
         this.#onEnd(this.state.value, this.#isClosed);
         if (!this.#isClosed) this.#requestPlan();
       },

@@ -16,7 +16,7 @@ import { RelativeTime, CopyableCommand } from '../ui/text.js';
 import { formatCount } from '../ui/format.js';
 import { OperationHistory, RestoreTestStatus } from '../volumes/operations.js';
 import { RunningBackupSetOperations } from './operations.js';
-import { StoredSets } from './stored.js';
+import { StoredBackupSets } from './stored.js';
 
 export function BackupSetsView() {
   /** The stack "" selects all stacks. */
@@ -30,7 +30,7 @@ export function BackupSetsView() {
           {({ stacks }) => (stacks.length > 0 ? <StackTable stacks={stacks} /> : <NoBackupSets />)}
         </WithResponse>
       </Card>
-      <StoredSets stack="" />
+      <StoredBackupSets stack="" />
       <OperationHistory
         operations={history.filter(({ stack, source }) => matchesFilter(getQueryParam('q'), stack, source))}
         pageSize={10}

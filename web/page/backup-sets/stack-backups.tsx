@@ -12,7 +12,7 @@ import { WithResponse } from '../ui/states.js';
 import { RelativeTime } from '../ui/text.js';
 import { formatSize } from '../ui/format.js';
 import { OperationHistory, RestoreTestStatus } from '../volumes/operations.js';
-import { StoredSets } from './stored.js';
+import { StoredBackupSets } from './stored.js';
 
 export function StackBackups({ stack, status }: { stack: string; status: CallState<BackupSetsStatus> }) {
   const { stacks: [backedUpStack] = [], underWay = [], history = [] } = status.data ?? {};
@@ -38,7 +38,7 @@ export function StackBackups({ stack, status }: { stack: string; status: CallSta
         </Card>
         <OperationHistory operations={history} pageSize={3} />
       </div>
-      <StoredSets stack={stack} version={lastStored?.id ?? ''} />
+      <StoredBackupSets stack={stack} version={lastStored?.id ?? ''} />
     </>
   );
 }

@@ -20,7 +20,7 @@ import { AbsoluteTime, Sentence } from '../ui/text.js';
 import { formatSize } from '../ui/format.js';
 
 /** An empty `stack` selects all stacks. A list that is already shown is reloaded when `version` changes. */
-export function StoredSets({ stack, version = '' }: { stack: string; version?: string }) {
+export function StoredBackupSets({ stack, version = '' }: { stack: string; version?: string }) {
   const [loadCount, setLoadCount] = useState(0);
   const listButton = (
     <Button icon={List} onClick={() => setLoadCount(loadCount + 1)}>
@@ -30,7 +30,7 @@ export function StoredSets({ stack, version = '' }: { stack: string; version?: s
   return (
     <Card title="Stored sets" isFlush={loadCount > 0} aside={listButton}>
       {loadCount > 0 ? (
-        <StoredSetTable key={`${loadCount} ${version}`} stack={stack} />
+        <StoredBackupSetTable key={`${loadCount} ${version}`} stack={stack} />
       ) : (
         <p class="soft">
           Lists the backup sets in the target, including those of other clusters. An admin can restore any of them.
@@ -104,7 +104,7 @@ const renderClusterNote = ({ isForeign, cluster }: StoredBackupSet) =>
     </span>
   );
 
-function StoredSetTable({ stack }: { stack: string }) {
+function StoredBackupSetTable({ stack }: { stack: string }) {
   const response = useServerCall('sets.stored', { stack });
   return (
     <WithResponse response={response}>

@@ -152,12 +152,12 @@ function ChartOverlay({ axis, chartSet, chart, clusters }: Omit<ChartProps, 'mar
       onKeyDown={onKeyDown}
       onPoint={(position) => (hovered.value = position && { cluster: findMarkGroupAtPointer(clusters, position) })}
     >
-      {clusters.map((markCluster) => (
+      {clusters.map((markGroup) => (
         <i
-          key={markCluster.marks[0].id}
+          key={markGroup.marks[0].id}
           class="chart-mark"
-          data-pointed={markCluster.from === hoveredMarks?.from}
-          style={{ left: toCssPercent(toFraction(period, markCluster.from)) }}
+          data-pointed={markGroup.from === hoveredMarks?.from}
+          style={{ left: toCssPercent(toFraction(period, markGroup.from)) }}
         />
       ))}
       {chart.lines.length === 0 && <span class="chart-nothing soft small">Not measured</span>}

@@ -7,7 +7,7 @@ import { Rocket } from 'lucide-preact';
 import { useEffect, useMemo } from 'preact/hooks';
 import type { DeployProgressLine } from '../../../client/stack/progress-lines.js';
 import type { UploadDeployRequest, SubmittedDeploy } from '../../protocol/deploy.js';
-import { confirmation } from '../actions/confirmation.js';
+import { resultToast } from '../actions/confirmation.js';
 import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } from '../actions/flow.js';
 import { PlanView } from '../actions/plan.js';
 import { urls } from '../router.js';
@@ -66,7 +66,7 @@ function createDeployFlow({ stack, deployment }: DeployDialogProps) {
     const text = runFailure
       ? `the deploy of stack ${stack}: ${runFailure.message}`
       : `stack ${stack} is being deployed`;
-    confirmation.value = { tone: runFailure ? 'warn' : 'good', text, href: urls.stack(stack) };
+    resultToast.value = { tone: runFailure ? 'warn' : 'good', text, href: urls.stack(stack) };
   };
   return { flow: new ActionFlow(deployment, server, clock, onEnd), lines };
 }

@@ -13,7 +13,7 @@ interface CellProps {
 }
 
 /** `TaskCells` draws a small coloured square for each task, up to this many. */
-const CELLS_MAX = 5;
+const TASK_SQUARES_MAX = 5;
 const PORTS_MAX = 2;
 
 const MODE_TAGS: Record<ServiceSummary['mode'], string> = {
@@ -41,7 +41,7 @@ const TasksCell = ({ service }: CellProps) => (
       {isJob(service) && <span class="soft wide-only"> done</span>}
     </span>
     <span class="wide-only">
-      <TaskCells tasks={listServiceTasks(service.id)} maxCells={CELLS_MAX} />
+      <TaskCells tasks={listServiceTasks(service.id)} maxCells={TASK_SQUARES_MAX} />
     </span>
   </span>
 );

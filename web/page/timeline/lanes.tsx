@@ -73,7 +73,7 @@ type LaneProps = Pick<LanesProps, 'axis' | 'marks' | 'selection'> & {
 
 function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
   const { period } = axis;
-  const clusters = useMemo(
+  const markGroups = useMemo(
     () =>
       groupOverlappingMarks(
         marks.filter(({ happening }) => happening.kind === kind),
@@ -82,38 +82,38 @@ function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
       ),
     [marks, period, width],
   );
-  const hoveredMarkCluster = useSignal<MarkGroup | undefined>(undefined);
-  const setHoveredCluster = (cluster: MarkGroup | undefined): void => {
-    if (cluster === hoveredMarkCluster.value) return;
-    hoveredMarkCluster.value = cluster;
-    selection.hovered.value = cluster?.marks.flatMap(({ rows }) => rows) ?? [];
+  const hoveredGroup = useSignal<MarkGroup | undefined>(undefined);
+  const setHoveredGroup = (markGroup: MarkGroup | undefined): void => {
+    if (markGroup === hoveredGroup.value) return;
+    hoveredGroup.value = markGroup;
+    selection.hovered.value = markGroup?.marks.flatMap(({ rows }) => rows) ?? [];
   };
   const hoveredRows = new Set(selection.hovered.value);
   return (
     <AxisTrack
       axis={axis}
-      onPoint={(position) => setHoveredCluster(position && findMarkGroupAtPointer(clusters, position))}
+      onPoint={(position) => setHoveredGroup(position && findMarkGroupAtPointer(markGroups, position))}
       onPick={(position) => {
-        const [row] = findMarkGroupAtPointer(clusters, position)?.marks[0].rows ?? [];
+        const [row] = findMarkGroupAtPointer(markGroups, position)?.marks[0].rows ?? [];
         if (row === undefined) return;
-        hoveredMarkCluster.value = undefined;
+        hoveredGroup.value = undefined;
         selection.reveal(row);
       }}
     >
       {gaps.map((gap, index) => (
         <i key={index} class="timeline-unknown" style={computeTrackStyle(period, gap)} />
       ))}
-      {clusters.map((cluster) => (
+      {markGroups.map((markGroup) => (
         <i
-          key={cluster.marks[0].id}
+          key={markGroup.marks[0].id}
           class="timeline-mark"
-          data-tone={cluster.marks.map(getMarkTone).sort(compareByUrgency)[0]?.tone}
-          data-many={cluster.marks.length > 1}
-          data-pointed={cluster.marks.some(({ rows }) => rows.some((id) => hoveredRows.has(id)))}
-          style={computeTrackStyle(period, cluster)}
+          data-tone={markGroup.marks.map(getMarkTone).sort(compareByUrgency)[0]?.tone}
+          data-many={markGroup.marks.length > 1}
+          data-pointed={markGroup.marks.some(({ rows }) => rows.some((id) => hoveredRows.has(id)))}
+          style={computeTrackStyle(period, markGroup)}
         />
       ))}
-      {hoveredMarkCluster.value && <MarkTip axis={axis} cluster={hoveredMarkCluster.value} />}
+      {hoveredGroup.value && <MarkTip axis={axis} cluster={hoveredGroup.value} />}
     </AxisTrack>
   );
 }

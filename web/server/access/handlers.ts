@@ -24,17 +24,17 @@ export const accessHandlers: CallHandlerMap<AccessCalls> = {
 
 async function fetchAccessOverview(context: WebUiCallContext): Promise<AccessOverview> {
   const holders = listLocalSignIns(context);
-  let teamFailure: string | null = null;
+  let clusterGrantsError: string | null = null;
   try {
     holders.push(...(await fetchClusterGrants(context)));
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
     // A daemon that is too old to know the call has no stored sign-ins, so this is no failure.
-    if (error.code !== 'UNIMPLEMENTED') teamFailure = error.message;
+    if (error.code !== 'UNIMPLEMENTED') clusterGrantsError = error.message;
   }
   return {
     holders: holders.sort(compareByName),
-    teamFailure,
+    teamFailure: clusterGrantsError,
     origins: listWebUiOrigins(context.mirror.state.nodes.values()),
     isLocal: context.localSignIns !== undefined,
   };

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIPv6 } from 'node:net';
 import { swarmError } from '../../../lib/errors.js';
-import type { Subnet } from '../../../model/access/web-ui-flags.js';
+import type { TrustedProxySubnet } from '../../../model/access/web-ui-flags.js';
 
 /** How browsers reach the web UI: on loopback, directly over TLS, or through a reverse proxy. */
 export type WebUiExposure = ({ kind: 'loopback' | 'tls' } | { kind: 'proxy'; proxies: BlockList }) & {
@@ -12,7 +12,10 @@ export type WebUiExposure = ({ kind: 'loopback' | 'tls' } | { kind: 'proxy'; pro
 
 export const LOOPBACK: WebUiExposure = { kind: 'loopback', names: () => ['127.0.0.1', 'localhost', '::1'] };
 
-export function createProxyExposure(subnets: readonly Subnet[], names: WebUiExposure['names']): WebUiExposure {
+export function createProxyExposure(
+  subnets: readonly TrustedProxySubnet[],
+  names: WebUiExposure['names'],
+): WebUiExposure {
   const proxies = new BlockList();
   for (const { address, prefix } of subnets) proxies.addSubnet(address, prefix, getAddressFamily(address));
   return { kind: 'proxy', proxies, names };

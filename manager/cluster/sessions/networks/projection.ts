@@ -16,7 +16,7 @@ import type { Network, Node, NodeDescription, NodeStatus, Service, Task } from '
 import { needsWireguard } from '../../../rules/networks/reserved-ports.js';
 import { mayChangeCanaryTraffic } from '../../../rules/tasks/canary-traffic.js';
 import type { Commit, EventOf, StoreEvent, StoreView } from '../../../store/types.js';
-import { dispatchStoreEvent, type Watches } from '../../../store/watches.js';
+import { dispatchStoreEvent, type StoreEventHandlers } from '../../../store/watches.js';
 import { isTaskExpected } from './expected-task.js';
 import { RecordLog } from './record-log.js';
 import {
@@ -55,7 +55,7 @@ const getRecordId = (record: ProjectedRecord): string => `${record.kind} ${getRe
 
 export class NetworkProjection {
   readonly #view: StoreView;
-  readonly #logs = new Map<RecordGroup, RecordLog>();
+  readonly #changeLogs = new Map<RecordGroup, RecordLog>();
   /** Records by the id of the object they come from. */
   readonly #recordsByOrigin: Record<RecordOrigin, Map<string, ProjectedRecord[]>> = {
     task: new Map(),
@@ -83,12 +83,12 @@ export class NetworkProjection {
   /**
    * The store index from which on a newly created change log is complete. Earlier changes of its group are not known.
    */
-  #knownSince: number;
+  #newLogsCompleteAfter: number;
   #changes = createEmptyChanges();
 
   constructor(view: StoreView) {
     this.#view = view;
-    this.#index = this.#knownSince = view.index;
+    this.#index = this.#newLogsCompleteAfter = view.index;
     this.#refreshMeshSettings();
     for (const node of view.nodes.values()) this.#putNode(node);
     for (const service of view.services.values()) this.#putService(service);
@@ -137,7 +137,7 @@ export class NetworkProjection {
   }
   /** Returns the change log of a group's records. Undefined for a network that is gone. */
   findLog(group: RecordGroup): RecordLog | undefined {
-    return this.#groupExists(group) ? this.#ensureLog(group) : this.#logs.get(group);
+    return this.#groupExists(group) ? this.#ensureLog(group) : this.#changeLogs.get(group);
   }
   findNetworkRecord(networkId: RecordGroup, nodeId: string): NodeNetwork | undefined {
     const network = this.#view.networks.get(networkId);
@@ -148,7 +148,7 @@ export class NetworkProjection {
   applyCommit(commit: Commit): ProjectionChanges {
     this.#index = commit.index;
     this.#changes = createEmptyChanges();
-    for (const event of commit.events) dispatchStoreEvent(this.#watches, event);
+    for (const event of commit.events) dispatchStoreEvent(this.#eventHandlers, event);
     const changedServiceIds = commit.events.flatMap((event) => (event.kind === 'task' ? event.object.service_id : []));
     for (const id of new Set(changedServiceIds)) this.#refreshExpectsTask(id);
     for (const id of this.#downButReachable) this.#putTasks(this.#view.tasks.byNode(id));
@@ -159,11 +159,11 @@ export class NetworkProjection {
    * again.
    */
   pruneRemovals(index: number): void {
-    for (const [group, log] of this.#logs) {
+    for (const [group, log] of this.#changeLogs) {
       log.pruneRemovals(index);
       if (this.#groupExists(group) || !log.isEmpty) continue;
-      this.#logs.delete(group);
-      this.#knownSince = Math.max(this.#knownSince, log.changedAt);
+      this.#changeLogs.delete(group);
+      this.#newLogsCompleteAfter = Math.max(this.#newLogsCompleteAfter, log.changedAt);
     }
   }
 
@@ -178,7 +178,7 @@ export class NetworkProjection {
     return group === PEERS || group === PROXY || this.#view.networks.get(group) !== undefined;
   }
 
-  readonly #watches: Watches = {
+  readonly #eventHandlers: StoreEventHandlers = {
     task: (event) => this.#handleTaskEvent(event),
     service: (event) => this.#handleServiceEvent(event),
     node: (event) => this.#handleNodeEvent(event),
@@ -350,8 +350,8 @@ export class NetworkProjection {
     this.#countRecord(record, -1);
   }
   #ensureLog(group: RecordGroup): RecordLog {
-    const log = this.#logs.get(group) ?? new RecordLog(this.#knownSince);
-    this.#logs.set(group, log);
+    const log = this.#changeLogs.get(group) ?? new RecordLog(this.#newLogsCompleteAfter);
+    this.#changeLogs.set(group, log);
     return log;
   }
 

@@ -36,7 +36,7 @@ import { findVolumeStopReason } from '../../../rules/volumes/slot-volumes.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
-import { expandSlotHostname, listStableNames } from './stable-names.js';
+import { expandSlotHostname, listStableDnsNames } from './stable-names.js';
 import { awaitsReplacement, isReplaced } from './replaced.js';
 
 /**
@@ -93,7 +93,7 @@ export function buildEndpointRecords(task: Task, view: StoreView): ProjectedReco
       serving,
       replaced,
       stack: readStackLabel(task.service_labels),
-      lasting_names: isIngress || task.run ? [] : listStableNames(task, network_id, node),
+      lasting_names: isIngress || task.run ? [] : listStableDnsNames(task, network_id, node),
     };
     const own = serving === servesLocally && !replaced ? value : { ...value, serving: servesLocally, replaced: false };
     const isLocal = isIngress && !isRunningForPeers(task);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode, makeTask } from '../../../../proto/objects.js';
-import { listStableNames } from './stable-names.js';
+import { listStableDnsNames } from './stable-names.js';
 
 const node = makeNode({ id: 'n1', description: { hostname: 'h1.example', platform: { os: 'linux' } } });
 const named = (hostname: string, { slot = 2, aliases = [] as string[] } = {}) => {
   const spec = { container_spec: { hostname }, networks: [{ target: 'back', aliases }, { target: 'front' }] };
-  return listStableNames(makeTask({ id: 't1', service_name: 'shop_db', slot, node_id: 'n1', spec }), 'back', node);
+  return listStableDnsNames(makeTask({ id: 't1', service_name: 'shop_db', slot, node_id: 'n1', spec }), 'back', node);
 };
 
 test("lasting names: those of the service with the number or node of the task, and the task's own hostname", () => {

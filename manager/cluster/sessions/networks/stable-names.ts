@@ -16,7 +16,7 @@ import type { Node, Service, Task } from '../../../../proto/types.js';
  * and each of its aliases in the network. A global service has no slots (slot 0), so its names begin with the node's
  * hostname: "h1.tasks.agent". The form "db-1" is avoided, because hosts outside the cluster have such names.
  */
-export function listStableNames(task: Task, networkId: string, node: Node | undefined): string[] {
+export function listStableDnsNames(task: Task, networkId: string, node: Node | undefined): string[] {
   const aliases = task.spec.networks.find(({ target }) => target === networkId)?.aliases ?? [];
   const slotOrHostname = task.slot === 0 ? (node?.description?.hostname ?? '') : task.slot;
   const slotNames = [task.service_name, ...aliases].map((name) => `${slotOrHostname}.tasks.${name}`);

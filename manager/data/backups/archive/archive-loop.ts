@@ -15,7 +15,7 @@ import { listVolumesUsedByTask } from '../../../../model/volume/binding.js';
 import { isSameMessage } from '../../../../proto/objects.js';
 import type { Node, Secret, Service, Task, Volume } from '../../../../proto/types.js';
 import { KeyedLoop } from '../../../loops/keyed-loop.js';
-import type { Watches } from '../../../store/watches.js';
+import type { StoreEventHandlers } from '../../../store/watches.js';
 import { needsArchive } from './next-step.js';
 import { findReceiverVolumeId, buildReceiverRemoval } from './receiver.js';
 import { reconcileArchive, type ArchiveReconcileOptions } from './reconcile.js';
@@ -85,7 +85,7 @@ export class ArchiveLoop extends KeyedLoop<ArchiveReconcileOptions> {
     this.#enqueueVolumes();
     this.enqueueEach([...services.values(), ...secrets.values()], (object) => this.#enqueueOwner(object));
   }
-  protected readonly watches: Watches = {
+  protected readonly watches: StoreEventHandlers = {
     volume: (event) =>
       needsReconciliation(event.object) && hasRelevantChange(event, pickVolumeFields) && this.enqueue(event.object.id),
     service: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object),

@@ -8,7 +8,7 @@ import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { isLibc } from '../../../../model/image/libc.js';
 import { RECEIVER_ROLE } from '../../../../model/volume/methods/postgres.js';
-import { resolveStableVolumeName } from '../../../../model/volume/names.js';
+import { resolveNodeIndependentVolumeName } from '../../../../model/volume/names.js';
 import { formatFingerprint, isWalPosition, parseWalOffset, parseFingerprint } from '../../../../model/volume/wal.js';
 import type { WalArchiver, ArchivedDatabase, BackupMethodDriver, DatabaseReport } from '../driver.js';
 import {
@@ -123,7 +123,8 @@ function buildReport(
   } = examination;
   const isInVolume = task.spec.container_spec.mounts.some(
     ({ source, target }) =>
-      resolveStableVolumeName(source, task) === volume.name && `${folder}/`.startsWith(target.replace(/\/*$/, '/')),
+      resolveNodeIndependentVolumeName(source, task) === volume.name &&
+      `${folder}/`.startsWith(target.replace(/\/*$/, '/')),
   );
   if (!isInVolume) throw createArchiveError(`PostgreSQL has its data in ${folder}, which is not in this volume`);
   const [version, timeline] = [String(examination.version), segment.slice(0, 8)];

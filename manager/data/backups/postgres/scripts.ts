@@ -21,7 +21,7 @@ export const toShellCommand = (script: string, ...args: (string | number)[]): st
 export const INTERRUPTIBLE = `trap 'exit 1' TERM`;
 
 /** Connects as the superuser of the official image, to the server that runs in PGDATA. */
-const CONNECT = `
+const CONNECT_PREAMBLE = `
 fail() { echo "$1" >&2; exit "\${2:-1}"; }
 for program in psql pg_basebackup pg_receivewal; do
   command -v $program >/dev/null ||
@@ -43,9 +43,9 @@ export PGUSER PGPASSWORD PGPORT PGHOST PGDATABASE=postgres PGCONNECT_TIMEOUT=10 
  * statement logging is turned off. It defines `rewrite`, which replaces pg_hba.conf, and `finish`, which runs the
  * statements.
  */
-const SESSION = `${INTERRUPTIBLE}
+const SQL_PREAMBLE = `${INTERRUPTIBLE}
 statements=$(cat)
-${CONNECT}
+${CONNECT_PREAMBLE}
 export PGOPTIONS='-c search_path=pg_catalog -c log_statement=none -c log_min_error_statement=panic -c statement_timeout=20s -c synchronous_commit=local -c default_transaction_read_only=off'
 sql() { psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1 "$@"; }
 # The image's first server, which runs the scripts of a new database, listens on no address.
@@ -71,10 +71,10 @@ finish() { printf '%s\\n' "$statements" | sql "$@"; }
 const buildAllowRule = (role: string): string => `host replication ${role} all scram-sha-256`;
 const buildRejectRule = (role: string): string => `host all ${role} all reject`;
 
-export const QUERY_SCRIPT = `${SESSION}finish`;
+export const QUERY_SCRIPT = `${SQL_PREAMBLE}finish`;
 
 /** Returns a script that lets the role replicate (and nothing else) in pg_hba.conf, and then runs the statements. */
-export const buildAdmitRoleScript = (role: string): string => `${SESSION}
+export const buildAdmitRoleScript = (role: string): string => `${SQL_PREAMBLE}
 edited=false
 if ! grep -Eq '^host[a-z]*[[:space:]]+replication[[:space:]]+${role}[[:space:]]' "$hba"; then
   rules=$(cat "$hba") && rewrite '${buildAllowRule(role)}' '${buildRejectRule(role)}' "$rules" ||
@@ -85,7 +85,7 @@ set -- $(df -Pk "\${PGDATA:-/}" | tail -n 1)
 finish --set edited=$edited --set free_kb="\${4:-0}"`;
 
 /** Returns a script that removes the role's rules from pg_hba.conf, and then runs the statements. */
-export const buildRemoveRoleScript = (role: string): string => `${SESSION}
+export const buildRemoveRoleScript = (role: string): string => `${SQL_PREAMBLE}
 if rules=$(grep -vxF -e '${buildAllowRule(role)}' -e '${buildRejectRule(role)}' "$hba"); then rewrite "$rules"; fi
 finish`;
 
@@ -95,7 +95,7 @@ finish`;
  * from stdin. An older node provides no stdin.
  */
 export const BASE_BACKUP_SCRIPT = `password=$(cat)
-${CONNECT}
+${CONNECT_PREAMBLE}
 [ -z "$password" ] || psql --no-psqlrc --no-password --dbname replication=true --command IDENTIFY_SYSTEM >/dev/null 2>&1 ||
   PGHOST=127.0.0.1 PGUSER=${RECEIVER_ROLE} PGPASSWORD=$password
 exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --checkpoint fast --label swarm`;

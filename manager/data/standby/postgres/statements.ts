@@ -40,8 +40,8 @@ export function parseRule(setting: string): SyncRule | undefined {
  * Returns SQL that creates the standby's role, and a replication slot that keeps the WAL for the standby with this id.
  * It drops the unused slots of earlier standbys.
  */
-export function buildAdmissionSql(id: string, password: string): string {
-  const slot = quoteLiteral(`${STANDBY_ROLE}_${id}`);
+export function buildAdmissionSql(standbyId: string, password: string): string {
+  const slot = quoteLiteral(`${STANDBY_ROLE}_${standbyId}`);
   return `
 \\o /dev/null
 ${buildReplicationRoleSql(STANDBY_ROLE, { password, logBytes: 0 })}
@@ -125,8 +125,8 @@ const LOGICAL_SLOTS = `ARRAY(SELECT slot_name FROM (
  * - The standby's connection is new. A standby that cannot replay the WAL still acknowledges some of it, and then
  *   disconnects and connects again. So a new connection counts only if it still exists after the wait.
  */
-function buildReadSenderSql(id: string): string {
-  const session = `pg_stat_replication WHERE usename = '${STANDBY_ROLE}' AND starts_with(application_name, ${quoteLiteral(`${id}_`)}) AND flush_lsn IS NOT NULL`;
+function buildReadSenderSql(standbyId: string): string {
+  const session = `pg_stat_replication WHERE usename = '${STANDBY_ROLE}' AND starts_with(application_name, ${quoteLiteral(`${standbyId}_`)}) AND flush_lsn IS NOT NULL`;
   const hasJustStarted = `now() < pg_postmaster_start_time() + '${limits.standby_silence_ms} ms' AND current_setting('${SETTING}') <> ''`;
   return `\\o /dev/null
 SELECT pg_sleep(1) WHERE ${hasJustStarted} AND NOT EXISTS (SELECT FROM ${session});

@@ -16,23 +16,23 @@ export async function* mergeByTime<Line extends Timed>(
   const direction = isNewestFirst ? -1 : 1;
   const compare = ({ timestamp: a }: Timed, { timestamp: b }: Timed): number =>
     a === b ? 0 : a > b ? direction : -direction;
-  let heads = streams.map((stream) => ({ parts: stream[Symbol.asyncIterator](), lines: new Array<Line>() }));
-  const fill = async (head: (typeof heads)[number]): Promise<void> => {
-    while (head.lines.length === 0) {
-      const next = await head.parts.next();
+  let cursors = streams.map((stream) => ({ parts: stream[Symbol.asyncIterator](), lines: new Array<Line>() }));
+  const refill = async (cursor: (typeof cursors)[number]): Promise<void> => {
+    while (cursor.lines.length === 0) {
+      const next = await cursor.parts.next();
       if (next.done) return;
-      head.lines = next.value.sort(compare); // an engine's stdout and stderr can overtake each other
+      cursor.lines = next.value.sort(compare); // an engine's stdout and stderr can overtake each other
     }
   };
   try {
     for (;;) {
-      await Promise.all(heads.filter(({ lines }) => lines.length === 0).map(fill));
-      heads = heads.filter(({ lines }) => lines.length > 0);
-      if (heads.length === 0) return;
+      await Promise.all(cursors.filter(({ lines }) => lines.length === 0).map(refill));
+      cursors = cursors.filter(({ lines }) => lines.length > 0);
+      if (cursors.length === 0) return;
       // No stream can yield a line earlier than the end of its current batch, so all lines up to the earliest such end
       // are ready.
-      const watermark = heads.flatMap(({ lines }) => lines.slice(-1)).reduce((a, b) => (compare(a, b) <= 0 ? a : b));
-      const ready = heads.flatMap(({ lines }) => {
+      const watermark = cursors.flatMap(({ lines }) => lines.slice(-1)).reduce((a, b) => (compare(a, b) <= 0 ? a : b));
+      const ready = cursors.flatMap(({ lines }) => {
         const end = lines.findIndex((line) => compare(line, watermark) > 0);
         return lines.splice(0, end < 0 ? lines.length : end);
       });
@@ -40,6 +40,6 @@ export async function* mergeByTime<Line extends Timed>(
     }
   } finally {
     // Not awaited: after an error, other streams may still wait for their nodes.
-    void Promise.allSettled(heads.map(async ({ parts }) => parts.return?.()));
+    void Promise.allSettled(cursors.map(async ({ parts }) => parts.return?.()));
   }
 }

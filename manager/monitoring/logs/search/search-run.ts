@@ -114,13 +114,13 @@ export class LogSearchRun {
       node,
       read: (signal) => searchNodeLogs({ callNode, view }, node.id, search, signal),
     }));
-    const source = { ...this.#dependencies, sieve: lineFilter };
+    const engineSearchDependencies = { ...this.#dependencies, sieve: lineFilter };
     /** A search for the proxies' HTTP request logs (`filter.requests`) finds nothing in engines. */
     const engineTargets = (search.filter.requests ? [] : olderNodes).flatMap((node) =>
       listMatchingTasks(node).map((task): SearchTarget => ({
         node,
         task,
-        read: (signal) => searchEngineLogs(source, task, search, signal),
+        read: (signal) => searchEngineLogs(engineSearchDependencies, task, search, signal),
       })),
     );
     return { places: [...nodeTargets, ...engineTargets], older: olderNodes };
@@ -154,7 +154,7 @@ export class LogSearchRun {
   async *#readTarget(target: SearchTarget): AsyncGenerator<LogLine[]> {
     const { store, clock } = this.#dependencies;
     const { id: nodeId } = target.node;
-    const release = this.#client.connections?.acquire();
+    const releaseConnection = this.#client.connections?.acquire();
     const stop = new AbortController();
     const signal = AbortSignal.any([this.#client.signal, stop.signal]);
     setMaxListeners(0, signal);
@@ -165,7 +165,7 @@ export class LogSearchRun {
         const why = `its search has found nothing more for ${limits.log_search_wait_ms / MINUTE} minutes`;
         stop.abort(createNodeAwayError(store.view, nodeId, why));
       });
-    let cancel = startTimeout();
+    let cancelTimeout = startTimeout();
     let lastCounts: readonly number[] = [];
     try {
       const unreachableError = findNodeAwayError(store.view, nodeId, getNodeName(target.node));
@@ -177,20 +177,20 @@ export class LogSearchRun {
         // store.
         const metadata = { origins, gaps: gaps.filter(({ cause }) => cause !== 'purged'), missing, counts: total };
         if (visible.length === 0 && isEmpty(metadata)) continue;
-        cancel(); // pause the timeout while the client is slow
+        cancelTimeout(); // pause the timeout while the client is slow
         await this.#sendResponse(metadata);
         yield visible;
-        cancel = startTimeout();
+        cancelTimeout = startTimeout();
       }
       stop.signal.throwIfAborted();
     } catch (error) {
       if (hasCode(error, 'LOG_PATTERN_SLOW')) throw error;
       if (!this.#client.signal.aborted) await this.#reportMissing(target, stop.signal.reason ?? error);
     } finally {
-      cancel();
+      cancelTimeout();
       stop.abort();
       this.#openTargets.delete(stop);
-      release?.();
+      releaseConnection?.();
     }
   }
 

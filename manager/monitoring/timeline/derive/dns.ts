@@ -10,7 +10,7 @@ import { listPublishedAddresses } from '../../../../model/dns/addresses.js';
 import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
 const difference = (all: readonly string[], others: readonly string[]): string[] =>
-  all.filter((one) => !others.includes(one));
+  all.filter((item) => !others.includes(item));
 
 export function deriveDnsZoneEntries(event: StoreEventOfKind<'dns_zone'>): TimelineEntryDraft[] {
   const { id, spec, status, takeovers } = event.object;

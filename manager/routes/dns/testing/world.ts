@@ -21,7 +21,7 @@ import { computeDesiredNameStates } from '../desired-states.js';
 import type { DnsProvider } from '../provider.js';
 import { DnsRecordLoop } from '../record-loop.js';
 import { DnsZoneApi } from '../requests.js';
-import { runRound } from '../round.js';
+import { runDnsSyncRound } from '../round.js';
 import { FakeProvider } from './fake-provider.js';
 
 type Condition = 'serving' | 'failed' | 'down' | 'leaving';
@@ -122,6 +122,6 @@ export class DnsWorld {
   async roundAt(provider: DnsProvider, change: Partial<DnsZone> = {}): Promise<void> {
     const zone = { ...this.zone, ...change };
     const given = { zone, owner: 'c', desiredStates: computeDesiredNameStates(this.store.view, zone) };
-    await runRound(provider, given, { clock: this.clock, signal: new AbortController().signal });
+    await runDnsSyncRound(provider, given, { clock: this.clock, signal: new AbortController().signal });
   }
 }
