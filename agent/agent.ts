@@ -37,6 +37,7 @@ import type { AgentOptions } from './options.js';
 import { removeAllContainers } from './remove-all.js';
 import { StatusReporter } from './reporter.js';
 import type { AgentTunnels } from './tunnels.js';
+import { createSessionHandlers } from './session-handlers.js';
 import type { SessionSender } from './session-receiver.js';
 import { SessionClient } from './session.js';
 import { AgentState } from './state.js';
@@ -237,14 +238,13 @@ export class Agent {
       },
       tasks,
     );
-    const logs = new LogPublisher({
+    const logPublisher = new LogPublisher({
       engine,
       nodeId,
       log,
       containerId: (taskId, signal) => worker.waitForContainerId(taskId, signal),
     });
-    /** `onCopied` is called if a manager reports that this machine is a clone of a node that is already connected. */
-    const sessions = new SessionClient({
+    const sessions: SessionClient = new SessionClient({
       transport: {
         open: (addr) => transport.open(addr),
         canConnect: async (addr, over) => {
@@ -259,45 +259,17 @@ export class Agent {
       random,
       log,
       reporter,
-      handlers: {
-        onAssignments: (assignments, reply) => {
-          networkSession.handleAssignments(assignments, reply);
-          void this.#tunnels?.projectMounts?.desiredFiles.assign(assignments);
-          worker.assign(assignments);
-        },
-        onNetworkCheck: (check, sequence, reply) => networkSession.handleCheck(check, sequence, reply),
-        onSessionStarted: (welcome) => {
-          networkSession.handleSessionStart();
-          withdrawal.handleSessionStarted(welcome);
-          samples.handleSessionStarted(welcome);
-          shortcomings?.handleSessionStarted();
-        },
-        onWithdrawalAck: () => withdrawal.handleAck(),
-        onCopied: (reason) => {
-          worker.shutDownAll();
-          owner?.onCopied(reason);
-        },
-        onManagers: ({ addrs, role, notice, roots, roots_within, may_read }, addr) =>
-          owner?.onUpdate({
-            addr,
-            mayRead: may_read,
-            managers: addrs,
-            role,
-            notice,
-            roots: roots.toString('utf8'),
-            rootsWithin: roots_within,
-          }),
-        onLogRules: (rules) => this.#logKeeper?.applyRules(rules),
-        onLogRequest: (request, link) => void logs.publish(request, link.publishLogs()),
-        onTunnelRequest: (request) => this.#tunnels?.open(request),
-        onLogCancel: (subscriptionId) => logs.cancel(subscriptionId),
-        onSessionEnded: () => {
-          logs.cancelAll();
-          withdrawal.handleSessionEnded();
-          samples.handleSessionEnded();
-          owner?.onSessionEnded();
-        },
-      },
+      handlers: createSessionHandlers(() => ({
+        worker,
+        networkSession,
+        withdrawal,
+        samples,
+        shortcomings,
+        logPublisher,
+        logKeeper: this.#logKeeper,
+        tunnels: this.#tunnels,
+        owner,
+      })),
     });
     const send: SessionSender = (message) => void sessions.send(message);
     const proxy = this.#options.proxy?.({

@@ -16,7 +16,7 @@ import { RpcServer } from '../proto/rpc/server.js';
 import { TestRoot } from '../proto/testing/rpc.js';
 import type { PeerMessage } from './messages.js';
 import { clock, GrpcWorld, type GrpcMember } from './testing/grpc-world.js';
-import { Ear, heartbeat, insist, transportSuite } from './transport.suite.js';
+import { MessageCollector, heartbeat, insist, transportSuite } from './transport.suite.js';
 
 async function makeWorld(t: TestContext): Promise<GrpcWorld> {
   const world = await GrpcWorld.create();
@@ -53,7 +53,7 @@ function refusalOf(t: TestContext, to: GrpcMember, identity: Identity, first: Ra
 test('transport-grpc: a hello must match the certificate, the receiver and the group', async (t) => {
   const world = await makeWorld(t);
   const b = await world.start('b');
-  const ear = new Ear(b.transport);
+  const ear = new MessageCollector(b.transport);
   const [manager, worker] = [await world.root.identity('a'), await world.root.identity('a', 'worker')];
   const foreign = {
     ...(await (await TestRoot.create(clock, 'c2')).identity('a')),
@@ -119,7 +119,7 @@ test('transport-grpc: nothing is sent if another member, or a foreign one, has t
   const c = await world.start('c');
   const foreign = await (await TestRoot.create(clock, 'c2')).identity('d');
   const d = await world.start('d', { certificate: foreign });
-  const [earA, earC, earD] = [a, c, d].map(({ transport }) => new Ear(transport));
+  const [earA, earC, earD] = [a, c, d].map(({ transport }) => new MessageCollector(transport));
   for (const { addr } of [c, d]) {
     world.addrs.set('b', addr);
     const lost = earA?.untilLost('b');
@@ -133,13 +133,13 @@ test('transport-grpc: a member that connects from an unknown address is reached 
   const world = await makeWorld(t);
   const b = await world.start('b');
   const a = await world.start('a', { findStoredAddress: () => b.addr });
-  const earA = new Ear(a.transport);
-  await insist(a.transport, heartbeat('a', 'b'), new Ear(b.transport));
+  const earA = new MessageCollector(a.transport);
+  await insist(a.transport, heartbeat('a', 'b'), new MessageCollector(b.transport));
   await b.stop();
   const moved = await world.start('b', { listenAddr: '127.0.0.1:0' });
   assert.notEqual(moved.addr, b.addr);
   await insist(moved.transport, heartbeat('b', 'a'), earA);
-  await insist(a.transport, heartbeat('a', 'b'), new Ear(moved.transport));
+  await insist(a.transport, heartbeat('a', 'b'), new MessageCollector(moved.transport));
   assert.equal(a.transport.findAddress('b'), moved.addr);
 });
 
@@ -153,7 +153,7 @@ test('transport-grpc: a renewed certificate is adopted without interruption', as
       streams.emit('begin');
     },
   });
-  const [earA, earB] = [new Ear(a.transport), new Ear(b.transport)];
+  const [earA, earB] = [new MessageCollector(a.transport), new MessageCollector(b.transport)];
   const lost: string[] = [];
   for (const ear of [earA, earB]) ear.on('lost', (peer) => lost.push(peer));
   a.transport.send([heartbeat('a', 'b', 0)]);
@@ -199,7 +199,7 @@ test('transport-grpc: a certificate renewed while a stream connects is adopted, 
 test('transport-grpc: a new process of a member, or hangUp, ends the streams of earlier ones', async (t) => {
   const world = await makeWorld(t);
   const b = await world.start('b');
-  const ear = new Ear(b.transport);
+  const ear = new MessageCollector(b.transport);
   const identity = new LiveIdentity(await world.root.identity('a'));
   const begin = (life: string, term: number) => {
     const client = connect(Raft, { addr: b.addr, identity });
@@ -240,7 +240,7 @@ test('transport-grpc: a new process of a member, or hangUp, ends the streams of 
 test('transport-grpc: peers notice a killed process', async (t) => {
   const world = await makeWorld(t);
   const a = await world.start('a');
-  const ear = new Ear(a.transport);
+  const ear = new MessageCollector(a.transport);
   const child = fork(new URL('./testing/talker.js', import.meta.url));
   t.after(() => child.kill('SIGKILL'));
   await once(child, 'message');
@@ -310,7 +310,7 @@ test('transport-grpc: members are connected before there are messages; connectio
       streams.emit('begin');
     },
   });
-  const ear = new Ear(b.transport);
+  const ear = new MessageCollector(b.transport);
   const begun = once(streams, 'begin');
   a.transport.setMembers(['a', 'b']);
   await begun;
@@ -327,7 +327,7 @@ test('transport-grpc: a commit notice waits briefly for another message, and is 
   const world = await makeWorld(t);
   const sim = new SimClock();
   const a = await world.start('a', { clock: sim });
-  const ear = new Ear((await world.start('b')).transport);
+  const ear = new MessageCollector((await world.start('b')).transport);
   const append = (index: number, commit: number, words: readonly string[]): PeerMessage => {
     const entries = words.map(
       (word, i) => ({ index: index + 1 + i, term: 1, kind: 'command', data: Buffer.from(word) }) as const,
@@ -352,7 +352,7 @@ test('transport-grpc: messages do not queue up if several are sent in each turn,
   let batches = 0;
   const a = await world.start('a');
   const b = await world.start('b', { onStream: (call) => void call.on('data', () => batches++) });
-  const ear = new Ear(b.transport);
+  const ear = new MessageCollector(b.transport);
   await insist(a.transport, heartbeat('a', 'b'), ear);
   batches = 0;
   const [turns, each] = [50, 4];

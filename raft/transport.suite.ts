@@ -18,7 +18,7 @@ export interface SuiteMember {
 export type SuiteWorld = (id: string) => Promise<SuiteMember>;
 
 /** A member that collects the messages it receives. */
-export class Ear extends EventEmitter<{ message: [PeerMessage]; lost: [string] }> {
+export class MessageCollector extends EventEmitter<{ message: [PeerMessage]; lost: [string] }> {
   readonly heard: PeerMessage[] = [];
   readonly #cancel: () => void;
 
@@ -55,7 +55,7 @@ export const heartbeat = (from: string, to: string, commit = 0): Heartbeat => ({
 const clock = new SystemClock();
 
 /** Sends a message repeatedly, as raft does, until it arrives. */
-export async function insist(transport: RaftTransport, message: PeerMessage, ear: Ear): Promise<void> {
+export async function insist(transport: RaftTransport, message: PeerMessage, ear: MessageCollector): Promise<void> {
   const before = ear.heard.length;
   const heard = ear.until(before + 1);
   for (let over = false; !over;) {
@@ -70,7 +70,7 @@ export function transportSuite(area: string, makeWorld: (t: TestContext) => Prom
     const start = await makeWorld(t);
     const a = await start('a');
     const b = await start('b');
-    return { start, a, b, earA: new Ear(a.transport), earB: new Ear(b.transport) };
+    return { start, a, b, earA: new MessageCollector(a.transport), earB: new MessageCollector(b.transport) };
   };
 
   test(`${area}: messages arrive, in the order in which they were sent`, async (t) => {
@@ -90,7 +90,7 @@ export function transportSuite(area: string, makeWorld: (t: TestContext) => Prom
   test(`${area}: each message goes only to its receiver`, async (t) => {
     const { start, a, b, earA, earB } = await pair(t);
     const c = await start('c');
-    const earC = new Ear(c.transport);
+    const earC = new MessageCollector(c.transport);
     a.transport.send([heartbeat('a', 'b'), heartbeat('a', 'c'), heartbeat('a', 'b')]);
     b.transport.send([heartbeat('b', 'a')]);
     await Promise.all([earA.until(1), earB.until(2), earC.until(1)]);
@@ -101,7 +101,7 @@ export function transportSuite(area: string, makeWorld: (t: TestContext) => Prom
     const { a, b, earB } = await pair(t);
     await insist(a.transport, heartbeat('a', 'b'), earB);
     earB.close();
-    const second = new Ear(b.transport);
+    const second = new MessageCollector(b.transport);
     const before = earB.heard.length;
     await insist(a.transport, heartbeat('a', 'b'), second);
     assert.equal(earB.heard.length, before);
@@ -132,7 +132,7 @@ export function transportSuite(area: string, makeWorld: (t: TestContext) => Prom
     await b.stop();
     a.transport.send([heartbeat('a', 'b')]);
     const again = await start('b');
-    await insist(a.transport, heartbeat('a', 'b', 2), new Ear(again.transport));
+    await insist(a.transport, heartbeat('a', 'b', 2), new MessageCollector(again.transport));
     await insist(again.transport, heartbeat('b', 'a', 3), earA);
   });
 }

@@ -13,13 +13,13 @@ import {
 } from '../../lib/metrics.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { defineHostMetrics, type LabelledSamples } from '../../model/usage/metrics.js';
-import type { Measure, UsageCounters } from '../../model/usage/use.js';
+import type { UsageMeasure, UsageCounters } from '../../model/usage/use.js';
 import type { NodeUsageSample } from './measured.js';
 
 const LABELS = ['service', 'stack', 'slot', 'canary'] as const;
 type SlotTotals = LabelledSamples<(typeof LABELS)[number], UsageCounters>;
 
-const selectMeasure = (measure: Measure) => (slots: SlotTotals) =>
+const selectMeasure = (measure: UsageMeasure) => (slots: SlotTotals) =>
   slots.map(([labels, totals]) => [labels, totals[measure]] as const);
 
 export const HOST_METRICS = defineHostMetrics('swarm_host', []);

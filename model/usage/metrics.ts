@@ -1,13 +1,13 @@
 /**
  * The Prometheus metrics of resource usage. The leader and the agents serve the same metrics under different prefixes.
- * A sample is one measurement of a task or a host, and its `use` has a value for each `Measure`: CPU, memory, network
- * and disk traffic.
+ * A sample is one measurement of a task or a host, and its `use` has a value for each `UsageMeasure`: CPU, memory,
+ * network and disk traffic.
  */
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
-import { MEASURES, type Measure, type Use } from './use.js';
+import { MEASURES, type UsageMeasure, type Use } from './use.js';
 
-const METRIC_DEFINITIONS: Record<Measure, [name: string, help: string]> = {
+const METRIC_DEFINITIONS: Record<UsageMeasure, [name: string, help: string]> = {
   cpu: ['cpu_cores', 'Processors in use: 1.5 keeps one and a half of them busy'],
   memory: ['memory_bytes', 'Memory in use, without the cache that the kernel can take back'],
   received: ['network_receive_bytes_per_second', 'Traffic from networks'],

@@ -15,7 +15,7 @@ export const SAMPLE_RETENTION: Millis = 180_000;
 export const SAMPLE_RESEND_TIME: Millis = 30_000;
 
 export const MEASURES = ['cpu', 'memory', 'received', 'sent', 'read', 'written'] as const satisfies (keyof Use)[];
-export type Measure = (typeof MEASURES)[number];
+export type UsageMeasure = (typeof MEASURES)[number];
 
 /**
  * The kernel's counters. They have the fields of `Use`, but as totals since the start of the container or the host:
